@@ -110,19 +110,19 @@
                 <additionalClasspathElement>${project.build.testOutputDirectory}</additionalClasspathElement>
               </additionalClasspathElements>
               <systemPropertyVariables>
-                <quorummq.test.storage>io.quorummq.replication.artemis.SoloStorage</quorummq.test.storage>
+                <quorummq.test.storage>io.quorummq.replication.artemis.SingleNodeStorage</quorummq.test.storage>
               </systemPropertyVariables>
               <includes>
                 <include>io/quorummq/core/artemis/engine/GateCrashTest.java</include>
-                <include>io/quorummq/core/artemis/engine/GateTroubleTest.java</include>
+                <include>io/quorummq/core/artemis/engine/GateFailureTest.java</include>
                 <include>io/quorummq/core/artemis/engine/JmsContractTest.java</include>
                 <include>io/quorummq/core/artemis/engine/LeaseTest.java</include>
-                <include>io/quorummq/core/artemis/engine/MoveTest.java</include>
-                <include>io/quorummq/core/artemis/engine/NewQueueTest.java</include>
+                <include>io/quorummq/core/artemis/engine/MessageMoveTest.java</include>
+                <include>io/quorummq/core/artemis/engine/AutoCreatedQueueTest.java</include>
                 <include>io/quorummq/core/artemis/engine/PagingBudgetTest.java</include>
                 <include>io/quorummq/core/artemis/engine/RestartTest.java</include>
                 <include>io/quorummq/core/artemis/engine/RewindModelTest.java</include>
-                <include>io/quorummq/core/artemis/engine/RewindTest.java</include>
+                <include>io/quorummq/core/artemis/engine/RewindOperationTest.java</include>
                 <include>io/quorummq/core/artemis/engine/SendOnceTest.java</include>
                 <include>io/quorummq/core/artemis/engine/TopicTest.java</include>
               </includes>

@@ -5,12 +5,12 @@ import io.quorummq.bench.BenchCommand;
 import io.quorummq.cli.CompletionCommand;
 import io.quorummq.cli.DemoCommand;
 import io.quorummq.cli.HelpCommand;
-import io.quorummq.cli.QuorumMq;
+import io.quorummq.cli.RootCommand;
 import io.quorummq.cli.admin.ConnectionsCommand;
 import io.quorummq.cli.admin.CredentialCommand;
 import io.quorummq.cli.admin.DefinitionsCommand;
 import io.quorummq.cli.admin.TenantCommand;
-import io.quorummq.cli.client.CmqCommands;
+import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.cluster.ClusterCommand;
 import io.quorummq.cli.instance.BackupCommand;
 import io.quorummq.cli.instance.CheckCommand;
@@ -19,7 +19,7 @@ import io.quorummq.cli.instance.CreateCommand;
 import io.quorummq.cli.instance.ImportCommand;
 import io.quorummq.cli.instance.RestoreCommand;
 import io.quorummq.cli.instance.RunCommand;
-import io.quorummq.cli.logging.Logging;
+import io.quorummq.cli.logging.LoggingSetup;
 import io.quorummq.cli.queue.QueueCommand;
 import io.quorummq.cli.queue.ReceiveCommand;
 import io.quorummq.cli.queue.SendCommand;
@@ -29,7 +29,7 @@ import io.quorummq.cli.topic.SubscriptionCommand;
 import io.quorummq.cli.topic.TopicCommand;
 import io.quorummq.cluster.PeerConnector;
 import io.quorummq.cmqclient.LoginOptions;
-import io.quorummq.replication.identity.Pause;
+import io.quorummq.replication.identity.RetrySleeper;
 import io.quorummq.torture.TortureCommand;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
@@ -51,19 +51,19 @@ public final class Main {
 
     /** Runs one command and exits the process with its exit code. */
     public static void main(String[] args) {
-        Logging.off();
+        LoggingSetup.off();
         System.exit(execute(args));
     }
 
     static int execute(String... words) {
         // The default writer of picocli does not detect a broken pipe.
         var out = new PrintWriter(System.out, true, Charset.defaultCharset());
-        return QuorumMq.commandLine(List.of(words), commands()).setOut(out).execute(words);
+        return RootCommand.commandLine(List.of(words), commands()).setOut(out).execute(words);
     }
 
     /** Returns a parser with all commands registered. */
     public static CommandLine commandLine() {
-        return QuorumMq.commandLine(List.of(), commands());
+        return RootCommand.commandLine(List.of(), commands());
     }
 
     private static Map<String, Supplier<Object>> commands() {
@@ -85,7 +85,7 @@ public final class Main {
         all.put("credential", () -> new CredentialCommand(new PeerConnector(), RANDOM));
         all.put(
                 "cluster",
-                () -> new ClusterCommand(new PeerConnector(), CLOCK, RANDOM, Pause.real(), System::nanoTime));
+                () -> new ClusterCommand(new PeerConnector(), CLOCK, RANDOM, RetrySleeper.real(), System::nanoTime));
         all.put("bench", () -> new BenchCommand(login(), CLOCK, RANDOM));
         all.put("torture", () -> new TortureCommand(RANDOM, CLOCK, System.getenv(), System::nanoTime));
         all.put("backup", () -> new BackupCommand(new PeerConnector()));
@@ -97,8 +97,8 @@ public final class Main {
         return all;
     }
 
-    private static CmqCommands cmq() {
-        return new CmqCommands(System.getenv(), workingDirectory(), CLOCK, RANDOM);
+    private static CmqCommandSupport cmq() {
+        return new CmqCommandSupport(System.getenv(), workingDirectory(), CLOCK, RANDOM);
     }
 
     private static LoginOptions login() {

@@ -4,16 +4,16 @@ package io.quorummq;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpServer;
-import io.quorummq.cli.logging.Logging;
+import io.quorummq.cli.logging.LoggingSetup;
 import io.quorummq.cluster.ClusterRequest;
 import io.quorummq.cluster.ClusterStatus;
 import io.quorummq.cluster.ClusterStatus.ReplicaStatus;
 import io.quorummq.cluster.ClusterStatus.ShardStatus;
-import io.quorummq.config.Home;
+import io.quorummq.config.InstanceDirectory;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.PeerPort;
 import io.quorummq.replication.peer.PeerService;
-import io.quorummq.replication.peer.PeerServices;
+import io.quorummq.replication.peer.PeerServiceRegistry;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
@@ -56,10 +56,10 @@ public final class Rehearsal {
 
     /** Runs the commands. This leaves an instance directory in the temporary directory, which the launcher deletes. */
     public static void main(String[] args) throws IOException {
-        Logging.off();
+        LoggingSetup.off();
         var cluster = new UUID(0, 1);
         var peer = freeAddress();
-        var port = new PeerPort(new PeerServices(cluster, Runnable::run).add(new Status()), null).listen(peer);
+        var port = new PeerPort(new PeerServiceRegistry(cluster, Runnable::run).add(new Status()), null).listen(peer);
         var http = answering();
         try (port) {
             var home = home(cluster, peer, http.getAddress().getPort());
@@ -95,8 +95,8 @@ public final class Rehearsal {
         return http;
     }
 
-    private static Home home(UUID cluster, NodeAddress peer, int cmqPort) throws IOException {
-        var home = Home.at(Files.createTempDirectory("rehearsal"));
+    private static InstanceDirectory home(UUID cluster, NodeAddress peer, int cmqPort) throws IOException {
+        var home = InstanceDirectory.at(Files.createTempDirectory("rehearsal"));
         Files.createDirectories(home.etc());
         Files.createDirectories(home.data());
         Files.writeString(home.credentials(), "AKIDrehearsal key");

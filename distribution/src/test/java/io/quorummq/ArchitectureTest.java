@@ -62,25 +62,25 @@ final class ArchitectureTest {
                 .that()
                 .resideInAPackage("io.quorummq.core..")
                 .should()
-                .dependOnClassesThat(ours("io.quorummq.core.."))
+                .dependOnClassesThat(projectPackagesExcept("io.quorummq.core.."))
                 .check(product);
         noClasses()
                 .that()
                 .resideInAPackage("io.quorummq.rest..")
                 .should()
-                .dependOnClassesThat(ours("io.quorummq.rest..", "io.quorummq.core.."))
+                .dependOnClassesThat(projectPackagesExcept("io.quorummq.rest..", "io.quorummq.core.."))
                 .check(product);
         noClasses()
                 .that()
                 .resideInAPackage("io.quorummq.replication..")
                 .should()
-                .dependOnClassesThat(ours("io.quorummq.replication..", "io.quorummq.core.."))
+                .dependOnClassesThat(projectPackagesExcept("io.quorummq.replication..", "io.quorummq.core.."))
                 .check(product);
         noClasses()
                 .that()
                 .resideInAPackage("io.quorummq.jms..")
                 .should()
-                .dependOnClassesThat(ours("io.quorummq.jms.."))
+                .dependOnClassesThat(projectPackagesExcept("io.quorummq.jms.."))
                 .check(product);
     }
 
@@ -176,14 +176,14 @@ final class ArchitectureTest {
                 .that()
                 .resideInAPackage("io.quorummq.torture.cluster..")
                 .should()
-                .dependOnClassesThat(within("io.quorummq.torture..", "io.quorummq.torture.cluster.."))
+                .dependOnClassesThat(packagesExcept("io.quorummq.torture..", "io.quorummq.torture.cluster.."))
                 .check(product);
         noClasses()
                 .that()
                 .resideInAPackage("io.quorummq.torture.fault..")
                 .should()
-                .dependOnClassesThat(
-                        within("io.quorummq.torture..", "io.quorummq.torture.fault..", "io.quorummq.torture.cluster.."))
+                .dependOnClassesThat(packagesExcept(
+                        "io.quorummq.torture..", "io.quorummq.torture.fault..", "io.quorummq.torture.cluster.."))
                 .check(product);
         slices().matching("io.quorummq.torture.(*)..").should().beFreeOfCycles().check(product);
     }
@@ -260,11 +260,12 @@ final class ArchitectureTest {
                 && call.getTarget().getRawParameterTypes().size() <= 1;
     }
 
-    private static DescribedPredicate<com.tngtech.archunit.core.domain.JavaClass> ours(String... allowed) {
-        return within("io.quorummq..", allowed);
+    private static DescribedPredicate<com.tngtech.archunit.core.domain.JavaClass> projectPackagesExcept(
+            String... allowed) {
+        return packagesExcept("io.quorummq..", allowed);
     }
 
-    private static DescribedPredicate<com.tngtech.archunit.core.domain.JavaClass> within(
+    private static DescribedPredicate<com.tngtech.archunit.core.domain.JavaClass> packagesExcept(
             String all, String... allowed) {
         return resideInAnyPackage(all).and(DescribedPredicate.not(resideInAnyPackage(allowed)));
     }

@@ -18,10 +18,10 @@ final class MainTest {
 
     @Test
     void everyCommandAndSubcommandHasHelpText() {
-        explain(line, "quorummq");
+        assertHasHelp(line, "quorummq");
     }
 
-    private void explain(CommandLine command, String name) {
+    private void assertHasHelp(CommandLine command, String name) {
         var usage = command.getUsageMessage();
         assertThat(usage).as(name).contains("--help");
         assertThat(command.getCommandSpec().usageMessage().description())
@@ -29,7 +29,7 @@ final class MainTest {
                 .isNotEmpty();
         command.getSubcommands().forEach((sub, subCommand) -> {
             if (!"help".equals(sub)) {
-                explain(subCommand, name + " " + sub);
+                assertHasHelp(subCommand, name + " " + sub);
             }
         });
     }

@@ -7,7 +7,7 @@ import java.util.Map;
 /** The broker plugin that carries the {@link io.quorummq.rest.transport.RestSettings} in {@code broker.xml}. */
 public final class CmqBridge extends PluginSettings {
     @Override
-    protected Map<String, String> usual() {
+    protected Map<String, String> defaults() {
         return Map.of(
                 "host",
                 "${quorummq.host:127.0.0.1}",

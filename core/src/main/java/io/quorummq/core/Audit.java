@@ -17,6 +17,6 @@ public final class Audit {
      * line.
      */
     public static void log(String user, String what) {
-        LOG.info("{}: {}", OneLine.of(user, USER_LENGTH_MAX), OneLine.of(what, TEXT_LENGTH_MAX));
+        LOG.info("{}: {}", LineSanitizer.of(user, USER_LENGTH_MAX), LineSanitizer.of(what, TEXT_LENGTH_MAX));
     }
 }

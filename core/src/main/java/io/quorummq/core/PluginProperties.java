@@ -49,9 +49,9 @@ public final class PluginProperties {
                 return number;
             }
         } catch (NumberFormatException e) {
-            throw new ConfigurationException(refusal(key, value.get(), allowed), e);
+            throw new ConfigurationException(invalidValueMessage(key, value.get(), allowed), e);
         }
-        throw new ConfigurationException(refusal(key, value.get(), allowed));
+        throw new ConfigurationException(invalidValueMessage(key, value.get(), allowed));
     }
 
     /** Returns an int property, or the default if it is unset. Both bounds are inclusive. */
@@ -69,19 +69,19 @@ public final class PluginProperties {
         return switch (value) {
             case "true" -> true;
             case "false" -> false;
-            default -> throw new ConfigurationException(refusal(key, value, "true or false"));
+            default -> throw new ConfigurationException(invalidValueMessage(key, value, "true or false"));
         };
     }
 
     /** Returns a one-line error message that names the property, its invalid value and the allowed values. */
-    public String refusal(String key, String value, String allowed) {
+    public String invalidValueMessage(String key, String value, String allowed) {
         return "property '" + key + "' of " + plugin + " is '" + value + "'; allowed: " + allowed;
     }
 
     /**
      * Rejects any key that has not been read, because it is probably a typo. Call this after reading all known keys.
      */
-    public void refuseUnknown() {
+    public void rejectUnknownKeys() {
         for (var key : values.keySet()) {
             if (!known.contains(key)) {
                 throw new ConfigurationException("unknown property '" + key + "' of " + plugin + "; allowed: " + known);

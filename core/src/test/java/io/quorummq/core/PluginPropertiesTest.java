@@ -18,7 +18,7 @@ class PluginPropertiesTest {
         assertThat(read.seconds("number", Duration.ofMinutes(1), 1, 9)).isEqualTo(Duration.ofMinutes(1));
         assertThat(read.isTrue("flag", true)).isTrue();
         assertThat(read.list("list")).isEmpty();
-        read.refuseUnknown();
+        read.rejectUnknownKeys();
     }
 
     @Test
@@ -38,7 +38,7 @@ class PluginPropertiesTest {
         var read = new PluginProperties(getClass(), Map.of("prot", "1"));
         read.integer("port", 1, 1, 9);
 
-        assertThatThrownBy(read::refuseUnknown)
+        assertThatThrownBy(read::rejectUnknownKeys)
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessage("unknown property 'prot' of " + getClass().getName() + "; allowed: [port]");
     }

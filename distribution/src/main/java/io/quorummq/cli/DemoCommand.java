@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli;
 
-import io.quorummq.cli.logging.Logging;
-import io.quorummq.cli.option.Version;
+import io.quorummq.cli.logging.LoggingSetup;
+import io.quorummq.cli.option.VersionProvider;
 import io.quorummq.demo.ClusterDemoRun;
 import io.quorummq.demo.DemoRun;
 import java.io.PrintWriter;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
         description = "Run a demo: three nodes, one queue shared by CMQ HTTP, JMS and AMQP clients, and a"
                 + " leader failover.",
         mixinStandardHelpOptions = true,
-        versionProvider = Version.class)
+        versionProvider = VersionProvider.class)
 public final class DemoCommand implements Callable<Integer> {
     private final InstantSource clock;
     private final SecureRandom random;
@@ -63,7 +63,7 @@ public final class DemoCommand implements Callable<Integer> {
     private void runOneNode(PrintWriter out) throws Exception {
         new DemoRun(out, clock, System::nanoTime, random).run(home -> {
             System.setProperty("quorummq.log.console", isLogShown ? "INFO" : "OFF");
-            Logging.of(home);
+            LoggingSetup.configure(home);
         });
     }
 }

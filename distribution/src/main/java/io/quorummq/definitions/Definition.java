@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param line the line on which the definition begins in its file; 0 if it was read from a node
  */
-record Definition(Section section, int line, Map<String, Object> members) {
+record Definition(DefinitionSection section, int line, Map<String, Object> members) {
     /** The value that denotes the absence of a limit, policy, queue or key. */
     static final String NONE = "none";
 
@@ -36,7 +36,7 @@ record Definition(Section section, int line, Map<String, Object> members) {
                 throw new IllegalArgumentException("a " + section.noun() + " has no member '" + name + "'; allowed: "
                         + String.join(", ", allowed));
             }
-            checked.put(name, checked(name, whole(value)));
+            checked.put(name, checked(name, normalizeNumbers(value)));
         });
         for (var key : section.keys()) {
             if (!(checked.get(key) instanceof String)) {
@@ -47,7 +47,7 @@ record Definition(Section section, int line, Map<String, Object> members) {
     }
 
     /** Creates a definition from the relevant members of a node's response. */
-    static Definition of(Section section, Map<String, ?> answer) {
+    static Definition of(DefinitionSection section, Map<String, ?> answer) {
         var members = new LinkedHashMap<String, Object>();
         for (var name : section.members()) {
             var value = answer.get(name);
@@ -61,10 +61,10 @@ record Definition(Section section, int line, Map<String, Object> members) {
     /**
      * Converts whole floating-point numbers to integers, because some programs write every number with a decimal point.
      */
-    private static @Nullable Object whole(@Nullable Object value) {
+    private static @Nullable Object normalizeNumbers(@Nullable Object value) {
         if (value instanceof Map<?, ?> object) {
             var members = new LinkedHashMap<Object, @Nullable Object>(object);
-            members.replaceAll((name, item) -> whole(item));
+            members.replaceAll((name, item) -> normalizeNumbers(item));
             return members;
         }
         return value instanceof Double number && number == Math.rint(number) ? (Object) number.longValue() : value;
@@ -91,7 +91,7 @@ record Definition(Section section, int line, Map<String, Object> members) {
         if (value instanceof String
                 || value instanceof Long
                 || value instanceof Integer
-                || (name.equals(Section.POLICY) && value instanceof Map)) {
+                || (name.equals(DefinitionSection.POLICY) && value instanceof Map)) {
             return value;
         }
         // Omit the value from the message, because it may be a secret key.
@@ -132,7 +132,7 @@ record Definition(Section section, int line, Map<String, Object> members) {
     }
 
     /** Returns a copy of this definition in which missing members are taken from the given map. */
-    Definition over(Map<String, ?> others) {
+    Definition withDefaults(Map<String, ?> others) {
         var all = new HashMap<String, Object>(others);
         all.putAll(members);
         return of(section, all);

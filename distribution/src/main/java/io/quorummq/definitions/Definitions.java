@@ -10,17 +10,17 @@ import java.util.Optional;
 
 /** The set of definitions in a cluster or in a file. */
 public final class Definitions {
-    private final Map<Section, Map<String, Definition>> sections = new EnumMap<>(Section.class);
+    private final Map<DefinitionSection, Map<String, Definition>> sections = new EnumMap<>(DefinitionSection.class);
 
     Definitions() {}
 
     public boolean hasUsers() {
-        return !all(Section.USERS).isEmpty();
+        return !all(DefinitionSection.USERS).isEmpty();
     }
 
     /** Returns the subscriptions that sign their push requests. Nodes never disclose the signing keys. */
     public List<String> signedSubscriptions() {
-        return all(Section.SUBSCRIPTIONS).stream()
+        return all(DefinitionSection.SUBSCRIPTIONS).stream()
                 .filter(one -> one.is("signed"))
                 .map(Definition::name)
                 .toList();
@@ -32,22 +32,22 @@ public final class Definitions {
                 .put(definition.name(), definition));
     }
 
-    Collection<Definition> all(Section section) {
+    Collection<Definition> all(DefinitionSection section) {
         return sections.getOrDefault(section, Map.of()).values();
     }
 
-    Optional<Definition> find(Section section, String name) {
+    Optional<Definition> find(DefinitionSection section, String name) {
         return Optional.ofNullable(sections.getOrDefault(section, Map.of()).get(name));
     }
 
     /** Returns the definitions that result from importing these over the others. */
-    Definitions over(Definitions others) {
+    Definitions mergedOver(Definitions others) {
         var both = new Definitions();
-        for (var section : Section.values()) {
+        for (var section : DefinitionSection.values()) {
             others.all(section).forEach(both::put);
             for (var one : all(section)) {
                 both.put(others.find(section, one.name())
-                        .map(other -> one.over(other.members()))
+                        .map(other -> one.withDefaults(other.members()))
                         .orElse(one));
             }
         }

@@ -35,7 +35,7 @@ public final class DefinitionsFile {
             .build();
 
     private final Definitions definitions = new Definitions();
-    private final Faults faults = new Faults();
+    private final DefinitionErrors faults = new DefinitionErrors();
 
     private DefinitionsFile() {}
 
@@ -43,7 +43,7 @@ public final class DefinitionsFile {
     public static String text(Definitions definitions) throws IOException {
         var members = new LinkedHashMap<String, Object>();
         members.put(FORMAT_MEMBER, FORMAT);
-        for (var section : Section.values()) {
+        for (var section : DefinitionSection.values()) {
             members.put(
                     section.plural(),
                     definitions.all(section).stream().map(Definition::members).toList());
@@ -103,7 +103,7 @@ public final class DefinitionsFile {
     }
 
     private void readSection(String name, JsonParser json) throws IOException {
-        var section = Stream.of(Section.values())
+        var section = Stream.of(DefinitionSection.values())
                 .filter(one -> one.plural().equals(name))
                 .findFirst();
         if (section.isEmpty()) {

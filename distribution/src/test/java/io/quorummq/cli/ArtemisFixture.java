@@ -68,7 +68,7 @@ record ArtemisFixture(Path directory) {
 
     private static String run(int exitCode, String... words) {
         var out = new StringWriter();
-        var actual = QuorumMq.commandLine(
+        var actual = RootCommand.commandLine(
                         new CheckCommand(), new CreateCommand(InstantSource.system(), new SecureRandom()))
                 .setOut(new PrintWriter(out, true))
                 .setErr(new PrintWriter(out, true))

@@ -5,15 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.Main;
-import io.quorummq.config.ClusterMaker;
+import io.quorummq.config.ClusterInitializer;
 import io.quorummq.config.ClusterPlan;
-import io.quorummq.config.FirstCredential;
-import io.quorummq.config.Home;
-import io.quorummq.config.Installation;
-import io.quorummq.config.Ports;
+import io.quorummq.config.InitialCredentialProvider;
+import io.quorummq.config.InstallationDirectory;
+import io.quorummq.config.InstanceDirectory;
+import io.quorummq.config.PortSettings;
 import io.quorummq.node.Node;
 import io.quorummq.system.TestKeyStore;
-import io.quorummq.torture.cluster.FreePorts;
+import io.quorummq.torture.cluster.FreePortFinder;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -39,17 +39,19 @@ final class KeyStoreStatusTest {
     private static final String CAUSE = "acceptor 'amqp': cannot load keyStorePath .*: keystore password was incorrect";
 
     private final SecureRandom random = new SecureRandom();
-    private List<Home> homes;
+    private List<InstanceDirectory> homes;
     private Path original;
 
     @Test
     void followersAndLeaderReportBrokenKeyStoreUntilRepaired(@TempDir Path directory) throws Exception {
-        original = TestKeyStore.make(directory, PASSWORD);
-        var installation = new Installation(Path.of("..").toAbsolutePath().normalize());
-        homes = new ClusterMaker(installation, new FirstCredential(Map.of(), random), InstantSource.system())
+        original = TestKeyStore.create(directory, PASSWORD);
+        var installation =
+                new InstallationDirectory(Path.of("..").toAbsolutePath().normalize());
+        homes = new ClusterInitializer(
+                        installation, new InitialCredentialProvider(Map.of(), random), InstantSource.system())
                 .create(
                         directory.resolve("cluster"),
-                        ClusterPlan.onThisMachine(3, Ports.movedBy(FreePorts.offset(3, random)), false));
+                        ClusterPlan.onThisMachine(3, PortSettings.withOffset(FreePortFinder.offset(3, random)), false));
         for (var home : homes) {
             Files.writeString(
                     home.brokerXml(),
@@ -90,7 +92,7 @@ final class KeyStoreStatusTest {
         }
     }
 
-    private void installKeyStore(Home home, String password) throws Exception {
+    private void installKeyStore(InstanceDirectory home, String password) throws Exception {
         var store = KeyStore.getInstance(original.toFile(), PASSWORD.toCharArray());
         try (var out = Files.newOutputStream(home.etc().resolve("s.p12"))) {
             store.store(out, password.toCharArray());

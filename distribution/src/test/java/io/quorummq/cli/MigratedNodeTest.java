@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorummq.config.ArtemisInstance;
-import io.quorummq.config.Home;
+import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.Port;
 import io.quorummq.node.Node;
 import io.quorummq.queues.TestNode;
@@ -55,11 +55,11 @@ final class MigratedNodeTest {
                 .with("etc/artemis-users.properties", "admin = admin")
                 .with("etc/real-users.properties", "reader = readerSecret")
                 .with("etc/real-roles.properties", "readers = reader");
-        var keyStore = TestKeyStore.make(old.directory().resolve("etc"), "storeSecret");
+        var keyStore = TestKeyStore.create(old.directory().resolve("etc"), "storeSecret");
 
         try (var node = new TestNode(directory, xml -> {
             old.with("etc/broker.xml", xml);
-            new ArtemisInstance(old.directory()).copyTo(Home.at(directory.resolve("home")));
+            new ArtemisInstance(old.directory()).copyTo(InstanceDirectory.at(directory.resolve("home")));
             return xml;
         })) {
             var plain = "amqp://localhost:" + node.port(Port.AMQP);

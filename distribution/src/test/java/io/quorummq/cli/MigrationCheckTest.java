@@ -6,10 +6,10 @@ import static io.quorummq.cli.ArtemisFixture.filesModule;
 import static io.quorummq.cli.ArtemisFixture.module;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorummq.cli.output.Errors;
-import io.quorummq.config.Home;
+import io.quorummq.cli.output.CliErrorHandler;
+import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.UserMigration;
-import io.quorummq.core.artemis.storage.survey.OldInstance;
+import io.quorummq.core.artemis.storage.survey.SourceBrokerLocator;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.system.TestKeyStore;
 import java.io.IOException;
@@ -48,7 +48,7 @@ final class MigrationCheckTest {
     static void prepare(@TempDir Path directory) throws Exception {
         System.setProperty(
                 "quorummq.app", Path.of("..").toAbsolutePath().normalize().toString());
-        keyStore = TestKeyStore.make(directory, "storeSecret");
+        keyStore = TestKeyStore.create(directory, "storeSecret");
     }
 
     @AfterAll
@@ -79,7 +79,7 @@ final class MigrationCheckTest {
     void reportsInvalidTlsOptionAsErrorWithLineNumber(String options, String expected) {
         old.withCore(ACCEPTOR.formatted(options.replace("STORE", "keyStorePath=s.p12;keyStorePassword=storeSecret")));
 
-        assertThat(old.check(Errors.USAGE))
+        assertThat(old.check(CliErrorHandler.USAGE))
                 .containsPattern("fault: .*broker.xml line 2: acceptor 'a': .*" + Pattern.quote(expected))
                 .contains("1 error in")
                 .doesNotContain("Secret");
@@ -105,7 +105,7 @@ final class MigrationCheckTest {
                 <broker-connections><amqp-connection name='m' uri='tcp://localhost:1?sslEnabled=on'><mirror/></amqp-connection></broker-connections>
                 """ + PERMISSIONS.replace("send", "Send"));
 
-        assertThat(old.check(Errors.USAGE))
+        assertThat(old.check(CliErrorHandler.USAGE))
                 .contains(
                         "line 2: connector 'c': unknown TLS option sslEnable",
                         "line 3: amqp-connection 'm': sslEnabled is 'on'",
@@ -136,7 +136,7 @@ final class MigrationCheckTest {
     void reportsIneffectivePropertyWithLineNumber(String property, String label, String expected) {
         old.with("etc/broker.properties", "name=first\n" + property + "\naddressSettings.\"#\".maxSizeBytes=10M\n");
 
-        assertThat(old.check(label.equals("fault") ? Errors.USAGE : 0)
+        assertThat(old.check(label.equals("fault") ? CliErrorHandler.USAGE : 0)
                         .lines()
                         .filter(line -> line.contains("broker.properties")))
                 .singleElement()
@@ -155,7 +155,7 @@ final class MigrationCheckTest {
                 .containsPattern("warning: .*broker.properties is ignored.*broker.properties.enabled");
 
         created.with("etc/broker.properties.enabled", "");
-        assertThat(created.check(Errors.USAGE))
+        assertThat(created.check(CliErrorHandler.USAGE))
                 .contains("line 1: securityEnabled")
                 .doesNotContain("is ignored");
     }
@@ -184,7 +184,7 @@ final class MigrationCheckTest {
                 .with("moved/file", "")
                 .with("etc/broker.properties", "journalDirectory=moved");
 
-        assertThat(new OldInstance(old.directory()).broker().journal())
+        assertThat(new SourceBrokerLocator(old.directory()).broker().journal())
                 .isEqualTo(old.directory().resolve("moved"));
     }
 
@@ -240,7 +240,7 @@ final class MigrationCheckTest {
     void unparsableLoginConfigImportsNoUsers() {
         withUsers(old).with("etc/login.config", "activemq { " + filesModule("requird", "artemis") + " };");
 
-        assertThat(old.check(Errors.USAGE)).contains("login.config cannot be parsed", "REQUIRD");
+        assertThat(old.check(CliErrorHandler.USAGE)).contains("login.config cannot be parsed", "REQUIRD");
         assertThat(usersOf(old)).isEmpty();
     }
 
@@ -273,7 +273,7 @@ final class MigrationCheckTest {
 
         created.with("etc/login.config", "activemq {" + filesModule("required", "real") + "};");
 
-        assertThat(created.check(Errors.USAGE))
+        assertThat(created.check(CliErrorHandler.USAGE))
                 .contains(
                         "line 1: user admin was imported and can log in",
                         "credential remove admin",
@@ -302,7 +302,7 @@ final class MigrationCheckTest {
                 .with("etc/login.config", "activemq {" + filesModule("required", "real") + "};")
                 .with("etc/real-users.properties", "a#b = x\napp = appSecret");
 
-        assertThat(old.check(Errors.USAGE)).contains("real-users.properties line 1: ");
+        assertThat(old.check(CliErrorHandler.USAGE)).contains("real-users.properties line 1: ");
         assertThat(usersOf(old)).containsExactly("app");
     }
 
@@ -345,7 +345,7 @@ final class MigrationCheckTest {
                         "etc/artemis.profile",
                         "# -Dbrokerconfig.name=a\nJAVA_ARGS=\"-Dbroker.properties=/x.properties\"");
 
-        assertThat(List.of(old.check(Errors.USAGE), old.migrateTo(created)))
+        assertThat(List.of(old.check(CliErrorHandler.USAGE), old.migrateTo(created)))
                 .allSatisfy(output -> assertThat(output)
                         .containsOnlyOnce("bootstrap.xml line 2: <jaas-security>: certificate-domain has no effect")
                         .contains(
@@ -382,7 +382,7 @@ final class MigrationCheckTest {
     }
 
     private static List<Credential> credentialsOf(ArtemisFixture instance) {
-        return new UserMigration(Home.at(instance.directory()), new SecureRandom())
+        return new UserMigration(InstanceDirectory.at(instance.directory()), new SecureRandom())
                 .users()
                 .credentials();
     }

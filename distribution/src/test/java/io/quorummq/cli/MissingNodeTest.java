@@ -3,16 +3,16 @@ package io.quorummq.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorummq.cli.client.CmqCommands;
+import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.queue.QueueCommand;
-import io.quorummq.cmqclient.CmqServerDouble;
-import io.quorummq.config.ClusterMaker;
+import io.quorummq.cmqclient.FakeCmqServer;
+import io.quorummq.config.ClusterInitializer;
 import io.quorummq.config.ClusterPlan;
-import io.quorummq.config.FirstCredential;
-import io.quorummq.config.Home;
-import io.quorummq.config.Installation;
+import io.quorummq.config.InitialCredentialProvider;
+import io.quorummq.config.InstallationDirectory;
+import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.Port;
-import io.quorummq.config.Ports;
+import io.quorummq.config.PortSettings;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -33,9 +33,9 @@ import org.junit.jupiter.api.io.TempDir;
 final class MissingNodeTest {
     private static final Map<String, String> SECRETS = Map.of(
             "QUORUMMQ_SECRET_ID",
-            CmqServerDouble.CREDENTIAL.secretId(),
+            FakeCmqServer.CREDENTIAL.secretId(),
             "QUORUMMQ_SECRET_KEY",
-            CmqServerDouble.CREDENTIAL.secretKey());
+            FakeCmqServer.CREDENTIAL.secretKey());
 
     private final StringWriter err = new StringWriter();
 
@@ -44,7 +44,7 @@ final class MissingNodeTest {
 
     @Test
     void usesConfiguredPortOfInstance() throws IOException {
-        try (var server = CmqServerDouble.answering(
+        try (var server = FakeCmqServer.answering(
                 "{\"code\":0,\"message\":\"\",\"requestId\":\"17\",\"totalCount\":0,\"queueList\":[]}")) {
             var home = home(server.endpoint().getPort());
 
@@ -83,18 +83,23 @@ final class MissingNodeTest {
         assertThat(err.toString()).contains("no node is running in ").doesNotContain("8080");
     }
 
-    private int list(Home home) {
-        var commands = new CmqCommands(SECRETS, directory, InstantSource.system(), new Random(1));
-        return QuorumMq.parser(new QueueCommand(commands), "")
+    private int list(InstanceDirectory home) {
+        var commands = new CmqCommandSupport(SECRETS, directory, InstantSource.system(), new Random(1));
+        return RootCommand.parser(new QueueCommand(commands), "")
                 .setErr(new PrintWriter(err, true))
                 .setOut(new PrintWriter(new StringWriter()))
                 .execute("list", "--home", home.directory().toString());
     }
 
-    private Home home(int cmqPort) {
-        var installation = new Installation(Path.of("..").toAbsolutePath().normalize());
-        return new ClusterMaker(installation, new FirstCredential(SECRETS, new SecureRandom()), InstantSource.system())
-                .createOne(
-                        directory.resolve("home"), ClusterPlan.ofOne(new Ports(0, Map.of(Port.CMQ, cmqPort)), false));
+    private InstanceDirectory home(int cmqPort) {
+        var installation =
+                new InstallationDirectory(Path.of("..").toAbsolutePath().normalize());
+        return new ClusterInitializer(
+                        installation,
+                        new InitialCredentialProvider(SECRETS, new SecureRandom()),
+                        InstantSource.system())
+                .createSingleNode(
+                        directory.resolve("home"),
+                        ClusterPlan.singleNode(new PortSettings(0, Map.of(Port.CMQ, cmqPort)), false));
     }
 }

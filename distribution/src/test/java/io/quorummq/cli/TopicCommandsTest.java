@@ -4,11 +4,11 @@ package io.quorummq.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorummq.cli.client.CmqCommands;
+import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.topic.PublishCommand;
 import io.quorummq.cli.topic.SubscriptionCommand;
 import io.quorummq.cli.topic.TopicCommand;
-import io.quorummq.cmqclient.CmqServerDouble;
+import io.quorummq.cmqclient.FakeCmqServer;
 import java.io.ByteArrayInputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -30,15 +30,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class TopicCommandsTest {
     private static final Map<String, String> ENVIRONMENT = Map.of(
             "QUORUMMQ_SECRET_ID",
-            CmqServerDouble.CREDENTIAL.secretId(),
+            FakeCmqServer.CREDENTIAL.secretId(),
             "QUORUMMQ_SECRET_KEY",
-            CmqServerDouble.CREDENTIAL.secretKey());
+            FakeCmqServer.CREDENTIAL.secretKey());
     private static final List<String> ENVELOPE =
             List.of("SecretId", "SignatureMethod", "Timestamp", "Nonce", "Signature");
 
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
-    private final CmqServerDouble server = new CmqServerDouble(TopicCommandsTest::answer);
+    private final FakeCmqServer server = new FakeCmqServer(TopicCommandsTest::answer);
 
     @AfterEach
     void close() {
@@ -118,9 +118,9 @@ final class TopicCommandsTest {
     }
 
     private int run(String words) {
-        var commands = new CmqCommands(ENVIRONMENT, Path.of(""), InstantSource.system(), new Random(1));
+        var commands = new CmqCommandSupport(ENVIRONMENT, Path.of(""), InstantSource.system(), new Random(1));
         var piped = new ByteArrayInputStream("piped\n".getBytes(UTF_8));
-        return QuorumMq.commandLine(
+        return RootCommand.commandLine(
                         new TopicCommand(commands),
                         new SubscriptionCommand(commands),
                         new PublishCommand(commands, piped))

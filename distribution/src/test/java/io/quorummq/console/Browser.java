@@ -103,13 +103,15 @@ public final class Browser implements AutoCloseable {
 
     /** Clicks the first link, button or box with the given name. */
     public Browser click(String name) {
-        return soon(() -> front().findElement(By.xpath("." + control(name))).click());
+        return eventually(() ->
+                activeElementRoot().findElement(By.xpath("." + control(name))).click());
     }
 
     /** Clicks the named control in the table row that contains the given text. */
     public Browser click(String row, String name) {
-        return soon(
-                () -> front().findElement(By.xpath(row(row) + control(name))).click());
+        return eventually(() -> activeElementRoot()
+                .findElement(By.xpath(row(row) + control(name)))
+                .click());
     }
 
     /**
@@ -117,7 +119,8 @@ public final class Browser implements AutoCloseable {
      * text.
      */
     public Browser clickFirst(String row, String tag) {
-        return soon(() -> front().findElement(By.xpath(row(row) + "//" + tag)).click());
+        return eventually(() ->
+                activeElementRoot().findElement(By.xpath(row(row) + "//" + tag)).click());
     }
 
     private static String row(String text) {
@@ -130,18 +133,20 @@ public final class Browser implements AutoCloseable {
 
     /** Replaces the contents of the named field. */
     public Browser fill(String name, String text) {
-        return soon(
-                () -> front().findElement(By.name(name)).sendKeys(Keys.chord(Keys.CONTROL, "a"), Keys.DELETE, text));
+        return eventually(() -> activeElementRoot()
+                .findElement(By.name(name))
+                .sendKeys(Keys.chord(Keys.CONTROL, "a"), Keys.DELETE, text));
     }
 
     /** Selects an option in a drop-down list. */
     public Browser choose(String option) {
-        return soon(() -> front().findElement(By.xpath(".//option[starts-with(., '" + option + "')]"))
+        return eventually(() -> activeElementRoot()
+                .findElement(By.xpath(".//option[starts-with(., '" + option + "')]"))
                 .click());
     }
 
     public Browser chooseTenant(String name) {
-        return soon(() -> driver.findElement(By.cssSelector("header option[value=" + name + "]"))
+        return eventually(() -> driver.findElement(By.cssSelector("header option[value=" + name + "]"))
                 .click());
     }
 
@@ -152,31 +157,31 @@ public final class Browser implements AutoCloseable {
     }
 
     /** Waits until all given texts are shown. Runs of whitespace are treated as a single space. */
-    public Browser sees(String... texts) {
-        return soon(() -> assertThat(text()).contains(texts));
+    public Browser awaitText(String... texts) {
+        return eventually(() -> assertThat(text()).contains(texts));
     }
 
-    public Browser seesNo(String... texts) {
-        return soon(() -> assertThat(text()).doesNotContain(texts));
+    public Browser awaitNoText(String... texts) {
+        return eventually(() -> assertThat(text()).doesNotContain(texts));
     }
 
     /** Waits until a JavaScript expression is true. */
-    public Browser holds(String expression) {
-        return soon(() -> assertThat(driver.executeScript("return " + expression))
+    public Browser awaitCondition(String expression) {
+        return eventually(() -> assertThat(driver.executeScript("return " + expression))
                 .as(expression)
                 .isEqualTo(true));
     }
 
     /** Returns the text of the open dialog, or of the page if no dialog is open. */
     public String text() {
-        return front().getDomProperty("innerText").replaceAll("\\s+", " ");
+        return activeElementRoot().getDomProperty("innerText").replaceAll("\\s+", " ");
     }
 
-    private WebElement front() {
+    private WebElement activeElementRoot() {
         return (WebElement) driver.executeScript("return document.querySelector('dialog[open]') ?? document.body");
     }
 
-    private Browser soon(ThrowingRunnable step) {
+    private Browser eventually(ThrowingRunnable step) {
         await().atMost(PATIENCE)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(200))
@@ -187,7 +192,7 @@ public final class Browser implements AutoCloseable {
 
     /** Takes a screenshot, after waiting until the page has loaded and is no wider than the window. */
     public Browser screenshot(String name) throws IOException {
-        seesNo("Loading…").holds("document.documentElement.scrollWidth <= innerWidth");
+        awaitNoText("Loading…").awaitCondition("document.documentElement.scrollWidth <= innerWidth");
         Files.write(
                 Files.createDirectories(SCREENSHOTS).resolve(name + ".png"), driver.getScreenshotAs(OutputType.BYTES));
         return this;

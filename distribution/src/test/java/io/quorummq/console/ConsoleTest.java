@@ -54,7 +54,7 @@ final class ConsoleTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        keyStore = TestKeyStore.make(directory, KEY);
+        keyStore = TestKeyStore.create(directory, KEY);
         node = new TestNode(
                 directory,
                 xml -> xml.replace("<address-settings>", SETTINGS)
@@ -136,8 +136,8 @@ final class ConsoleTest {
 
     @Test
     void hashedKeyAcceptsPasswordButNotHash() throws Exception {
-        var hash =
-                add("hashed", HashedKey.make("pass word", new SecureRandom())).secretKey();
+        var hash = add("hashed", HashedKey.hashPassword("pass word", new SecureRandom()))
+                .secretKey();
 
         assertThat(stranger.logIn("hashed", "pass word").statusCode()).isEqualTo(200);
         assertThat(stranger.logIn("hashed", hash).statusCode()).isEqualTo(401);
@@ -212,9 +212,11 @@ final class ConsoleTest {
     void rejectsNonLoopbackHostButStillServesHealth() throws Exception {
         var rest = " HTTP/1.1\r\nHost: other.example\r\n";
 
-        assertThat(answerTo("GET /console/" + rest)).startsWith("HTTP/1.1 403").contains("'https-port'");
-        assertThat(answerTo("GET https://other.example/console/" + rest)).startsWith("HTTP/1.1 403");
-        assertThat(answerTo("GET /health/live" + rest)).startsWith("HTTP/1.1 200");
+        assertThat(responseTo("GET /console/" + rest))
+                .startsWith("HTTP/1.1 403")
+                .contains("'https-port'");
+        assertThat(responseTo("GET https://other.example/console/" + rest)).startsWith("HTTP/1.1 403");
+        assertThat(responseTo("GET /health/live" + rest)).startsWith("HTTP/1.1 200");
     }
 
     @Test
@@ -240,13 +242,14 @@ final class ConsoleTest {
     void rejectsOversizedAndMalformedBodies() throws Exception {
         var chunked = headOf("LogIn") + "Transfer-Encoding: chunked\r\n";
 
-        assertThat(answerTo(headOf("LogIn") + "Content-Length: 5000\r\n")).startsWith("HTTP/1.1 413");
-        assertThat(answerTo(headOf("PutMessage") + "Content-Length: 2000000\r\n"))
+        assertThat(responseTo(headOf("LogIn") + "Content-Length: 5000\r\n")).startsWith("HTTP/1.1 413");
+        assertThat(responseTo(headOf("PutMessage") + "Content-Length: 2000000\r\n"))
                 .startsWith("HTTP/1.1 413");
-        assertThat(answerTo(chunked, "1400\r\n" + "a".repeat(0x1400) + "\r\n"))
+        assertThat(responseTo(chunked, "1400\r\n" + "a".repeat(0x1400) + "\r\n"))
                 .startsWith("HTTP/1.1 400")
                 .contains("large");
-        assertThat(answerTo(headOf("LogIn") + "Content-Length: 5\r\n", "a=%zz")).startsWith("HTTP/1.1 400");
+        assertThat(responseTo(headOf("LogIn") + "Content-Length: 5\r\n", "a=%zz"))
+                .startsWith("HTTP/1.1 400");
     }
 
     @Test
@@ -256,7 +259,7 @@ final class ConsoleTest {
         try {
             while (admin.status("DescribeSession") != 503) {
                 assertThat(stalled).hasSizeLessThan(200);
-                stalled.add(sending(headOf("PutMessage") + "Content-Length: 100\r\n", "a="));
+                stalled.add(openAndSend(headOf("PutMessage") + "Content-Length: 100\r\n", "a="));
             }
 
             assertThat(other.status("DescribeSession")).isEqualTo(200);
@@ -296,17 +299,17 @@ final class ConsoleTest {
                 + "\r\nCookie: " + admin.cookie() + "\r\nContent-Type: application/x-www-form-urlencoded\r\n";
     }
 
-    private static String answerTo(String head) throws IOException {
-        return answerTo(head, "");
+    private static String responseTo(String head) throws IOException {
+        return responseTo(head, "");
     }
 
-    private static String answerTo(String head, String body) throws IOException {
-        try (var socket = sending(head, body)) {
+    private static String responseTo(String head, String body) throws IOException {
+        try (var socket = openAndSend(head, body)) {
             return new String(socket.getInputStream().readAllBytes(), UTF_8);
         }
     }
 
-    private static Socket sending(String head, String body) throws IOException {
+    private static Socket openAndSend(String head, String body) throws IOException {
         var socket = new Socket(InetAddress.getLoopbackAddress(), node.port(Port.ADMIN));
         socket.getOutputStream().write((head + "Connection: close\r\n\r\n" + body).getBytes(UTF_8));
         return socket;

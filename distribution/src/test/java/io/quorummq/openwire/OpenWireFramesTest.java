@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests the handling of OpenWire frames that arrive before the client has authenticated. */
 final class OpenWireFramesTest {
     @RegisterExtension
-    static final SharedNode NODE = new SharedNode();
+    static final SharedOpenWireNode NODE = new SharedOpenWireNode();
 
     private static final byte[] MAGIC = "ActiveMQ".getBytes(ISO_8859_1);
     private static final int VERSION = 12;
@@ -201,7 +201,7 @@ final class OpenWireFramesTest {
         });
     }
 
-    private static byte[] frame(byte type, Content content) throws IOException {
+    private static byte[] frame(byte type, FrameBodyWriter content) throws IOException {
         var body = new ByteArrayOutputStream();
         content.writeTo(new DataOutputStream(body));
         var bytes = new ByteArrayOutputStream();
@@ -213,7 +213,7 @@ final class OpenWireFramesTest {
     }
 
     @FunctionalInterface
-    private interface Content {
+    private interface FrameBodyWriter {
         void writeTo(DataOutputStream out) throws IOException;
     }
 }

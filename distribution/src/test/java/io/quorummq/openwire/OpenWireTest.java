@@ -27,7 +27,7 @@ final class OpenWireTest {
     private static final long MOMENT = 200;
 
     @RegisterExtension
-    static final SharedNode NODE = new SharedNode();
+    static final SharedOpenWireNode NODE = new SharedOpenWireNode();
 
     private static int names;
 
@@ -73,7 +73,7 @@ final class OpenWireTest {
     void wrongKeyIsRejected() {
         var factory = ClassicClient.at("tcp://127.0.0.1:" + NODE.port());
 
-        assertThatThrownBy(() -> factory.createConnection(SharedNode.CREDENTIAL.secretId(), "wrong")
+        assertThatThrownBy(() -> factory.createConnection(SharedOpenWireNode.CREDENTIAL.secretId(), "wrong")
                         .start())
                 .isInstanceOf(JMSSecurityException.class);
     }

@@ -40,9 +40,9 @@ final class OrderlyStopTest {
             producer.send(session.createTextMessage("fetched ahead"));
             session.commit();
             var consumer = session.createConsumer(queue);
-            assertThat(takesOne(session, consumer)).isTrue();
+            assertThat(receivesAndCommitsOne(session, consumer)).isTrue();
             WHEN_TAKEN_BACK.set(() -> isConfirmed
-                    .completeAsync(() -> takesOne(session, consumer))
+                    .completeAsync(() -> receivesAndCommitsOne(session, consumer))
                     .orTimeout(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
                     .join());
 
@@ -52,7 +52,7 @@ final class OrderlyStopTest {
         assertThat(isConfirmed.get(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)).isFalse();
     }
 
-    private static boolean takesOne(Session session, MessageConsumer consumer) {
+    private static boolean receivesAndCommitsOne(Session session, MessageConsumer consumer) {
         try {
             var message = consumer.receive(PATIENCE_MILLIS);
             session.commit();
@@ -66,11 +66,12 @@ final class OrderlyStopTest {
         return TestNode.withOpenWire(xml)
                 .replace(
                         "</broker-plugins>",
-                        "<broker-plugin class-name='" + TakingBack.class.getName() + "'/></broker-plugins>");
+                        "<broker-plugin class-name='" + ShutdownBlockingPlugin.class.getName()
+                                + "'/></broker-plugins>");
     }
 
     /** A plugin that blocks the stopping engine after it has closed the sessions of a connection. */
-    public static final class TakingBack implements ActiveMQServerPlugin {
+    public static final class ShutdownBlockingPlugin implements ActiveMQServerPlugin {
         @Override
         public void afterCreateSession(ServerSession session) {
             session.getRemotingConnection()

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests that OpenWire messages that are unsafe to decode are rejected while their connection stays open. */
 final class UnsafeOpenWireMessagesTest {
     @RegisterExtension
-    static final SharedNode NODE = new SharedNode();
+    static final SharedOpenWireNode NODE = new SharedOpenWireNode();
 
     @Test
     void deeplyNestedOrTooManyValuesAreRejected() throws Exception {

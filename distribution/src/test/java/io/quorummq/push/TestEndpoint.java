@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.quorummq.core.thread.DaemonThreads;
+import io.quorummq.core.thread.DaemonThreadFactory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -34,7 +34,7 @@ public final class TestEndpoint implements AutoCloseable {
     public final List<Post> posts = new CopyOnWriteArrayList<>();
     final Map<String, String> responseHeaders = new ConcurrentHashMap<>();
 
-    private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("endpoint"));
+    private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreadFactory("endpoint"));
     private final HttpServer server;
 
     /**

@@ -4,8 +4,8 @@ package io.quorummq.queues;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.Main;
-import io.quorummq.core.queue.Attribute;
-import io.quorummq.rest.action.Actions;
+import io.quorummq.core.queue.QueueAttribute;
+import io.quorummq.rest.action.ActionRegistry;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -22,9 +22,9 @@ import picocli.CommandLine;
  */
 final class EveryActionOnEveryQueueTest {
     private static final List<String> STEPS = Stream.concat(
-                    ActionTable.ACTIONS.stream(), Stream.of(ActionTable.OF_THE_NODE))
+                    ActionMatrix.ACTIONS.stream(), Stream.of(ActionMatrix.OF_THE_NODE))
             .flatMap(action -> action.steps().stream())
-            .map(Action.Step::words)
+            .map(MatrixAction.Step::words)
             .toList();
 
     @TempDir
@@ -34,7 +34,7 @@ final class EveryActionOnEveryQueueTest {
     @Tag("slow")
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void actionsHaveNoUnintendedEffects() throws Exception {
-        assertThat(new TableRun(ActionTable.cells()).in(directory)).isEmpty();
+        assertThat(new MatrixRunner(ActionMatrix.cells()).runIn(directory)).isEmpty();
     }
 
     @Test
@@ -42,7 +42,7 @@ final class EveryActionOnEveryQueueTest {
         assertThat(commands(Main.commandLine(), ""))
                 .allSatisfy(command -> assertThat(
                                 STEPS.stream().anyMatch(step -> (step + " ").startsWith(command + " "))
-                                        || ActionTable.OTHER_COMMANDS.containsKey(command))
+                                        || ActionMatrix.OTHER_COMMANDS.containsKey(command))
                         .as(command)
                         .isTrue());
     }
@@ -58,14 +58,14 @@ final class EveryActionOnEveryQueueTest {
 
     @Test
     void everyAttributeIsCovered() {
-        assertThat(Attribute.values())
+        assertThat(QueueAttribute.values())
                 .allSatisfy(attribute -> assertThat(STEPS)
                         .anyMatch(step -> step.startsWith("queue set QUEUE " + attribute.parameter() + "=")));
     }
 
     @Test
     void everyCmqActionIsCovered() {
-        var actions = new Actions(List.of());
+        var actions = new ActionRegistry(List.of());
 
         // The actions of API 3.0 are the same actions under other names.
         assertThat(actions.names())

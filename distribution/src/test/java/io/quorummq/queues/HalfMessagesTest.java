@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.queues;
 
-import static io.quorummq.queues.SharedNode.PATIENCE;
+import static io.quorummq.queues.SharedTenantNode.PATIENCE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,8 +9,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorummq.config.Port;
 import io.quorummq.core.credential.SignatureMethod;
-import io.quorummq.queues.SharedNode.Jms;
-import io.quorummq.queues.SharedNode.User;
+import io.quorummq.queues.SharedTenantNode.Jms;
+import io.quorummq.queues.SharedTenantNode.User;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a half message is not delivered before its producer commits it, and is delivered once afterwards. */
 @Tag("slow")
-final class HalfMessagesTest extends OnSharedNode {
+final class HalfMessagesTest extends SharedNodeTestBase {
     private User withQueue(String attributes) {
         var user = shared.tenant("");
         user.call("CreateQueue queueName=q transaction=1 " + attributes);
@@ -140,7 +140,7 @@ final class HalfMessagesTest extends OnSharedNode {
         var user = withQueue("firstQueryInterval=1");
         prepare(user, "x");
         var signature = Base64.getEncoder()
-                .encodeToString(SignatureMethod.HMAC_SHA1.mac(SharedNode.KEY.getBytes(ISO_8859_1), user.id));
+                .encodeToString(SignatureMethod.HMAC_SHA1.mac(SharedTenantNode.KEY.getBytes(ISO_8859_1), user.id));
         var login = "\10\1\20\374\7" + field("\272\14", field("\12", user.id) + field("\22", signature));
         var confirmOfAnother = "\10\2\20\221\10" + field("\352\15", field("\12", "q") + field("\22", "\10\1\20\1"));
 

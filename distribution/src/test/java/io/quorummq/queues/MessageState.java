@@ -14,12 +14,12 @@ enum MessageState {
     /** Prefetched by a JMS consumer whose application has not seen any of them. */
     FETCHED_AHEAD {
         @Override
-        Held hold(Clients clients, Cell cell) throws JMSException {
-            var session = cell.origin().jms(clients).sessionApart(Session.CLIENT_ACKNOWLEDGE);
+        HeldMessages hold(MatrixClients clients, MatrixCase cell) throws JMSException {
+            var session = cell.origin().jms(clients).isolatedSession(Session.CLIENT_ACKNOWLEDGE);
             session.createConsumer(session.createQueue(cell.queue()));
             await().atMost(PATIENCE)
-                    .until(() -> heldBack(clients, cell) == cell.sent().size());
-            return Held.UNTIL_THE_NODE_STOPS;
+                    .until(() -> inactiveCount(clients, cell) == cell.sent().size());
+            return HeldMessages.UNTIL_THE_NODE_STOPS;
         }
 
         @Override
@@ -31,14 +31,14 @@ enum MessageState {
     /** Received over CMQ and not deleted. */
     LEASED {
         @Override
-        Held hold(Clients clients, Cell cell) {
+        HeldMessages hold(MatrixClients clients, MatrixCase cell) {
             await().atMost(PATIENCE).until(() -> {
                 clients.cmq()
                         .batchReceiveMessage(cell.queue(), BATCH, Duration.ZERO)
                         .join();
-                return heldBack(clients, cell) == cell.sent().size();
+                return inactiveCount(clients, cell) == cell.sent().size();
             });
-            return Held.UNTIL_THE_NODE_STOPS;
+            return HeldMessages.UNTIL_THE_NODE_STOPS;
         }
 
         @Override
@@ -49,14 +49,14 @@ enum MessageState {
     /** Received in an open JMS transaction. */
     IN_TRANSACTION {
         @Override
-        Held hold(Clients clients, Cell cell) throws JMSException {
-            var session = cell.origin().jms(clients).sessionApart(Session.SESSION_TRANSACTED);
+        HeldMessages hold(MatrixClients clients, MatrixCase cell) throws JMSException {
+            var session = cell.origin().jms(clients).isolatedSession(Session.SESSION_TRANSACTED);
             var consumer = session.createConsumer(session.createQueue(cell.queue()));
             for (var text : cell.sent()) {
                 assertThat(consumer.receive(PATIENCE.toMillis()).getBody(String.class))
                         .isEqualTo(text);
             }
-            return Held.UNTIL_THE_NODE_STOPS;
+            return HeldMessages.UNTIL_THE_NODE_STOPS;
         }
 
         @Override
@@ -67,9 +67,9 @@ enum MessageState {
     /** Sent in a JMS transaction that is committed after the action. */
     UNCOMMITTED {
         @Override
-        Held sendAndHold(Clients clients, Cell cell) throws JMSException {
-            var session = cell.origin().jms(clients).sessionApart(Session.SESSION_TRANSACTED);
-            Clients.send(session, session.createQueue(cell.queue()), Duration.ZERO, this, cell.sent());
+        HeldMessages sendAndHold(MatrixClients clients, MatrixCase cell) throws JMSException {
+            var session = cell.origin().jms(clients).isolatedSession(Session.SESSION_TRANSACTED);
+            MatrixClients.send(session, session.createQueue(cell.queue()), Duration.ZERO, this, cell.sent());
             return () -> {
                 try {
                     session.commit();
@@ -109,30 +109,31 @@ enum MessageState {
 
     /** The messages that a client holds while an action is performed on their queue. */
     @FunctionalInterface
-    interface Held {
-        Held UNTIL_THE_NODE_STOPS = () -> true;
+    interface HeldMessages {
+        HeldMessages UNTIL_THE_NODE_STOPS = () -> true;
 
         /** Ends the hold after the action, and returns whether the client's messages were confirmed as stored. */
         boolean end();
     }
 
     /** Sends the messages of the case and puts them into this state. */
-    Held sendAndHold(Clients clients, Cell cell) throws JMSException {
-        if (cell.origin() == Origin.CMQ && timeToLive().isZero()) {
+    HeldMessages sendAndHold(MatrixClients clients, MatrixCase cell) throws JMSException {
+        if (cell.origin() == QueueOrigin.CMQ && timeToLive().isZero()) {
             for (var text : cell.sent()) {
                 clients.cmq().sendMessage(cell.queue(), text, delay()).join();
             }
         } else {
             try (var session = cell.origin().jms(clients).session()) {
-                Clients.send(session, session.createQueue(cell.queue()), clients.delay(delay()), this, cell.sent());
+                MatrixClients.send(
+                        session, session.createQueue(cell.queue()), clients.delay(delay()), this, cell.sent());
             }
         }
         return hold(clients, cell);
     }
 
     /** Makes a client take the messages that were sent. */
-    Held hold(Clients clients, Cell cell) throws JMSException {
-        return Held.UNTIL_THE_NODE_STOPS;
+    HeldMessages hold(MatrixClients clients, MatrixCase cell) throws JMSException {
+        return HeldMessages.UNTIL_THE_NODE_STOPS;
     }
 
     String body(String text) {
@@ -148,7 +149,7 @@ enum MessageState {
     }
 
     /** Returns whether messages in this state are available to a new consumer. */
-    boolean isFree() {
+    boolean isAvailable() {
         return switch (this) {
             case WAITING, PAGED, LARGE, EXPIRING, TEN_DAYS_OLD -> true;
             default -> false;
@@ -163,7 +164,7 @@ enum MessageState {
         return 1;
     }
 
-    private static long heldBack(Clients clients, Cell cell) {
+    private static long inactiveCount(MatrixClients clients, MatrixCase cell) {
         return clients.cmq().queueAttributes(cell.queue()).join().inactiveMessages();
     }
 }

@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 
 /** A CMQ request written as one line: the action, followed by its parameters as NAME=VALUE. */
 record RequestLine(String text) {
-    CmqReply by(CmqClient cmq) {
+    CmqReply sendWith(CmqClient cmq) {
         var words = List.of(text.split(" "));
         return cmq.call(
                         words.get(0),

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.config.Port;
-import io.quorummq.queues.SharedNode.Jms;
+import io.quorummq.queues.SharedTenantNode.Jms;
 import jakarta.jms.ResourceAllocationException;
 import jakarta.jms.Session;
 import java.net.URI;
@@ -37,7 +37,7 @@ final class ResourceLimitsTest {
 
     @Test
     void everyErrorNamesItsLimit(@TempDir Path directory) throws Exception {
-        try (var shared = new SharedNode(directory, xml -> xml.replace("QueuePlugin\"/>", PLUGIN))) {
+        try (var shared = new SharedTenantNode(directory, xml -> xml.replace("QueuePlugin\"/>", PLUGIN))) {
             var user = shared.user("default", "");
             var connection = user.connect(Jms.OPENWIRE);
             connection.start();
@@ -61,7 +61,7 @@ final class ResourceLimitsTest {
             assertThatThrownBy(session::commit).hasMessageContaining("(transaction-bytes-max=20000");
             producer.send(session.createTextMessage("committed"));
             session.commit();
-            assertThat(SharedNode.text(consumer)).isEqualTo("committed");
+            assertThat(SharedTenantNode.text(consumer)).isEqualTo("committed");
 
             var created = 0;
             while (user.outcome("CreateQueue queueName=q" + created).equals("ok")) {
@@ -69,7 +69,7 @@ final class ResourceLimitsTest {
             }
             assertThat(user.outcome("CreateQueue queueName=one-more")).isEqualTo("4450/10220");
             assertThatThrownBy(() -> user.call("CreateTopic topicName=news")).hasMessageContaining("(queues-max=10");
-            assertThat(shared.refusalOf("queue create one-more")).contains("(queues-max=10");
+            assertThat(shared.errorOf("queue create one-more")).contains("(queues-max=10");
             assertThat(metrics(shared))
                     .contains(
                             "quorummq_limit_used{limit=\"queues-max\"} 10.0",
@@ -92,7 +92,7 @@ final class ResourceLimitsTest {
                 .hasMessageContaining(setting);
     }
 
-    private static String metrics(SharedNode shared) throws Exception {
+    private static String metrics(SharedTenantNode shared) throws Exception {
         var uri = URI.create("http://127.0.0.1:" + shared.node.port(Port.ADMIN) + "/metrics");
         return HttpClient.newHttpClient()
                 .send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString())

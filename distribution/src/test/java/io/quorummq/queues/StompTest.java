@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.queues;
 
+import static io.quorummq.queues.StompTestClient.ackHeaders;
 import static io.quorummq.queues.StompTestClient.frame;
-import static io.quorummq.queues.StompTestClient.naming;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.config.Port;
@@ -27,8 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * directory.
  */
 final class StompTest {
-    private static SharedNode shared;
-    private static SharedNode.User user;
+    private static SharedTenantNode shared;
+    private static SharedTenantNode.User user;
 
     private final List<StompTestClient> clients = new ArrayList<>();
     private final String name = "s" + UUID.randomUUID().toString().substring(0, 8);
@@ -38,7 +38,7 @@ final class StompTest {
     /** Starts the node. The AMQP port represents an existing configuration, which has no prefixes. */
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
-        shared = new SharedNode(directory, xml -> xml.replace("protocols=AMQP;", "protocols=AMQP,STOMP;"));
+        shared = new SharedTenantNode(directory, xml -> xml.replace("protocols=AMQP;", "protocols=AMQP,STOMP;"));
         user = shared.user("default", "");
     }
 
@@ -61,7 +61,7 @@ final class StompTest {
         return client;
     }
 
-    private StompTestClient connect(Port port, SharedNode.User as, String version) throws Exception {
+    private StompTestClient connect(Port port, SharedTenantNode.User as, String version) throws Exception {
         var client = open(port);
         assertThat(client.connect(as.id, version, "client-id:" + name + "app").getAction())
                 .isEqualTo("CONNECTED");
@@ -100,7 +100,7 @@ final class StompTest {
         var client = subscribed(queue + " ack:" + mode);
         client.send(queue, "a", "b", "c");
 
-        client.confirm("ACK" + naming(client.receive(3).get(1)));
+        client.confirm("ACK" + ackHeaders(client.receive(3).get(1)));
         client.confirm("UNSUBSCRIBE id:1");
 
         assertThat(drain(queue)).containsExactly(left.split(" "));
@@ -113,7 +113,7 @@ final class StompTest {
         client.confirm("SUBSCRIBE id:1 ack:" + mode + " " + queue);
         client.send(queue, "a", "b", "c");
 
-        client.confirm("NACK" + naming(client.receive(3).get(1)));
+        client.confirm("NACK" + ackHeaders(client.receive(3).get(1)));
 
         for (var body : redelivered.split(" ", -1)) {
             var message = client.receive();
@@ -136,7 +136,7 @@ final class StompTest {
         client.send(queue, "poison");
 
         for (var attempt = 0; attempt < 3; attempt++) {
-            client.confirm("NACK" + naming(client.receive()));
+            client.confirm("NACK" + ackHeaders(client.receive()));
         }
 
         assertThat(subscribed(queue + "-dead").bodies(1)).containsExactly("poison");
@@ -153,7 +153,7 @@ final class StompTest {
         var client = subscribed(queue + " ack:client-individual");
         client.send(queue, "input");
         client.confirm("BEGIN transaction:t");
-        client.confirm(settle + " transaction:t" + naming(client.receive()));
+        client.confirm(settle + " transaction:t" + ackHeaders(client.receive()));
         client.send(queue + "-out transaction:t", "output");
 
         client.confirm(end + " transaction:t");
@@ -172,7 +172,7 @@ final class StompTest {
         client.send(queue, "a", "b", "c");
         client.confirm("BEGIN transaction:t");
         for (var i = 0; i < 3; i++) {
-            client.confirm("ACK transaction:t" + naming(client.receive()));
+            client.confirm("ACK transaction:t" + ackHeaders(client.receive()));
         }
 
         client.close();
@@ -212,9 +212,9 @@ final class StompTest {
         consumer.send(queue + "-in", "acked", "uncommitted", "nacked", "unsettled");
         var received = consumer.receive(4);
         consumer.confirm("BEGIN transaction:open");
-        consumer.confirm("ACK" + naming(received.get(0)));
-        consumer.confirm("ACK transaction:open" + naming(received.get(1)));
-        consumer.confirm("NACK" + naming(received.get(2)));
+        consumer.confirm("ACK" + ackHeaders(received.get(0)));
+        consumer.confirm("ACK transaction:open" + ackHeaders(received.get(1)));
+        consumer.confirm("NACK" + ackHeaders(received.get(2)));
         var producer = connect();
 
         producer.writeRaw(
@@ -262,15 +262,15 @@ final class StompTest {
 
     @Test
     void prefixesApplyOnlyToStompOnAnAcceptorThatEnablesThem() throws Exception {
-        var jms = user.session(SharedNode.Jms.AMQP);
+        var jms = user.session(SharedTenantNode.Jms.AMQP);
         var literal = jms.createConsumer(jms.createQueue("/queue/" + name));
         var plain = jms.createConsumer(jms.createQueue(name));
 
         connect(Port.AMQP, user, "1.2").send(queue, "without prefixes");
         connect().send(queue, "with prefixes");
 
-        assertThat(SharedNode.text(literal)).isEqualTo("without prefixes");
-        assertThat(SharedNode.text(plain)).isEqualTo("with prefixes");
+        assertThat(SharedTenantNode.text(literal)).isEqualTo("without prefixes");
+        assertThat(SharedTenantNode.text(plain)).isEqualTo("with prefixes");
     }
 
     @Test
@@ -337,8 +337,8 @@ final class StompTest {
         var client = subscribed(queue + "-replies");
         client.send(queue + " reply-to:/queue/" + name + "-replies", "question");
 
-        var jms = user.session(SharedNode.Jms.CORE);
-        var request = jms.createConsumer(jms.createQueue(name)).receive(SharedNode.PATIENCE);
+        var jms = user.session(SharedTenantNode.Jms.CORE);
+        var request = jms.createConsumer(jms.createQueue(name)).receive(SharedTenantNode.PATIENCE);
         var answer = jms.createTextMessage("answer");
         answer.setJMSReplyTo(jms.createTopic("news"));
         jms.createProducer(request.getJMSReplyTo()).send(answer);
@@ -354,7 +354,7 @@ final class StompTest {
         user.call("CreateTopic topicName=" + name + "-t");
         user.call("Subscribe topicName=%1$s-t subscriptionName=s protocol=queue endpoint=%1$s".formatted(name));
         user.call("PublishMessage msgBody=copy topicName=" + name + "-t");
-        var jms = user.session(SharedNode.Jms.CORE);
+        var jms = user.session(SharedTenantNode.Jms.CORE);
         var map = jms.createMapMessage();
         map.setInt("count", 1);
         map.setJMSCorrelationIDAsBytes(new byte[] {1, 2, 3});

@@ -26,7 +26,7 @@ public final class StompTestClient implements AutoCloseable {
 
     /** Sends a CONNECT frame and returns the broker's response. */
     StompFrame connect(String user, String version, String headers) throws Exception {
-        return connect(new Credential(user, SharedNode.KEY), version, headers);
+        return connect(new Credential(user, SharedTenantNode.KEY), version, headers);
     }
 
     /** Returns the broker's response. */
@@ -99,7 +99,7 @@ public final class StompTestClient implements AutoCloseable {
     }
 
     /** Returns the headers with which an ACK or NACK frame identifies this message. */
-    public static String naming(StompFrame message) {
+    public static String ackHeaders(StompFrame message) {
         var headers = message.getHeaders();
         return headers.containsKey("ack")
                 ? " id:" + headers.get("ack")
@@ -107,7 +107,7 @@ public final class StompTestClient implements AutoCloseable {
     }
 
     private StompFrame next() throws Exception {
-        return connection.receive(SharedNode.PATIENCE);
+        return connection.receive(SharedTenantNode.PATIENCE);
     }
 
     @Override

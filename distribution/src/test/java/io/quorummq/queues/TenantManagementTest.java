@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.queues;
 
-import static io.quorummq.queues.SharedNode.text;
+import static io.quorummq.queues.SharedTenantNode.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.queues.SharedNode.Jms;
+import io.quorummq.queues.SharedTenantNode.Jms;
 import jakarta.jms.Session;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the management of a tenant's dead letters, clients and definitions, and the deletion of a tenant. */
 @Tag("slow")
-final class TenantManagementTest extends OnSharedNode {
+final class TenantManagementTest extends SharedNodeTestBase {
     @Test
     void deadLettersStayWithTheirTenant() throws Exception {
         var owner = shared.tenant("");
@@ -81,14 +81,14 @@ final class TenantManagementTest extends OnSharedNode {
     @Test
     void tenantCannotClaimExistingAddressAndIsDeletedOnlyWhenEmpty() {
         shared.user("default", "").call("DeclareQueue queueName=EU.sales");
-        assertThat(shared.refusalOf("tenant create eu")).contains("EU.sales");
-        assertThat(shared.refusalOf("tenant create activemq")).contains("any name except");
-        assertThat(shared.refusalOf("credential add --tenant nobody")).contains("there is no tenant nobody");
+        assertThat(shared.errorOf("tenant create eu")).contains("EU.sales");
+        assertThat(shared.errorOf("tenant create activemq")).contains("any name except");
+        assertThat(shared.errorOf("credential add --tenant nobody")).contains("there is no tenant nobody");
         var user = shared.tenant("");
         user.call("CreateQueue queueName=q");
-        assertThat(shared.refusalOf("tenant delete " + user.tenant)).contains(user.id);
+        assertThat(shared.errorOf("tenant delete " + user.tenant)).contains(user.id);
         shared.command("credential remove " + user.id);
-        assertThat(shared.refusalOf("tenant delete " + user.tenant)).contains("1 queues");
+        assertThat(shared.errorOf("tenant delete " + user.tenant)).contains("1 queues");
         shared.command("queue delete q --tenant " + user.tenant);
         shared.command("tenant delete " + user.tenant);
         shared.node.restartAfter(Duration.ZERO);

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.config.Port;
-import io.quorummq.queues.SharedNode.User;
+import io.quorummq.queues.SharedTenantNode.User;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -24,7 +24,7 @@ final class TenantMetricsTest {
 
     @Test
     void tenantSeesOwnMetricsAndOperatorSeesAll(@TempDir Path directory) throws Exception {
-        try (var shared = new SharedNode(directory, xml -> xml)) {
+        try (var shared = new SharedTenantNode(directory, xml -> xml)) {
             var first = shared.tenant("maxQueues=7");
             var second = shared.tenant("");
             var operator = shared.user("default", "");
@@ -53,7 +53,7 @@ final class TenantMetricsTest {
 
     @Test
     void metricsRequireLoginWhenPublicMetricsAreDisabled(@TempDir Path directory) throws Exception {
-        try (var shared = new SharedNode(
+        try (var shared = new SharedTenantNode(
                 directory,
                 xml -> xml.replace(ADMIN_PLUGIN, ADMIN_PLUGIN + "<property key='public-metrics' value='false'/>"))) {
             var user = shared.tenant("");
@@ -80,14 +80,15 @@ final class TenantMetricsTest {
     }
 
     private static String basic(User user) {
-        return basic(user.id + ":" + SharedNode.KEY);
+        return basic(user.id + ":" + SharedTenantNode.KEY);
     }
 
     private static String basic(String login) {
         return "Basic " + Base64.getEncoder().encodeToString(login.getBytes(UTF_8));
     }
 
-    private static HttpResponse<String> get(SharedNode shared, String path, String authorization) throws Exception {
+    private static HttpResponse<String> get(SharedTenantNode shared, String path, String authorization)
+            throws Exception {
         var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + shared.node.port(Port.ADMIN) + path));
         if (!authorization.isEmpty()) {
             request.header("Authorization", authorization);

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.queues;
 
-import static io.quorummq.queues.SharedNode.PATIENCE;
+import static io.quorummq.queues.SharedTenantNode.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorummq.config.Port;
-import io.quorummq.queues.SharedNode.Jms;
+import io.quorummq.queues.SharedTenantNode.Jms;
 import jakarta.jms.JMSException;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that roles apply within a tenant and grant nothing in other tenants. */
 @Tag("slow")
-final class TenantRolesTest extends OnSharedNode {
+final class TenantRolesTest extends SharedNodeTestBase {
     @Test
     void wildcardRoleIsLimitedToItsTenant() throws Exception {
         shared.command("tenant create acme");
@@ -36,7 +36,7 @@ final class TenantRolesTest extends OnSharedNode {
         assertThat(application.outcome("ListQueue tenant=acme")).isEqualTo("4000/10461");
         try (var locator = ActiveMQClient.createServerLocator("tcp://127.0.0.1:" + shared.node.port(Port.CORE));
                 var factory = locator.createSessionFactory();
-                var core = factory.createSession(application.id, SharedNode.KEY, false, true, true, false, 0)) {
+                var core = factory.createSession(application.id, SharedTenantNode.KEY, false, true, true, false, 0)) {
             assertThat(core.queueQuery(SimpleString.of("acme.orders")).isExists())
                     .isFalse();
             assertThat(core.addressQuery(SimpleString.of("acme.orders")).getQueueNames())

@@ -5,16 +5,16 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqClientSettings;
-import io.quorummq.config.ClusterMaker;
+import io.quorummq.config.ClusterInitializer;
 import io.quorummq.config.ClusterPlan;
-import io.quorummq.config.FirstCredential;
-import io.quorummq.config.Home;
-import io.quorummq.config.Installation;
+import io.quorummq.config.InitialCredentialProvider;
+import io.quorummq.config.InstallationDirectory;
+import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.Port;
-import io.quorummq.config.Ports;
+import io.quorummq.config.PortSettings;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.node.Node;
-import io.quorummq.torture.cluster.FreePorts;
+import io.quorummq.torture.cluster.FreePortFinder;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -45,7 +45,7 @@ public final class TestNode implements AutoCloseable, InstantSource {
             .boxed()
             .collect(Collectors.toCollection(HashSet::new));
 
-    private final Home home;
+    private final InstanceDirectory home;
     private final SecureRandom random = new SecureRandom();
     private final int portOffset;
     private volatile Duration ahead = Duration.ZERO;
@@ -56,16 +56,18 @@ public final class TestNode implements AutoCloseable, InstantSource {
         portOffset = claimPorts(random);
         var credential =
                 Map.of("QUORUMMQ_SECRET_ID", CREDENTIAL.secretId(), "QUORUMMQ_SECRET_KEY", CREDENTIAL.secretKey());
-        var installation = new Installation(Path.of("..").toAbsolutePath().normalize());
-        home = new ClusterMaker(installation, new FirstCredential(credential, random), this)
-                .createOne(directory.resolve("home"), ClusterPlan.ofOne(Ports.movedBy(portOffset), false));
+        var installation =
+                new InstallationDirectory(Path.of("..").toAbsolutePath().normalize());
+        home = new ClusterInitializer(installation, new InitialCredentialProvider(credential, random), this)
+                .createSingleNode(
+                        directory.resolve("home"), ClusterPlan.singleNode(PortSettings.withOffset(portOffset), false));
         Files.writeString(home.brokerXml(), brokerXml.apply(Files.readString(home.brokerXml())));
-        node = started();
+        node = startNode();
     }
 
     private static synchronized int claimPorts(SecureRandom random) throws IOException {
         while (true) {
-            var offset = FreePorts.offset(1, random);
+            var offset = FreePortFinder.offset(1, random);
             if (portsAt(offset).noneMatch(CLAIMED_PORTS::contains)) {
                 portsAt(offset).forEach(CLAIMED_PORTS::add);
                 return offset;
@@ -74,10 +76,10 @@ public final class TestNode implements AutoCloseable, InstantSource {
     }
 
     private static IntStream portsAt(int offset) {
-        return Arrays.stream(Port.values()).mapToInt(port -> port.usual() + offset);
+        return Arrays.stream(Port.values()).mapToInt(port -> port.defaultNumber() + offset);
     }
 
-    private Node started() {
+    private Node startNode() {
         var made = new Node(home, this, random);
         made.start();
         await().atMost(Duration.ofMinutes(1)).until(made::isReady);
@@ -88,7 +90,7 @@ public final class TestNode implements AutoCloseable, InstantSource {
     public void restartAfter(Duration time) {
         node.close();
         ahead = ahead.plus(time);
-        node = started();
+        node = startNode();
     }
 
     /** Returns the current time on the node's clock. */
@@ -102,7 +104,7 @@ public final class TestNode implements AutoCloseable, InstantSource {
         return ahead;
     }
 
-    public Home home() {
+    public InstanceDirectory home() {
         return home;
     }
 
@@ -123,7 +125,7 @@ public final class TestNode implements AutoCloseable, InstantSource {
     }
 
     public int port(Port port) {
-        return port.usual() + portOffset;
+        return port.defaultNumber() + portOffset;
     }
 
     @Override

@@ -7,8 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.opentelemetry.proto.collector.trace.v1.ExportTraceServiceRequest;
 import io.opentelemetry.proto.trace.v1.Span;
-import io.quorummq.cli.QuorumMq;
-import io.quorummq.cli.client.CmqCommands;
+import io.quorummq.cli.RootCommand;
+import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.queue.TraceCommand;
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqReply;
@@ -188,19 +188,19 @@ final class TraceTest {
     void commandReportsDisabledTraceAndShowsEnabledOne() {
         call("CreateQueue queueName=shown");
         send("shown");
-        assertThat(type("trace shown")).contains("quorummq queue set shown trace=1");
+        assertThat(runCommand("trace shown")).contains("quorummq queue set shown trace=1");
 
         call("SetQueueAttributes queueName=shown trace=1");
         var id = send("shown");
         awaitStages("queueName=shown", "produced stored");
 
-        assertThat(type("trace shown --from -5m").lines())
+        assertThat(runCommand("trace shown --from -5m").lines())
                 .hasSize(2)
                 .first()
                 .asString()
                 .matches("20\\S+Z  produced +" + id + "  " + USER + " by CMQ");
-        assertThat(type("trace shown --json " + id)).contains("\"stage\":\"stored\"");
-        assertThat(type("trace shown --to -5m")).isEqualToIgnoringNewLines("no events");
+        assertThat(runCommand("trace shown --json " + id)).contains("\"stage\":\"stored\"");
+        assertThat(runCommand("trace shown --to -5m")).isEqualToIgnoringNewLines("no events");
     }
 
     @Test
@@ -268,10 +268,10 @@ final class TraceTest {
         return connection;
     }
 
-    private String type(String line) {
+    private String runCommand(String line) {
         var said = new StringWriter();
         var home = node.home().directory();
-        var code = QuorumMq.commandLine(new TraceCommand(new CmqCommands(Map.of(), home, node, new Random())))
+        var code = RootCommand.commandLine(new TraceCommand(new CmqCommandSupport(Map.of(), home, node, new Random())))
                 .setOut(new PrintWriter(said))
                 .setErr(new PrintWriter(said))
                 .execute((line + " --home " + home).split(" "));
@@ -318,6 +318,6 @@ final class TraceTest {
     }
 
     private CmqReply call(String request) {
-        return new RequestLine(request).by(cmq);
+        return new RequestLine(request).sendWith(cmq);
     }
 }

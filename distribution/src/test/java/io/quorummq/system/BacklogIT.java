@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.config.Port;
-import io.quorummq.torture.Baseline;
+import io.quorummq.torture.ResourceBaseline;
 import io.quorummq.torture.cluster.LocalCluster;
-import io.quorummq.torture.cluster.Outcome;
+import io.quorummq.torture.cluster.NodeCommandResult;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -37,24 +37,24 @@ final class BacklogIT {
     void backlogLargerThanHeapIsDrainedOnceAndFreesDiskAndHeap(@TempDir Path directory) throws Exception {
         TestCluster.in(directory, HEAP).use(cluster -> {
             cluster.startAll();
-            cluster.awaitWhole(TestCluster.PATIENCE);
+            cluster.awaitHealthy(TestCluster.PATIENCE);
             load(cluster, MESSAGES / 20);
-            var before = Baseline.of(cluster.nodes());
+            var before = ResourceBaseline.of(cluster.nodes());
 
             load(cluster, MESSAGES);
 
             await().atMost(BACK_MAX)
                     .pollInterval(Duration.ofSeconds(1))
-                    .untilAsserted(() -> assertThat(before.excess(Baseline.of(cluster.nodes())))
+                    .untilAsserted(() -> assertThat(before.excess(ResourceBaseline.of(cluster.nodes())))
                             .isEmpty());
             LOG.info(
                     "{} messages of {} bytes; before: {}; after: {}",
                     MESSAGES,
                     BYTES,
                     before,
-                    Baseline.of(cluster.nodes()));
-            cluster.awaitWhole(TestCluster.PATIENCE);
-            assertThat(cluster.nodes().get(0).command("cluster", "verify")).matches(Outcome::isDone);
+                    ResourceBaseline.of(cluster.nodes()));
+            cluster.awaitHealthy(TestCluster.PATIENCE);
+            assertThat(cluster.nodes().get(0).command("cluster", "verify")).matches(NodeCommandResult::isSuccess);
         });
     }
 
@@ -77,6 +77,6 @@ final class BacklogIT {
                 "--ack-every=50",
                 "--drain",
                 "--quiet=30");
-        assertThat(outcome).matches(Outcome::isDone);
+        assertThat(outcome).matches(NodeCommandResult::isSuccess);
     }
 }

@@ -4,12 +4,12 @@ package io.quorummq.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.endpoints.Access;
+import io.quorummq.endpoints.ClusterEndpoints;
 import io.quorummq.torture.cluster.LocalCluster;
-import io.quorummq.torture.cluster.Outcome;
-import io.quorummq.torture.history.History;
-import io.quorummq.torture.load.Load;
+import io.quorummq.torture.cluster.NodeCommandResult;
+import io.quorummq.torture.history.ClientHistory;
 import io.quorummq.torture.load.LoadSettings;
+import io.quorummq.torture.load.TortureLoad;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -27,7 +27,7 @@ final class BackupIT {
     private static final LoadSettings SETTINGS = LoadSettings.of(500, 200).withDelaysTo(10);
     private static final Duration DRAIN_MAX = Duration.ofMinutes(3);
 
-    private final History history = new History(System::nanoTime);
+    private final ClientHistory history = new ClientHistory(System::nanoTime);
 
     @Test
     @Timeout(value = 6, unit = TimeUnit.MINUTES)
@@ -40,19 +40,19 @@ final class BackupIT {
 
             TestCluster.in(directory.resolve("second")).use(second -> {
                 for (var node : second.nodes()) {
-                    assertThat(node.command("restore", backup.toString())).matches(Outcome::isDone);
+                    assertThat(node.command("restore", backup.toString())).matches(NodeCommandResult::isSuccess);
                 }
                 start(second);
                 drain(second, first.access());
-                history.verdict().requireSound();
-                assertThat(second.nodes().get(0).command("cluster", "verify")).matches(Outcome::isDone);
+                history.check().requireValid();
+                assertThat(second.nodes().get(0).command("cluster", "verify")).matches(NodeCommandResult::isSuccess);
             });
         }
     }
 
     private static void start(LocalCluster cluster) throws Exception {
         cluster.startAll();
-        cluster.awaitWhole(TestCluster.PATIENCE);
+        cluster.awaitHealthy(TestCluster.PATIENCE);
     }
 
     private void backUpUnderLoad(LocalCluster cluster, Path backup) throws Exception {
@@ -62,9 +62,9 @@ final class BackupIT {
             awaitAcknowledgements(ACKNOWLEDGEMENTS);
             history.restored(history.now());
             assertThat(cluster.followers().get(0).command("backup", backup.toString()))
-                    .matches(Outcome::isDone);
+                    .matches(NodeCommandResult::isSuccess);
             awaitAcknowledgements(history.acknowledgements() + ACKNOWLEDGEMENTS);
-            history.broken();
+            history.faultStarted();
         }
     }
 
@@ -73,15 +73,16 @@ final class BackupIT {
     }
 
     /** Drains the restored cluster, using the credentials from the backup. */
-    private void drain(LocalCluster restored, Access before) throws Exception {
+    private void drain(LocalCluster restored, ClusterEndpoints before) throws Exception {
         var now = restored.access();
-        try (var load = load(new Access(now.cmq(), now.core(), now.amqp(), before.credential()))) {
+        try (var load = load(new ClusterEndpoints(now.cmq(), now.core(), now.amqp(), before.credential()))) {
             load.startConsumers();
             load.drain(DRAIN_MAX);
         }
     }
 
-    private Load load(Access access) {
-        return new Load(access, history, SETTINGS, System::nanoTime, InstantSource.system(), new SplittableRandom(1));
+    private TortureLoad load(ClusterEndpoints access) {
+        return new TortureLoad(
+                access, history, SETTINGS, System::nanoTime, InstantSource.system(), new SplittableRandom(1));
     }
 }

@@ -29,7 +29,9 @@ class BadInputIT {
     static void createHome(@TempDir Path temporary) throws Exception {
         directory = temporary;
         home = directory.resolve("home");
-        assertThat(Launcher.assembled(directory).run("create", home.toString()).exitCode())
+        assertThat(DistributionLauncher.assembled(directory)
+                        .run("create", home.toString())
+                        .exitCode())
                 .isZero();
     }
 
@@ -60,38 +62,38 @@ class BadInputIT {
         var changed = text.replaceFirst(pattern, Matcher.quoteReplacement(replacement));
         assertThat(changed).isNotEqualTo(text);
 
-        refusedWith(file, changed, named);
+        assertStartRejectedWith(file, changed, named);
     }
 
     @Test
     void invalidCredentialFileIsReportedInOneLineAndChangesNothing() throws Exception {
-        refusedWith(home.resolve("etc/credential"), "no credential at all\u0000", "etc/credential");
+        assertStartRejectedWith(home.resolve("etc/credential"), "no credential at all\u0000", "etc/credential");
     }
 
     @Test
     void unwritableInstanceDirectoryIsRejected() throws Exception {
-        refused(Path.of("/proc/quorummq-home"), "/proc/quorummq-home");
-        refused(
+        assertStartRejected(Path.of("/proc/quorummq-home"), "/proc/quorummq-home");
+        assertStartRejected(
                 Files.writeString(directory.resolve("file"), "x"),
                 directory.resolve("file").toString());
     }
 
-    private static void refusedWith(Path file, String text, String named) throws Exception {
+    private static void assertStartRejectedWith(Path file, String text, String named) throws Exception {
         var good = Files.readAllBytes(file);
         Files.writeString(file, text, UTF_8);
         var before = contents(home);
         try {
-            refused(home, named);
+            assertStartRejected(home, named);
             assertThat(contents(home)).isEqualTo(before);
         } finally {
             Files.write(file, good);
         }
     }
 
-    private static void refused(Path home, String named) throws Exception {
+    private static void assertStartRejected(Path home, String named) throws Exception {
         var words = new ArrayList<>(List.of("run", "--home", home.toString()));
-        words.addAll(Launcher.freePorts());
-        var outcome = Launcher.assembled(directory).run(words.toArray(String[]::new));
+        words.addAll(DistributionLauncher.freePorts());
+        var outcome = DistributionLauncher.assembled(directory).run(words.toArray(String[]::new));
         assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(2);
         assertThat(outcome.err().lines()).singleElement().asString().contains(named);
         // On a slow machine, the node prints its startup message more than once.

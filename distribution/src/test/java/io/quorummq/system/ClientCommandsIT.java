@@ -36,8 +36,8 @@ final class ClientCommandsIT {
 
     @Test
     void clientCommandsRunWithMinimalClassPath(@TempDir Path directory) throws Exception {
-        var launcher = Launcher.assembled(directory);
-        var ports = Launcher.freePorts();
+        var launcher = DistributionLauncher.assembled(directory);
+        var ports = DistributionLauncher.freePorts();
         assertThat(launcher.run(Stream.concat(Stream.of("create", "quorummq-data", "--tls"), ports.stream())
                                 .toArray(String[]::new))
                         .exitCode())
@@ -64,8 +64,11 @@ final class ClientCommandsIT {
                     "sh",
                     "-c",
                     "\"$0\" queue list --home quorummq-data --watch --interval 1 --json | head -n 1",
-                    Launcher.assembledDirectory().resolve("bin/quorummq").toString());
-            assertThat(Launcher.run(intoHead.directory(directory.toFile()), directory, Duration.ofMinutes(1))
+                    DistributionLauncher.assembledDirectory()
+                            .resolve("bin/quorummq")
+                            .toString());
+            assertThat(DistributionLauncher.run(
+                                    intoHead.directory(directory.toFile()), directory, Duration.ofMinutes(1))
                             .out())
                     .as("a watch ends with its reader")
                     .contains("DLQ");

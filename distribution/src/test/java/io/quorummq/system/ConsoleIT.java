@@ -55,7 +55,7 @@ final class ConsoleIT {
     @AutoClose
     private static LocalCluster cluster;
 
-    private static Shop shop;
+    private static SampleShopApplication shop;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
@@ -66,7 +66,7 @@ final class ConsoleIT {
             Files.writeString(xml, Files.readString(xml).replace("<address-settings>", SETTINGS));
         }
         cluster.startAll();
-        cluster.awaitWhole(TestCluster.PATIENCE);
+        cluster.awaitHealthy(TestCluster.PATIENCE);
         var added = follower()
                 .command(
                         "credential",
@@ -75,8 +75,8 @@ final class ConsoleIT {
                         "--secret-key=" + OPERATOR.secretKey(),
                         "--role=" + Credential.ADMINISTRATOR);
         assertThat(added.exitCode()).as(added.err()).isZero();
-        shop = new Shop(cluster);
-        shop.failOn("com.acme.shipping", 7);
+        shop = new SampleShopApplication(cluster);
+        shop.deadLetter("com.acme.shipping", 7);
     }
 
     @AfterAll
@@ -94,34 +94,34 @@ final class ConsoleIT {
     @Test
     @Order(1)
     void everyScreenShowsClusterState() throws Exception {
-        open(follower()).sees("Log in").screenshot("login");
-        browser.press("operator", Keys.TAB, "wrong", Keys.ENTER).sees("Invalid user name or key.");
+        open(follower()).awaitText("Log in").screenshot("login");
+        browser.press("operator", Keys.TAB, "wrong", Keys.ENTER).awaitText("Invalid user name or key.");
         assertThat(logs()).contains("Console login of \"operator\" from 127.0.0.1 refused", "console    http://");
 
-        logIn(follower(), OPERATOR).sees(leader().label() + " leader", "free of", "7 dead letters");
+        logIn(follower(), OPERATOR).awaitText(leader().label() + " leader", "free of", "7 dead letters");
         watchCharts().screenshot("overview");
         browser.click("Queues")
-                .sees("com.acme.shipping", "reminders 12 0 12")
-                .seesNo("– – –")
+                .awaitText("com.acme.shipping", "reminders 12 0 12")
+                .awaitNoText("– – –")
                 .screenshot("queues");
-        browser.click("orders").sees("CORE", "warehouse").click("Dark or light");
+        browser.click("orders").awaitText("CORE", "warehouse").click("Dark or light");
         watchCharts().screenshot("queue").click("Dark or light");
-        browser.click("Topics").sees("prices 2").seesNo("– – –").screenshot("topics");
-        browser.click("prices").sees("warehouse.labels", "to-orders").screenshot("topic");
-        browser.click("Connections").sees("Sessions", "warehouse").screenshot("connections");
-        browser.resize(390, 800).click("Queues").sees("reminders").screenshot("phone");
+        browser.click("Topics").awaitText("prices 2").awaitNoText("– – –").screenshot("topics");
+        browser.click("prices").awaitText("warehouse.labels", "to-orders").screenshot("topic");
+        browser.click("Connections").awaitText("Sessions", "warehouse").screenshot("connections");
+        browser.resize(390, 800).click("Queues").awaitText("reminders").screenshot("phone");
         browser.click("reminders")
-                .sees("Depth")
+                .awaitText("Depth")
                 .click("Messages")
                 .choose("delayed")
                 .click("Browse")
-                .sees("pay soon");
+                .awaitText("pay soon");
         browser.click("Topics")
                 .click("New topic…")
                 .fill("name", "news")
                 .choose("As CMQ")
                 .click("Create")
-                .sees("Subscriptions made by CMQ");
+                .awaitText("Subscriptions made by CMQ");
     }
 
     /**
@@ -148,27 +148,27 @@ final class ConsoleIT {
                 .click("New queue…")
                 .fill("name", "org.scratch")
                 .click("Create");
-        browser.click("Send…").fill("msgBody", "grüße & 100%").click("Send").sees("Sent message");
+        browser.click("Send…").fill("msgBody", "grüße & 100%").click("Send").awaitText("Sent message");
         shop.send("org.scratch", new byte[] {0, (byte) 0xff, 'A'});
         shop.send("org.scratch", "many", Collections.nCopies(21, "filler").toArray(String[]::new));
 
         browser.click("Messages")
-                .sees("grüße & 100%")
+                .awaitText("grüße & 100%")
                 .clickFirst("binary", "button")
-                .sees("00 ff 41 ..A")
+                .awaitText("00 ff 41 ..A")
                 .press(Keys.ESCAPE);
         browser.click("Next")
-                .sees("21–23")
+                .awaitText("21–23")
                 .fill("selector", "note IS NULL")
                 .click("Browse")
-                .sees("grüße")
-                .seesNo("filler");
-        browser.click("Purge…").click("Purge").sees("Purged 23 messages.", "No visible messages");
+                .awaitText("grüße")
+                .awaitNoText("filler");
+        browser.click("Purge…").click("Purge").awaitText("Purged 23 messages.", "No visible messages");
         browser.click("Delete…")
                 .click("Delete")
-                .sees("Deleted org.scratch.")
+                .awaitText("Deleted org.scratch.")
                 .fill("search", "scratch")
-                .sees("Nothing matches.");
+                .awaitText("Nothing matches.");
 
         assertThat(logs()).containsPattern("audit.*operator.*PurgeQueue.*org.scratch");
     }
@@ -184,24 +184,24 @@ final class ConsoleIT {
                 .click("Queues")
                 .click("invoices")
                 .click("Trace")
-                .sees("produced", "delivered")
+                .awaitText("produced", "delivered")
                 .screenshot("trace");
 
-        browser.click("Attributes").sees("Retention").screenshot("attributes");
-        browser.fill("visibilityTimeout", "99999").click("Preview…").sees("43200");
+        browser.click("Attributes").awaitText("Retention").screenshot("attributes");
+        browser.fill("visibilityTimeout", "99999").click("Preview…").awaitText("43200");
         browser.fill("visibilityTimeout", "45")
                 .fill("deadLetterQueueName", "reminders")
                 .fill("maxReceiveCount", "3");
-        browser.click("Preview…").sees("30 → 45").click("Save").sees("Saved");
+        browser.click("Preview…").awaitText("30 → 45").click("Save").awaitText("Saved");
         browser.click("Activity")
-                .sees("Depth")
+                .awaitText("Depth")
                 .click("Attributes")
-                .holds("document.forms[0].deadLetterQueueName.value === 'reminders'");
+                .awaitCondition("document.forms[0].deadLetterQueueName.value === 'reminders'");
         browser.click("Rewind…")
                 .click("Preview")
-                .sees("1 message will come again")
+                .awaitText("1 message will come again")
                 .click("Rewind")
-                .sees("Rewound");
+                .awaitText("Rewound");
 
         assertThat(shop.call("GetQueueAttributes", Map.of("queueName", "invoices"))
                         .number("visibilityTimeout"))
@@ -218,40 +218,41 @@ final class ConsoleIT {
 
         logIn(follower(), OPERATOR)
                 .click("Queues")
-                .sees("reminders")
+                .awaitText("reminders")
                 .press("/tenant")
-                .sees("1–50 of 55")
-                .seesNo("tenant.154");
-        browser.click("Next").sees("51–55 of 55", "tenant.154");
-        browser.click("Messages").sees("1–50 of 55", "Dead-lettered tenant.154");
+                .awaitText("1–50 of 55")
+                .awaitNoText("tenant.154");
+        browser.click("Next").awaitText("51–55 of 55", "tenant.154");
+        browser.click("Messages").awaitText("1–50 of 55", "Dead-lettered tenant.154");
     }
 
     @Test
     void deadLettersAreRedrivenMovedAndDiscarded() throws Exception {
-        var bodies = shop.failOn("com.acme.payments", 24);
+        var bodies = shop.deadLetter("com.acme.payments", 24);
         shop.call("DeclareQueue", Map.of("queueName", "parked"));
         logIn(follower(), OPERATOR).click("Dead letters").click("Browse 24");
         browser.clickFirst(":4701,", "input")
                 .clickFirst(":4702,", "input")
-                .sees("2 selected messages")
+                .awaitText("2 selected messages")
                 .screenshot("messages");
         browser.click("Move…")
                 .fill("targetQueue", "parked")
                 .click("Move")
-                .sees("parked done 2")
-                .seesNo(":4701,");
+                .awaitText("parked done 2")
+                .awaitNoText(":4701,");
         awaitBodies("parked", bodies.subList(1, 3));
 
         browser.clickFirst(":4700,", "button")
-                .sees("\"account\": 9007199254740993", "note express", "Attempts 1", "History", "com.acme.payments")
+                .awaitText(
+                        "\"account\": 9007199254740993", "note express", "Attempts 1", "History", "com.acme.payments")
                 .screenshot("message");
-        browser.click("Discard…").click("Discard").sees("discarded done 1");
+        browser.click("Discard…").click("Discard").awaitText("discarded done 1");
 
         browser.click("Dead letters")
                 .click("Browse 21", "Put back…")
                 .fill("rate", "1")
                 .click("Put back");
-        browser.sees("running").screenshot("dead-letters").click("Stop").sees("cancelled");
+        browser.awaitText("running").screenshot("dead-letters").click("Stop").awaitText("cancelled");
         browser.click("com.acme.payments", "Put back…").click("Put back");
         awaitBodies("com.acme.payments", bodies.subList(3, 24));
         assertThat(shop.bodies("com.acme.shipping")).isEmpty();
@@ -259,7 +260,7 @@ final class ConsoleIT {
 
     @Test
     void deadLettersRedrivenByTwoOperatorsAtOnceArriveOnce() throws Exception {
-        var bodies = shop.failOn("com.acme.refunds", 60);
+        var bodies = shop.deadLetter("com.acme.refunds", 60);
         var colleague = ConsoleClient.of(leader().at(Port.ADMIN))
                 .loggedIn(cluster.access().credential());
         logIn(follower(), OPERATOR)
@@ -269,7 +270,7 @@ final class ConsoleIT {
 
         var begun = colleague.call(
                 "MoveMessages", Map.of("queueName", "DLQ", "sourceQueue", "com.acme.refunds", "rate", "10"));
-        browser.click("Put back").sees("Moves");
+        browser.click("Put back").awaitText("Moves");
         await().atMost(TestCluster.PATIENCE)
                 .until(() -> !colleague.call("DescribeMoves", Map.of()).body().contains("running"));
 
@@ -289,18 +290,22 @@ final class ConsoleIT {
         browser.click("Send…")
                 .fill("msgBody", "<script>alert(2)</script>")
                 .click("Send")
-                .sees("Sent message");
+                .awaitText("Sent message");
         shop.send("marked", MARKUP, "</pre>" + MARKUP);
 
         browser.click("Queues")
-                .sees("marked")
+                .awaitText("marked")
                 .click(name)
-                .sees("Depth")
+                .awaitText("Depth")
                 .click("Messages")
-                .sees(name, "<script>alert(2)</script>")
-                .holds(noImage);
-        browser.click("Queues").click("marked").sees("Depth").click("Messages").clickFirst("</pre>", "button");
-        browser.sees("note " + MARKUP, "</pre>" + MARKUP).holds(noImage);
+                .awaitText(name, "<script>alert(2)</script>")
+                .awaitCondition(noImage);
+        browser.click("Queues")
+                .click("marked")
+                .awaitText("Depth")
+                .click("Messages")
+                .clickFirst("</pre>", "button");
+        browser.awaitText("note " + MARKUP, "</pre>" + MARKUP).awaitCondition(noImage);
     }
 
     @Test
@@ -310,20 +315,20 @@ final class ConsoleIT {
                 .click("New user…")
                 .fill("user", "helpdesk")
                 .click("Add")
-                .sees("Copy the key");
+                .awaitText("Copy the key");
         var helpdesk = new Credential("helpdesk", browser.text().replaceFirst(".* Key (\\w+).*", "$1"));
         browser.click("Close")
                 .click("helpdesk", "Roles…")
                 .fill("roles", "support")
                 .click("Save")
-                .sees("helpdesk support")
+                .awaitText("helpdesk support")
                 .screenshot("users");
 
-        logIn(follower(), helpdesk).click("Queues").sees("reminders").seesNo("orders", "Users");
-        browser.click("reminders").click("Purge…").click("Purge").sees("You lack a permission");
+        logIn(follower(), helpdesk).click("Queues").awaitText("reminders").awaitNoText("orders", "Users");
+        browser.click("reminders").click("Purge…").click("Purge").awaitText("You lack a permission");
         ConsoleClient.of(leader().at(Port.ADMIN)).loggedIn(OPERATOR).call("RemoveUser", Map.of("user", "helpdesk"));
 
-        browser.sees("Your session has ended.");
+        browser.awaitText("Your session has ended.");
         assertThat(logs())
                 .contains(
                         "): credential-add-with-roles operator",
@@ -358,50 +363,53 @@ final class ConsoleIT {
             var done = follower().command(words.split(" "));
             assertThat(done.exitCode()).as(done.err()).isZero();
         }
-        logIn(follower(), own).click("Queues").sees("gadgets").seesNo("reminders", "Users");
-        logIn(follower(), OPERATOR).click("Queues").sees("reminders").seesNo("gadgets");
+        logIn(follower(), own).click("Queues").awaitText("gadgets").awaitNoText("reminders", "Users");
+        logIn(follower(), OPERATOR).click("Queues").awaitText("reminders").awaitNoText("gadgets");
         browser.chooseTenant("globex")
-                .sees("gadgets")
-                .seesNo("reminders")
+                .awaitText("gadgets")
+                .awaitNoText("reminders")
                 .click("Users")
-                .sees("of-globex");
-        browser.chooseTenant("default").seesNo("of-globex");
+                .awaitText("of-globex");
+        browser.chooseTenant("default").awaitNoText("of-globex");
     }
 
     @Test
     @Order(Integer.MAX_VALUE)
     void consoleSurvivesLossOfItsNodeLeaderAndMajority() throws Exception {
-        shop.rest();
+        shop.stopTraffic();
         var first = leader();
-        logIn(first, OPERATOR).sees(first.label() + " leader");
+        logIn(first, OPERATOR).awaitText(first.label() + " leader");
         first.kill();
-        browser.sees("This node does not answer.");
+        browser.awaitText("This node does not answer.");
         var second = cluster.awaitOtherLeader(first, TestCluster.PATIENCE);
         var last = follower();
 
         browser.click("Go on at " + last.label())
-                .sees(first.label() + " away", second.label() + " leader", "7 dead letters")
+                .awaitText(first.label() + " away", second.label() + " leader", "7 dead letters")
                 .screenshot("failover");
         browser.click("Queues")
                 .click("reminders")
-                .sees("Delayed 12")
+                .awaitText("Delayed 12")
                 .click("Topics")
-                .sees("prices")
+                .awaitText("prices")
                 .click("Dead letters")
-                .sees("Browse 7");
+                .awaitText("Browse 7");
         browser.click("Connections")
-                .sees("There is no connection")
+                .awaitText("There is no connection")
                 .click("Users")
-                .sees("quorummq-admin");
+                .awaitText("quorummq-admin");
 
         last.command("cluster", "transfer", last.label());
-        browser.sees(last.label() + " leads now, in place of " + second.label());
+        browser.awaitText(last.label() + " leads now, in place of " + second.label());
         second.kill();
-        browser.sees("No node leads at the moment.");
-        logIn(last, OPERATOR).sees(second.label() + " away", "a majority of the nodes is missing");
+        browser.awaitText("No node leads at the moment.");
+        logIn(last, OPERATOR).awaitText(second.label() + " away", "a majority of the nodes is missing");
 
         first.start();
-        browser.sees("Delayed 12").seesNo("No node leads").click("Log out").sees("Log in");
+        browser.awaitText("Delayed 12")
+                .awaitNoText("No node leads")
+                .click("Log out")
+                .awaitText("Log in");
     }
 
     private static Browser open(LocalNode node) {
@@ -413,7 +421,7 @@ final class ConsoleIT {
                 .fill("user", user.secretId())
                 .fill("key", user.secretKey())
                 .click("Log in")
-                .sees("Log out");
+                .awaitText("Log out");
     }
 
     private static void awaitBodies(String queue, List<String> bodies) {
@@ -430,6 +438,6 @@ final class ConsoleIT {
     }
 
     private static String logs() {
-        return cluster.nodes().stream().map(LocalNode::said).collect(Collectors.joining());
+        return cluster.nodes().stream().map(LocalNode::output).collect(Collectors.joining());
     }
 }

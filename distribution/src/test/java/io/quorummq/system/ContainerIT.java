@@ -23,26 +23,27 @@ final class ContainerIT {
     @AutoClose
     private static Sandbox machine;
 
-    private static Image image;
+    private static SimulatedContainerImage image;
 
-    private Pods pods;
+    private SimulatedStatefulSet pods;
 
     @BeforeAll
     static void buildImage(@TempDir Path scratch) throws Exception {
         machine = Sandbox.boot(scratch);
         machine.unpackTarball();
-        image = Image.build(machine);
+        image = SimulatedContainerImage.build(machine);
     }
 
     @Test
     void standaloneContainerIsHealthyAndUsesCredentialFromEnvironment() throws Exception {
         var credential = "QUORUMMQ_SECRET_ID=AKIDalone QUORUMMQ_SECRET_KEY=not-for-the-log ";
-        var healthCheck = image.inside(image.healthCheck());
+        var healthCheck = image.commandInContainer(image.healthCheck());
 
-        var process = machine.run(image.inside(credential + image.entryPoint()) + " >/run/log 2>&1 & echo $!");
+        var process =
+                machine.run(image.commandInContainer(credential + image.entryPoint()) + " >/run/log 2>&1 & echo $!");
 
         machine.eventually(healthCheck, "/run/log");
-        machine.run(image.inside(credential + "quorummq queue create orders"));
+        machine.run(image.commandInContainer(credential + "quorummq queue create orders"));
         assertThat(machine.run("stat -c %U /proc/" + process)).isEqualTo("quorummq");
         assertThat(machine.run("cat /run/log")).contains("ready in").doesNotContain("not-for-the-log", "Signature=");
         machine.run("kill " + process);
@@ -51,7 +52,7 @@ final class ContainerIT {
 
     @Test
     void podOutsideMembershipDoesNotStartAsSeparateBroker() throws Exception {
-        var outcome = machine.attempt(image.inside("QUORUMMQ_NODE=quorummq-3 " + image.entryPoint()));
+        var outcome = machine.attempt(image.commandInContainer("QUORUMMQ_NODE=quorummq-3 " + image.entryPoint()));
 
         assertThat(outcome.exitCode()).isEqualTo(2);
         assertThat(outcome.err()).contains("QUORUMMQ_NODE is quorummq-3");
@@ -59,25 +60,25 @@ final class ContainerIT {
 
     @Test
     void podsFormClusterThatSurvivesNewAddressesAndLostVolume() throws Exception {
-        pods = new Pods(machine, image, "shop");
+        pods = new SimulatedStatefulSet(machine, image, "shop");
         machine.run("kubernetes/make-secrets secrets shop");
         pods.applySecret(machine.run("cat secrets/nodes.yaml"));
         pods.applySecret(machine.run("cat secrets/bootstrap.yaml"));
-        configureWithoutRehearsals();
+        configureWithoutWarmUp();
 
         podsWaitUntilTheirNamesResolve();
         jmsClientFindsTheLeader();
         var isFirstLeading =
-                machine.attempt("curl -sf http://quorummq-0:9090/health/leader").isDone();
+                machine.attempt("curl -sf http://quorummq-0:9090/health/leader").isSuccess();
         followerComesBackAtANewAddressWithANewCertificate(isFirstLeading ? "quorummq-1" : "quorummq-0");
         podWithoutItsVolumeJoinsOnlyWhenItIsReplaced("quorummq-2");
 
         assertThat(machine.run(pods.exec("quorummq-2", "quorummq receive orders")))
                 .contains("kept");
-        machine.eventually(pods.exec("quorummq-1", "quorummq cluster verify"), Pods.LOGS);
+        machine.eventually(pods.exec("quorummq-1", "quorummq cluster verify"), SimulatedStatefulSet.LOGS);
     }
 
-    private void configureWithoutRehearsals() throws Exception {
+    private void configureWithoutWarmUp() throws Exception {
         var brokerXml = machine.run(
                 "sed '/ReplicationPlugin/a <property key=\"rehearsals\" value=\"0\"/>' etc/broker.xml | base64 -w0");
         pods.applySecret("{metadata: {name: quorummq-etc, namespace: shop}, data: {broker.xml: " + brokerXml + "}}");
@@ -92,8 +93,8 @@ final class ContainerIT {
             await().atMost(TestCluster.PATIENCE)
                     .until(() -> pods.log(pod), log -> log.contains("waiting for quorummq-"));
             pods.awaitProbe(pod, "livenessProbe");
-            assertThat(machine.attempt(pods.probe(pod, READY)).isDone()).isFalse();
-            assertThat(machine.attempt(pods.exec(pod, image.healthCheck())).isDone())
+            assertThat(machine.attempt(pods.probe(pod, READY)).isSuccess()).isFalse();
+            assertThat(machine.attempt(pods.exec(pod, image.healthCheck())).isSuccess())
                     .isFalse();
         }
 
@@ -118,7 +119,7 @@ final class ContainerIT {
         machine.run("kubernetes/make-secrets --renew secrets");
         pods.applySecret(machine.run("cat secrets/nodes.yaml"));
 
-        pods.vanish(pod);
+        pods.crash(pod);
         pods.start(pod);
         pods.awaitProbe(pod, "startupProbe");
         pods.publishNames();
@@ -130,9 +131,9 @@ final class ContainerIT {
     private void podWithoutItsVolumeJoinsOnlyWhenItIsReplaced(String pod) throws Exception {
         assertThat(pods.stop(pod)).isZero();
         pods.loseVolume(pod);
-        assertRefused(pod, "was formed before and lost its data");
+        assertStartRejected(pod, "was formed before and lost its data");
         pods.deleteSecret("quorummq-bootstrap");
-        assertRefused(pod, "has not admitted node " + pod);
+        assertStartRejected(pod, "has not admitted node " + pod);
 
         machine.run("{ " + pods.exec("quorummq-0", "quorummq cluster replace " + pod)
                 + " && touch replaced; } >replacing 2>&1 &");
@@ -140,11 +141,11 @@ final class ContainerIT {
         pods.start(pod);
         pods.publishNames();
 
-        machine.eventually("test -e replaced", "replacing " + Pods.LOGS);
+        machine.eventually("test -e replaced", "replacing " + SimulatedStatefulSet.LOGS);
         pods.awaitProbe(pod, READY);
     }
 
-    private void assertRefused(String pod, String reason) throws Exception {
+    private void assertStartRejected(String pod, String reason) throws Exception {
         pods.start(pod);
         pods.publishNames();
 

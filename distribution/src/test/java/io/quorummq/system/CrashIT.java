@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.cmqclient.ReceivedMessage;
-import io.quorummq.torture.history.History;
-import io.quorummq.torture.load.Load;
+import io.quorummq.torture.history.ClientHistory;
 import io.quorummq.torture.load.LoadSettings;
+import io.quorummq.torture.load.TortureLoad;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,8 +38,8 @@ final class CrashIT {
 
     @Test
     void guaranteesAndLeasesHoldAcrossKillUnderLoad(@TempDir Path directory) throws Exception {
-        var history = new History(System::nanoTime);
-        try (var node = SingleNode.in(directory)) {
+        var history = new ClientHistory(System::nanoTime);
+        try (var node = SingleNodeCluster.in(directory)) {
             node.configure(
                     "<address-settings>",
                     "<address-settings><address-setting match=\"" + PAGED
@@ -58,31 +58,31 @@ final class CrashIT {
                 await().atMost(TestCluster.PATIENCE).until(() -> history.deletes() >= DELETES);
 
                 var letGo = lease(node, LET_GO, Duration.ofSeconds(10));
-                load.broken("kill");
+                load.faultStarted("kill");
                 node.kill();
                 node.start();
-                load.healed();
+                load.faultEnded();
 
                 assertHeld(node, held);
-                assertComesAgain(node, letGo);
+                assertRedelivered(node, letGo);
                 load.stopSending();
                 load.drain(TestCluster.DRAIN_MAX);
             }
         }
-        history.verdict().requireSound();
+        history.check().requireValid();
     }
 
-    private static Load load(SingleNode node, History history) {
-        return new Load(
+    private static TortureLoad load(SingleNodeCluster node, ClientHistory history) {
+        return new TortureLoad(
                 node.access(), history, SETTINGS, System::nanoTime, InstantSource.system(), new SplittableRandom(1));
     }
 
-    private static double messages(SingleNode node, String queue, String state) throws Exception {
+    private static double messages(SingleNodeCluster node, String queue, String state) throws Exception {
         return node.metric("quorummq_queue_messages{queue=\"" + queue + "\",state=\"" + state + "\"}");
     }
 
     /** Creates a queue with one message and returns that message, received but not deleted. */
-    private static ReceivedMessage lease(SingleNode node, String queue, Duration lease) throws Exception {
+    private static ReceivedMessage lease(SingleNodeCluster node, String queue, Duration lease) throws Exception {
         try (var cmq = node.cmq()) {
             of(cmq.createQueue(queue, Map.of("visibilityTimeout", Long.toString(lease.toSeconds()))));
             of(cmq.sendMessage(queue, "leased", Duration.ZERO));
@@ -91,7 +91,7 @@ final class CrashIT {
     }
 
     /** Asserts that the leased message is still hidden and that its handle from before the crash still deletes it. */
-    private static void assertHeld(SingleNode node, ReceivedMessage leased) throws Exception {
+    private static void assertHeld(SingleNodeCluster node, ReceivedMessage leased) throws Exception {
         try (var cmq = node.cmq()) {
             assertThat(of(cmq.receiveMessage(HELD, Duration.ZERO))).isEmpty();
             of(cmq.deleteMessage(HELD, leased.receiptHandle()));
@@ -99,7 +99,7 @@ final class CrashIT {
     }
 
     /** Asserts that the message is redelivered when its lease ends, with the correct receive count. */
-    private static void assertComesAgain(SingleNode node, ReceivedMessage leased) throws Exception {
+    private static void assertRedelivered(SingleNodeCluster node, ReceivedMessage leased) throws Exception {
         try (var cmq = node.cmq()) {
             var again = of(cmq.receiveMessage(LET_GO, WAIT)).orElseThrow();
             assertThat(Instant.now()).isAfterOrEqualTo(leased.nextVisible().minusSeconds(1));

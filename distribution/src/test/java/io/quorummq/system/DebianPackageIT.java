@@ -17,7 +17,7 @@ final class DebianPackageIT {
 
     @Test
     void messagesSurviveUpgradeAndRemovalAndPurgeLeavesNothing(@TempDir Path scratch) throws Exception {
-        Prerequisite.programs("dpkg", "systemd-analyze");
+        TestPrerequisites.programs("dpkg", "systemd-analyze");
         try (var booted = Sandbox.boot(scratch)) {
             machine = booted;
             installationStartsTheServiceAsItsUser();
@@ -32,8 +32,8 @@ final class DebianPackageIT {
     }
 
     private void installationStartsTheServiceAsItsUser() throws Exception {
-        machine.feed(
-                Sandbox.built(".deb"),
+        machine.runWithInput(
+                Sandbox.builtPackage(".deb"),
                 "cat >quorummq.deb; dpkg -i quorummq.deb | tee /run/installation; test ${PIPESTATUS[0]} = 0");
         machine.awaitReady(9090);
 
@@ -126,7 +126,7 @@ final class DebianPackageIT {
     private void removalKeepsMessages() throws Exception {
         machine.run("dpkg --remove quorummq");
 
-        assertThat(machine.attempt("systemctl is-active quorummq").isDone()).isFalse();
+        assertThat(machine.attempt("systemctl is-active quorummq").isSuccess()).isFalse();
         assertThat(machine.run("find /usr/lib /usr/bin /usr/share -maxdepth 3 -name '*quorummq*'"))
                 .isEmpty();
         machine.run("test -s /var/lib/quorummq/node/data/member.properties");

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.cmqclient.CmqClient;
-import io.quorummq.torture.cluster.BrokerXml;
+import io.quorummq.torture.cluster.BrokerXmlEditor;
 import io.quorummq.torture.cluster.LocalCluster;
-import io.quorummq.torture.cluster.Outcome;
-import io.quorummq.torture.history.History;
-import io.quorummq.torture.load.Load;
+import io.quorummq.torture.cluster.NodeCommandResult;
+import io.quorummq.torture.history.ClientHistory;
+import io.quorummq.torture.load.LoadDestinationKind;
+import io.quorummq.torture.load.LoadProtocol;
 import io.quorummq.torture.load.LoadSettings;
-import io.quorummq.torture.load.Outlets;
-import io.quorummq.torture.load.Protocol;
+import io.quorummq.torture.load.TortureLoad;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -57,22 +57,22 @@ final class DelayFailoverIT {
     private static final Duration PATIENCE = TestCluster.PATIENCE.plusSeconds(TO_SECONDS);
     private static final int CALL_SECONDS_MAX = 40;
 
-    private final History history = new History(System::nanoTime);
+    private final ClientHistory history = new ClientHistory(System::nanoTime);
 
     @Test
     @Timeout(value = 6, unit = TimeUnit.HOURS)
     void delayedMessagesSurviveThreeLeaderKillsAndFullClusterKill(@TempDir Path directory) throws Exception {
         TestCluster.in(directory, "-Xmx" + HEAP).use(cluster -> {
             for (var node : cluster.nodes()) {
-                new BrokerXml(node.home())
+                new BrokerXmlEditor(node.home())
                         .replace(
                                 "(<broker-plugin class-name=\"io.quorummq.core.artemis.QueuePlugin\")/>",
                                 "$1><property key=\"delayed-bytes-max\" value=\"" + MEMORY_BYTES
                                         + "\"/></broker-plugin>");
             }
             cluster.startAll();
-            cluster.awaitWhole(PATIENCE);
-            sendFarOnes(cluster);
+            cluster.awaitHealthy(PATIENCE);
+            sendDistantMessages(cluster);
             try (var load = load(cluster)) {
                 load.start();
                 awaitCount(history::acknowledgements, MESSAGES / 4);
@@ -88,19 +88,17 @@ final class DelayFailoverIT {
                 }
                 load.drain(TestCluster.DRAIN_MAX);
             }
-            LOG.info(
-                    "Three leaders and one cluster killed: {}",
-                    history.verdict().summary());
-            history.verdict().requireSound();
-            assertThat(Protocol.values())
+            LOG.info("Three leaders and one cluster killed: {}", history.check().summary());
+            history.check().requireValid();
+            assertThat(LoadProtocol.values())
                     .allMatch(protocol -> history.receivers().stream()
                             .anyMatch(client -> client.startsWith(protocol.label() + ".later.")));
-            requireFarOnes(cluster);
-            assertThat(cluster.nodes().get(0).command("cluster", "verify")).matches(Outcome::isDone);
+            assertDistantMessages(cluster);
+            assertThat(cluster.nodes().get(0).command("cluster", "verify")).matches(NodeCommandResult::isSuccess);
         });
     }
 
-    private Load load(LocalCluster cluster) {
+    private TortureLoad load(LocalCluster cluster) {
         var settings = new LoadSettings(
                 BODY_LENGTH,
                 SENDERS_PER_PROTOCOL,
@@ -108,27 +106,27 @@ final class DelayFailoverIT {
                 FROM_SECONDS,
                 TO_SECONDS,
                 RATE,
-                Outlets.QUEUES);
-        return new Load(
+                LoadDestinationKind.QUEUES);
+        return new TortureLoad(
                 cluster.access(), history, settings, System::nanoTime, InstantSource.system(), new SplittableRandom(1));
     }
 
-    private static void killLeader(LocalCluster cluster, Load load) throws Exception {
+    private static void killLeader(LocalCluster cluster, TortureLoad load) throws Exception {
         var leader = cluster.awaitLeader(PATIENCE);
-        load.broken("leader");
+        load.faultStarted("leader");
         leader.kill();
         assertThat(cluster.awaitOtherLeader(leader, PATIENCE)).isNotEqualTo(leader);
         leader.start();
-        cluster.awaitWhole(PATIENCE);
-        load.healed();
+        cluster.awaitHealthy(PATIENCE);
+        load.faultEnded();
     }
 
-    private static void killAll(LocalCluster cluster, Load load) throws Exception {
-        load.broken("all");
+    private static void killAll(LocalCluster cluster, TortureLoad load) throws Exception {
+        load.faultStarted("all");
         cluster.killAll();
         cluster.startAll();
-        cluster.awaitWhole(PATIENCE);
-        load.healed();
+        cluster.awaitHealthy(PATIENCE);
+        load.faultEnded();
     }
 
     /**
@@ -149,7 +147,7 @@ final class DelayFailoverIT {
         }
     }
 
-    private static void sendFarOnes(LocalCluster cluster) throws Exception {
+    private static void sendDistantMessages(LocalCluster cluster) throws Exception {
         try (var cmq = cluster.cmq(cluster.awaitLeader(PATIENCE))) {
             of(cmq.createQueue(FAR, Map.of("msgRetentionSeconds", "1296000")));
             of(cmq.batchSendMessage(FAR, Collections.nCopies(FAR_MESSAGES, "later"), Duration.ofDays(10)));
@@ -160,7 +158,7 @@ final class DelayFailoverIT {
      * Asserts that the messages due long after the test are still delayed and counted, and that clearing the queue
      * deletes them.
      */
-    private static void requireFarOnes(LocalCluster cluster) throws Exception {
+    private static void assertDistantMessages(LocalCluster cluster) throws Exception {
         try (var cmq = cluster.cmq(cluster.awaitLeader(PATIENCE))) {
             assertThat(counts(cmq)).containsExactly(0L, 0L, (long) FAR_MESSAGES);
             of(cmq.clearQueue(FAR));

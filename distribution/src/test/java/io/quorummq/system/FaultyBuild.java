@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.system;
 
-import io.quorummq.config.Installation;
-import io.quorummq.torture.cluster.BrokerXml;
+import io.quorummq.config.InstallationDirectory;
+import io.quorummq.torture.cluster.BrokerXmlEditor;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
@@ -11,7 +11,7 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 
 /**
- * A copy of the assembled product whose broker violates its guarantees when it is given {@link FaultyOrders}. The
+ * A copy of the assembled product whose broker violates its guarantees when it is given {@link FaultInstructionFile}. The
  * faults run inside the broker's process and come from a JAR that is never part of a product build.
  */
 final class FaultyBuild {
@@ -28,29 +28,29 @@ final class FaultyBuild {
      * the product.
      */
     static FaultyBuild in(Path directory) throws IOException {
-        var assembled = Launcher.assembledDirectory();
+        var assembled = DistributionLauncher.assembledDirectory();
         var build = new FaultyBuild(directory);
-        build.take(assembled.resolve("bin"), Files::copy);
-        build.take(assembled.resolve("etc"), Files::copy);
-        build.take(assembled.resolve("lib"), (file, own) -> Files.createSymbolicLink(own, file));
-        build.nameThePlugin();
+        build.installDirectory(assembled.resolve("bin"), Files::copy);
+        build.installDirectory(assembled.resolve("etc"), Files::copy);
+        build.installDirectory(assembled.resolve("lib"), (file, own) -> Files.createSymbolicLink(own, file));
+        build.configurePlugin();
         build.writeJar();
         return build;
     }
 
-    private void take(Path part, Taking taking) throws IOException {
+    private void installDirectory(Path part, FileInstaller taking) throws IOException {
         var own = Files.createDirectories(directory.resolve(part.getFileName()));
         try (var files = Files.list(part)) {
             for (var file : files.toList()) {
-                taking.take(file, own.resolve(file.getFileName()));
+                taking.install(file, own.resolve(file.getFileName()));
             }
         }
     }
 
-    private void nameThePlugin() throws IOException {
+    private void configurePlugin() throws IOException {
         var element = "<broker-plugin class-name=\"" + PLUGIN + "\"><property key=\"orders\" value=\"\\${"
-                + FaultyOrders.PROPERTY + ":}\"/></broker-plugin>";
-        new BrokerXml(directory).replace("</broker-plugins>", element + "</broker-plugins>");
+                + FaultInstructionFile.PROPERTY + ":}\"/></broker-plugin>";
+        new BrokerXmlEditor(directory).replace("</broker-plugins>", element + "</broker-plugins>");
     }
 
     private void writeJar() throws IOException {
@@ -74,12 +74,12 @@ final class FaultyBuild {
         }
     }
 
-    Installation installation() {
-        return new Installation(directory);
+    InstallationDirectory installation() {
+        return new InstallationDirectory(directory);
     }
 
     /** Copies or links a file of the product into the build. */
-    private interface Taking {
-        void take(Path file, Path own) throws IOException;
+    private interface FileInstaller {
+        void install(Path file, Path own) throws IOException;
     }
 }

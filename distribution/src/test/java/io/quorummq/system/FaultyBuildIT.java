@@ -5,14 +5,14 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.endpoints.Access;
+import io.quorummq.endpoints.ClusterEndpoints;
 import io.quorummq.torture.cluster.ClusterSettings;
-import io.quorummq.torture.history.Body;
-import io.quorummq.torture.history.Breach;
-import io.quorummq.torture.history.History;
-import io.quorummq.torture.history.Verdict;
-import io.quorummq.torture.load.Load;
+import io.quorummq.torture.history.ChecksummedBody;
+import io.quorummq.torture.history.ClientHistory;
+import io.quorummq.torture.history.GuaranteeViolation;
+import io.quorummq.torture.history.HistoryCheckResult;
 import io.quorummq.torture.load.LoadSettings;
+import io.quorummq.torture.load.TortureLoad;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,20 +48,22 @@ class FaultyBuildIT {
      * The violations expected for the affected message of each instruction. How a duplicate is classified can depend on
      * when the second copy arrived.
      */
-    private static final Map<String, Set<Breach>> CRIMES = Map.ofEntries(
-            Map.entry("drop torture-shared 50", Set.of(Breach.LOST)),
-            Map.entry("revive torture-shared 60", Set.of(Breach.UNDONE, Breach.SHARED)),
-            Map.entry("leak torture-shared 50", Set.of(Breach.WITHDRAWN)),
-            Map.entry("double torture-shared 50", Set.of(Breach.TWICE, Breach.UNDONE, Breach.SHARED)),
-            Map.entry("alter torture-shared 70", Set.of(Breach.LOST)),
-            Map.entry("drop-paged torture-shared 400", Set.of(Breach.LOST)),
-            Map.entry("revive-paged torture-shared 420", Set.of(Breach.UNDONE, Breach.SHARED)),
-            Map.entry("leak-paged torture-shared 420", Set.of(Breach.WITHDRAWN)),
-            Map.entry("overtake torture-ordered 50", Set.of(Breach.DISORDERED)),
-            Map.entry("hurry torture-later 20", Set.of(Breach.EARLY)),
-            Map.entry("lease-twice torture-leased 10", Set.of(Breach.SHARED)),
-            Map.entry("vanish torture-leased 10", Set.of(Breach.VANISHED)),
-            Map.entry("honour-old-handle torture-leased 10", Set.of(Breach.STALE_HANDLE)));
+    private static final Map<String, Set<GuaranteeViolation>> CRIMES = Map.ofEntries(
+            Map.entry("drop torture-shared 50", Set.of(GuaranteeViolation.LOST)),
+            Map.entry("revive torture-shared 60", Set.of(GuaranteeViolation.UNDONE, GuaranteeViolation.SHARED)),
+            Map.entry("leak torture-shared 50", Set.of(GuaranteeViolation.WITHDRAWN)),
+            Map.entry(
+                    "double torture-shared 50",
+                    Set.of(GuaranteeViolation.TWICE, GuaranteeViolation.UNDONE, GuaranteeViolation.SHARED)),
+            Map.entry("alter torture-shared 70", Set.of(GuaranteeViolation.LOST)),
+            Map.entry("drop-paged torture-shared 400", Set.of(GuaranteeViolation.LOST)),
+            Map.entry("revive-paged torture-shared 420", Set.of(GuaranteeViolation.UNDONE, GuaranteeViolation.SHARED)),
+            Map.entry("leak-paged torture-shared 420", Set.of(GuaranteeViolation.WITHDRAWN)),
+            Map.entry("overtake torture-ordered 50", Set.of(GuaranteeViolation.DISORDERED)),
+            Map.entry("hurry torture-later 20", Set.of(GuaranteeViolation.EARLY)),
+            Map.entry("lease-twice torture-leased 10", Set.of(GuaranteeViolation.SHARED)),
+            Map.entry("vanish torture-leased 10", Set.of(GuaranteeViolation.VANISHED)),
+            Map.entry("honour-old-handle torture-leased 10", Set.of(GuaranteeViolation.STALE_HANDLE)));
 
     @TempDir
     Path directory;
@@ -69,16 +71,16 @@ class FaultyBuildIT {
     @Test
     void checkerDetectsEveryInjectedViolationWithoutFalsePositives() throws Exception {
         var build = FaultyBuild.in(directory.resolve("faulty"));
-        var crimes = FaultyOrders.in(directory.resolve("crimes"), List.copyOf(CRIMES.keySet()));
-        var none = FaultyOrders.in(directory.resolve("none"), List.of());
+        var crimes = FaultInstructionFile.in(directory.resolve("crimes"), List.copyOf(CRIMES.keySet()));
+        var none = FaultInstructionFile.in(directory.resolve("none"), List.of());
 
         var sound = inBackground(() -> load(build, none, load -> load.acknowledged() >= SOUND_SENDS));
-        var criminal = inBackground(() -> load(build, crimes, load -> crimes.carriedOut() == CRIMES.size()));
+        var criminal = inBackground(() -> load(build, crimes, load -> crimes.injectedCount() == CRIMES.size()));
         CompletableFuture.allOf(sound, criminal).get(RUN_SECONDS_MAX, TimeUnit.SECONDS);
 
-        assertThat(sound.join().isSound()).as(sound.join()::complaint).isTrue();
-        assertFindsEachVictim(crimes, criminal.join());
-        assertAccusesNobodyElse(crimes, criminal.join());
+        assertThat(sound.join().isValid()).as(sound.join()::describeViolations).isTrue();
+        assertDetectsEachInjectedFault(crimes, criminal.join());
+        assertNoFalsePositives(crimes, criminal.join());
     }
 
     private static <T> CompletableFuture<T> inBackground(Callable<T> work) {
@@ -99,48 +101,56 @@ class FaultyBuildIT {
      * Runs the load against a broker of this build with the given fault instructions, and returns the checker's
      * verdict.
      */
-    private Verdict load(FaultyBuild build, FaultyOrders orders, Enough enough) throws Exception {
+    private HistoryCheckResult load(FaultyBuild build, FaultInstructionFile orders, StopCondition enough)
+            throws Exception {
         var settings = ClusterSettings.plain(build.installation(), Files.createTempDirectory(directory, "node"))
-                .withJavaOptions(Launcher.SHORT_LIVED)
+                .withJavaOptions(DistributionLauncher.SHORT_LIVED)
                 .withProperties(orders.property());
-        try (var node = SingleNode.of(new TestCluster(settings))) {
+        try (var node = SingleNodeCluster.of(new TestCluster(settings))) {
             return load(node.start().access(), enough);
         }
     }
 
-    private static Verdict load(Access access, Enough enough) throws Exception {
-        var history = new History(System::nanoTime);
+    private static HistoryCheckResult load(ClusterEndpoints access, StopCondition enough) throws Exception {
+        var history = new ClientHistory(System::nanoTime);
         var random = new SplittableRandom(SEED);
-        try (var load = new Load(access, history, SETTINGS, System::nanoTime, InstantSource.system(), random)) {
+        try (var load = new TortureLoad(access, history, SETTINGS, System::nanoTime, InstantSource.system(), random)) {
             load.start();
             await().atMost(LOAD_MAX).until(() -> enough.isReached(load));
             load.stopSending();
             load.drain(DRAIN_MAX);
         }
-        return history.verdict();
+        return history.check();
     }
 
-    private static void assertFindsEachVictim(FaultyOrders orders, Verdict verdict) throws Exception {
+    private static void assertDetectsEachInjectedFault(FaultInstructionFile orders, HistoryCheckResult verdict)
+            throws Exception {
         for (var crime : CRIMES.entrySet()) {
-            var victim = Body.name(orders.victim(crime.getKey())).orElseThrow();
+            var victim =
+                    ChecksummedBody.name(orders.affectedBody(crime.getKey())).orElseThrow();
 
             assertThat(crime.getValue())
-                    .as("of %s, victim of %s, in seed %d: %s", victim, crime.getKey(), SEED, verdict.complaint())
+                    .as(
+                            "of %s, victim of %s, in seed %d: %s",
+                            victim, crime.getKey(), SEED, verdict.describeViolations())
                     .anyMatch(breach -> verdict.stories(breach).stream().anyMatch(story -> isOf(victim, story)));
         }
-        assertThat(verdict.count(Breach.CORRUPT)).as(verdict::complaint).isEqualTo(1);
+        assertThat(verdict.count(GuaranteeViolation.CORRUPT))
+                .as(verdict::describeViolations)
+                .isEqualTo(1);
     }
 
-    private static void assertAccusesNobodyElse(FaultyOrders orders, Verdict verdict) throws Exception {
+    private static void assertNoFalsePositives(FaultInstructionFile orders, HistoryCheckResult verdict)
+            throws Exception {
         var victims = new HashSet<String>();
         for (var order : CRIMES.keySet()) {
-            victims.add(Body.name(orders.victim(order)).orElseThrow());
+            victims.add(ChecksummedBody.name(orders.affectedBody(order)).orElseThrow());
         }
-        var others = new HashMap<Breach, String>();
+        var others = new HashMap<GuaranteeViolation, String>();
         for (var breach : verdict.breaches().keySet()) {
             var innocent = verdict.stories(breach).stream()
-                    .filter(story ->
-                            breach != Breach.CORRUPT && victims.stream().noneMatch(each -> isOf(each, story)))
+                    .filter(story -> breach != GuaranteeViolation.CORRUPT
+                            && victims.stream().noneMatch(each -> isOf(each, story)))
                     .collect(joining("; "));
             if (!innocent.isEmpty()) {
                 others.put(breach, innocent);
@@ -150,8 +160,8 @@ class FaultyBuildIT {
     }
 
     /** The condition that ends the load. */
-    private interface Enough {
-        boolean isReached(Load load) throws Exception;
+    private interface StopCondition {
+        boolean isReached(TortureLoad load) throws Exception;
     }
 
     private static boolean isOf(String victim, String story) {

@@ -9,18 +9,18 @@ enum JmsClient {
     /** The Artemis JMS client, over the core protocol. */
     CORE {
         @Override
-        Connection connect(SingleNode node) throws JMSException {
+        Connection connect(SingleNodeCluster node) throws JMSException {
             return node.core();
         }
     },
     /** Qpid JMS, over AMQP 1.0. */
     AMQP {
         @Override
-        Connection connect(SingleNode node) throws JMSException {
+        Connection connect(SingleNodeCluster node) throws JMSException {
             return node.amqp();
         }
     };
 
     /** Returns a started connection. */
-    abstract Connection connect(SingleNode node) throws JMSException;
+    abstract Connection connect(SingleNodeCluster node) throws JMSException;
 }

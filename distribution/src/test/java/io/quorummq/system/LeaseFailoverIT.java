@@ -10,7 +10,7 @@ import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqReply;
 import io.quorummq.cmqclient.ReceivedMessage;
 import io.quorummq.core.FeatureLevel;
-import io.quorummq.torture.cluster.BrokerXml;
+import io.quorummq.torture.cluster.BrokerXmlEditor;
 import io.quorummq.torture.cluster.LocalCluster;
 import jakarta.jms.Session;
 import java.nio.file.Path;
@@ -55,10 +55,10 @@ final class LeaseFailoverIT {
     static void start(@TempDir Path directory) throws Exception {
         cluster = TestCluster.in(directory).create();
         for (var node : cluster.nodes()) {
-            new BrokerXml(node.home()).replace("protocols=CORE,", "protocols=STOMP,MQTT,CORE,");
+            new BrokerXmlEditor(node.home()).replace("protocols=CORE,", "protocols=STOMP,MQTT,CORE,");
         }
         cluster.startAll();
-        cluster.awaitWhole(TestCluster.PATIENCE);
+        cluster.awaitHealthy(TestCluster.PATIENCE);
         cmq = cluster.cmq(cluster.nodes().get(0));
         // MQTT's wills are stored from this level on.
         await().atMost(TestCluster.PATIENCE).until(() -> featureLevel() >= FeatureLevel.OWNERSHIP);
@@ -77,9 +77,9 @@ final class LeaseFailoverIT {
 
     /** Restores the cluster and directs calls to a follower, so that the called node is not the one that is killed. */
     @BeforeEach
-    void choose() throws Exception {
+    void connectToFollower() throws Exception {
         cluster.startAll();
-        cluster.awaitWhole(TestCluster.PATIENCE);
+        cluster.awaitHealthy(TestCluster.PATIENCE);
         cmq.close();
         cmq = cluster.cmq(cluster.followers().get(0));
     }
@@ -109,7 +109,8 @@ final class LeaseFailoverIT {
     }
 
     private static void assertPromisesOutliveTheLeader() throws Exception {
-        var promises = List.of(new Attributes(), new LongPoll(), new Delay(), new Lease());
+        var promises =
+                List.of(new AttributesGuarantee(), new LongPollGuarantee(), new DelayGuarantee(), new LeaseGuarantee());
 
         var outage = killLeader();
 
@@ -122,7 +123,7 @@ final class LeaseFailoverIT {
     }
 
     /** A guarantee that a client was given before the leader failed. */
-    private interface Promise {
+    private interface ClientGuarantee {
         /** Checks the guarantee immediately after the failover. */
         void assertHolds() throws Exception;
 
@@ -131,14 +132,14 @@ final class LeaseFailoverIT {
     }
 
     /** A lease must expire on time, and its receipt handle must remain valid for deletion. */
-    private static final class Lease implements Promise {
+    private static final class LeaseGuarantee implements ClientGuarantee {
         private static final String QUEUE = "leased";
 
         private final ReceivedMessage first;
         private final ReceivedMessage second;
         private final long leased;
 
-        Lease() throws Exception {
+        LeaseGuarantee() throws Exception {
             of(cmq.createQueue(QUEUE, Map.of("visibilityTimeout", "20")));
             of(cmq.sendMessage(QUEUE, "one", Duration.ZERO));
             of(cmq.sendMessage(QUEUE, "other", Duration.ZERO));
@@ -168,12 +169,12 @@ final class LeaseFailoverIT {
     }
 
     /** A delayed message must be delivered on time. */
-    private static final class Delay implements Promise {
+    private static final class DelayGuarantee implements ClientGuarantee {
         private static final String QUEUE = "delayed";
 
         private final long sent;
 
-        Delay() throws Exception {
+        DelayGuarantee() throws Exception {
             of(cmq.createQueue(QUEUE, Map.of()));
             of(cmq.sendMessage(QUEUE, "later", Duration.ofSeconds(15)));
             sent = System.nanoTime();
@@ -197,12 +198,12 @@ final class LeaseFailoverIT {
     }
 
     /** The attributes of a queue must keep their values. */
-    private static final class Attributes implements Promise {
+    private static final class AttributesGuarantee implements ClientGuarantee {
         private static final String QUEUE = "described";
 
         private final CmqReply before;
 
-        Attributes() throws Exception {
+        AttributesGuarantee() throws Exception {
             of(cmq.createQueue(
                     QUEUE, Map.of("visibilityTimeout", "77", "maxMsgSize", "2048", "pollingWaitSeconds", "3")));
             of(cmq.setQueueAttributes(QUEUE, Map.of("msgRetentionSeconds", "4000")));
@@ -225,12 +226,12 @@ final class LeaseFailoverIT {
      * A long poll on a follower must keep waiting when the leader fails, and receive a message sent under the new
      * leader.
      */
-    private static final class LongPoll implements Promise {
+    private static final class LongPollGuarantee implements ClientGuarantee {
         private static final String QUEUE = "polled";
 
         private final Future<Optional<ReceivedMessage>> polling;
 
-        LongPoll() throws Exception {
+        LongPollGuarantee() throws Exception {
             of(cmq.createQueue(QUEUE, Map.of()));
             polling = cmq.receiveMessage(QUEUE, Duration.ofSeconds(30));
             assertThat(polling.isDone()).isFalse();
@@ -271,7 +272,7 @@ final class LeaseFailoverIT {
                         cluster.access().credential().secretKey());
                 var session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
                 var producer = session.createProducer(session.createQueue(byCore))) {
-            repeatedUntilAcknowledged(
+            sendAcrossFailover(
                     n -> of(cmq.call(
                             "SendMessage",
                             Map.of("queueName", byCmq, "msgBody", "message " + n, "deduplicationId", "id-" + n))),
@@ -293,7 +294,7 @@ final class LeaseFailoverIT {
      * Has each sender send numbered messages in sequence, retrying each until it is acknowledged, and kills the leader
      * partway through.
      */
-    private static void repeatedUntilAcknowledged(Sending... sendings) throws Exception {
+    private static void sendAcrossFailover(NumberedSender... sendings) throws Exception {
         var senders = Executors.newFixedThreadPool(sendings.length);
         try {
             var sent = new ArrayList<AtomicInteger>();
@@ -323,7 +324,7 @@ final class LeaseFailoverIT {
         }
     }
 
-    private static void sendUntilAcknowledged(Sending sending, int n) {
+    private static void sendUntilAcknowledged(NumberedSender sending, int n) {
         await().atMost(Duration.ofMinutes(1))
                 .pollInterval(Duration.ofMillis(50))
                 .pollDelay(Duration.ZERO)
@@ -382,7 +383,7 @@ final class LeaseFailoverIT {
     }
 
     /** Sends the message with a given number and returns once it is acknowledged. */
-    private interface Sending {
+    private interface NumberedSender {
         void send(int n) throws Exception;
     }
 }

@@ -9,7 +9,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorummq.config.Port;
 import io.quorummq.openwire.ClassicClient;
 import io.quorummq.queues.TestNode;
-import io.quorummq.torture.cluster.FreePorts;
+import io.quorummq.torture.cluster.FreePortFinder;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.TextMessage;
 import java.io.IOException;
@@ -30,13 +30,13 @@ final class MemoryAlarmIT {
 
     @Test
     void alarmIsVisibleToOperatorsAndClients(@TempDir Path directory) throws Exception {
-        var launcher = Launcher.assembled(directory)
+        var launcher = DistributionLauncher.assembled(directory)
                 .with(Map.of("QUORUMMQ_SECRET_ID", USER, "QUORUMMQ_SECRET_KEY", KEY, "QUORUMMQ_JAVA_OPTS", "-Xmx256m"));
-        var offset = FreePorts.offset(1, new Random());
+        var offset = FreePortFinder.offset(1, new Random());
         assertThat(launcher.run("create", "home", "--port-offset=" + offset).exitCode())
                 .isZero();
         lowerThreshold(directory.resolve("home/etc/broker.xml"));
-        var endpoint = "127.0.0.1:" + (Port.CORE.usual() + offset);
+        var endpoint = "127.0.0.1:" + (Port.CORE.defaultNumber() + offset);
 
         try (var node = RunningNode.start(launcher, directory, List.of(), "--home=home")) {
             await().atMost(TestCluster.PATIENCE).until(() -> metrics(node).contains("quorummq_memory_alarm 2.0"));

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.torture.cluster.FreePorts;
+import io.quorummq.torture.cluster.FreePortFinder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("timing")
 final class MonitoringIT {
-    private static Exported exported;
+    private static ExportedMetrics exported;
 
     /**
      * Uses two nodes with TLS, because the lag metric requires a follower and the certificate expiration metric
@@ -30,8 +30,9 @@ final class MonitoringIT {
      */
     @BeforeAll
     static void scrapeALeader(@TempDir Path directory) throws Exception {
-        var launcher = Launcher.assembled(directory).with(Map.of("QUORUMMQ_RAFT_ELECTION_TIMEOUT_MILLIS", "1500"));
-        var offset = FreePorts.offset(2, new Random());
+        var launcher =
+                DistributionLauncher.assembled(directory).with(Map.of("QUORUMMQ_RAFT_ELECTION_TIMEOUT_MILLIS", "1500"));
+        var offset = FreePortFinder.offset(2, new Random());
         assertThat(launcher.run("create", "nodes", "--nodes=2", "--tls", "--port-offset=" + offset)
                         .exitCode())
                 .isZero();
@@ -40,12 +41,12 @@ final class MonitoringIT {
         try (var first = RunningNode.start(launcher, directory, List.of(), "--home=nodes/n1")) {
             await().atMost(TestCluster.PATIENCE)
                     .until(() -> launcher.run("cluster", "transfer", "n1", "--home=nodes/n1")
-                            .isDone());
+                            .isSuccess());
             await().atMost(TestCluster.PATIENCE)
                     .until(() -> launcher.run("send", "DLQ", "hello", "--home=nodes/n1")
-                            .isDone());
+                            .isSuccess());
             try (var page = first.adminEndpoint().resolve("/metrics").toURL().openStream()) {
-                exported = new Exported(new String(page.readAllBytes(), UTF_8));
+                exported = new ExportedMetrics(new String(page.readAllBytes(), UTF_8));
             }
         } finally {
             second.destroyForcibly().waitFor();
@@ -59,7 +60,7 @@ final class MonitoringIT {
 
         assertThat(rules)
                 .isNotEmpty()
-                .flatMap(rule -> exported.unknownIn(rule.text("expr"), rule.text("annotations")))
+                .flatMap(rule -> exported.findUnknown(rule.text("expr"), rule.text("annotations")))
                 .isEmpty();
     }
 
@@ -70,7 +71,7 @@ final class MonitoringIT {
 
         assertThat(queries)
                 .isNotEmpty()
-                .flatMap(query -> exported.unknownIn(query.text("expr"), query.text("legendFormat")))
+                .flatMap(query -> exported.findUnknown(query.text("expr"), query.text("legendFormat")))
                 .isEmpty();
     }
 
@@ -83,7 +84,7 @@ final class MonitoringIT {
 
         assertThat(queries)
                 .isNotEmpty()
-                .flatMap(query -> exported.unknownIn(query, ""))
+                .flatMap(query -> exported.findUnknown(query, ""))
                 .isEmpty();
     }
 
@@ -91,7 +92,7 @@ final class MonitoringIT {
     void detectsUnknownMetricsLabelsAndValues() {
         var query = "sum by (topic) (quorummq_queue_messages{state=\"ready\"}) / rate(quorummq_sent_total[5m])";
 
-        assertThat(exported.unknownIn(query, "{{ $labels.node }}"))
+        assertThat(exported.findUnknown(query, "{{ $labels.node }}"))
                 .containsExactly(
                         "quorummq_queue_messages state=ready",
                         "quorummq_queue_messages topic",
@@ -99,8 +100,9 @@ final class MonitoringIT {
                         "quorummq_sent_total");
     }
 
-    private static Yaml read(String name) throws IOException {
-        return Yaml.documents(Files.readString(Launcher.assembledDirectory().resolve("monitoring/" + name)))
+    private static YamlValue read(String name) throws IOException {
+        return YamlValue.documents(Files.readString(
+                        DistributionLauncher.assembledDirectory().resolve("monitoring/" + name)))
                 .get(0);
     }
 }

@@ -3,7 +3,7 @@ package io.quorummq.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorummq.endpoints.Access;
+import io.quorummq.endpoints.ClusterEndpoints;
 import io.quorummq.openwire.ClassicClient;
 import io.quorummq.torture.cluster.LocalNode;
 import jakarta.jms.Connection;
@@ -25,7 +25,7 @@ final class OpenWireScenario implements FailoverScenario {
     private final MessageConsumer consumer;
     private final List<String> unacknowledged = new ArrayList<>();
 
-    OpenWireScenario(Access access) throws JMSException {
+    OpenWireScenario(ClusterEndpoints access) throws JMSException {
         var url = access.core().stream()
                 .map(at -> "tcp://" + at)
                 .collect(Collectors.joining(

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.torture.cluster.BrokerXml;
+import io.quorummq.torture.cluster.BrokerXmlEditor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +38,7 @@ class PluginIT {
 
     @Test
     void manualExampleWorksForAllProtocols() throws Exception {
-        try (var node = SingleNode.in(directory)) {
+        try (var node = SingleNodeCluster.in(directory)) {
             addJar(node.home());
             var elements = blocks("xml");
             node.configure("</broker-plugins>", elements.get(0) + "</broker-plugins>");
@@ -50,7 +50,7 @@ class PluginIT {
                     node.home().resolve("etc/log4j2.properties"),
                     blocks("properties").get(0),
                     StandardOpenOption.APPEND);
-            assertThat(Launcher.assembled(directory)
+            assertThat(DistributionLauncher.assembled(directory)
                             .run("check", node.home().toString())
                             .out())
                     .contains("No errors");
@@ -74,7 +74,7 @@ class PluginIT {
             }
 
             await().atMost(Duration.ofSeconds(10))
-                    .untilAsserted(() -> assertThat(node.said())
+                    .untilAsserted(() -> assertThat(node.output())
                             .containsPattern(
                                     "(?s)orders got message.*orders got message.*orders gave up message \\d+: NORMAL")
                             .doesNotContain("orders-copy got"));
@@ -89,15 +89,17 @@ class PluginIT {
     })
     void unloadablePluginFailsStartupWithOneLineNamingIt(String plugin, String named) throws Exception {
         var home = directory.resolve("home");
-        assertThat(Launcher.assembled(directory).run("create", home.toString()).exitCode())
+        assertThat(DistributionLauncher.assembled(directory)
+                        .run("create", home.toString())
+                        .exitCode())
                 .isZero();
         addJar(home);
-        new BrokerXml(home)
+        new BrokerXmlEditor(home)
                 .replace("</broker-plugins>", "<broker-plugin class-name=\"" + plugin + "\"/></broker-plugins>");
         var words = new ArrayList<>(List.of("run", "--home", home.toString()));
-        words.addAll(Launcher.freePorts());
+        words.addAll(DistributionLauncher.freePorts());
 
-        var outcome = Launcher.assembled(directory).run(words.toArray(String[]::new));
+        var outcome = DistributionLauncher.assembled(directory).run(words.toArray(String[]::new));
 
         assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(2);
         assertThat(outcome.err().lines()).singleElement().asString().contains(plugin, named);

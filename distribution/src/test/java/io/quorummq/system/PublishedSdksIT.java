@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorummq.config.Port;
 import io.quorummq.torture.cluster.LocalCluster;
-import io.quorummq.torture.cluster.Outcome;
+import io.quorummq.torture.cluster.NodeCommandResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,34 +33,34 @@ final class PublishedSdksIT {
     private static Path script;
     private static LocalCluster cluster;
     private static List<String> endpoints;
-    private static ForeignProgram java;
+    private static ExternalClientProgram java;
 
     @BeforeAll
     static void start(@TempDir Path temporary) throws Exception {
         directory = temporary;
-        java = ForeignProgram.compiled("cmq-sdk", directory);
+        java = ExternalClientProgram.compiled("cmq-sdk", directory);
         cluster = TestCluster.in(directory.resolve("cluster")).create();
         cluster.startAll();
-        cluster.awaitWhole(PATIENCE);
+        cluster.awaitHealthy(PATIENCE);
         var leader = cluster.awaitLeader(PATIENCE);
         endpoints = List.of(leader.at(Port.CMQ), cluster.followers().get(0).at(Port.CMQ));
         try (var cmq = cluster.cmq(leader)) {
             await().atMost(PATIENCE)
                     .ignoreExceptions()
-                    .until(() -> cmq.answer("CreateTenant", Map.of("tenantName", "acme")) != null);
+                    .until(() -> cmq.callAndWait("CreateTenant", Map.of("tenantName", "acme")) != null);
             assertDone(leader.command("credential", "add", ID, "--secret-key=" + KEY, "--tenant=acme"));
             for (var name : List.of("tcp", "node", "v3", "of-another")) {
                 cmq.createQueue(name, Map.of()).join();
                 cmq.sendMessage(name, "of the default tenant", Duration.ZERO).join();
             }
             cmq.actingFor("acme");
-            cmq.answer("CreateTopic", Map.of("topicName", "tags"));
-            cmq.answer("CreateTopic", Map.of("topicName", "keys", "filterType", "2"));
+            cmq.callAndWait("CreateTopic", Map.of("topicName", "tags"));
+            cmq.callAndWait("CreateTopic", Map.of("topicName", "keys", "filterType", "2"));
             cmq.createQueue("halves", Map.of("transaction", "1", "visibilityTimeout", "3600"))
                     .join();
             cmq.createQueue("traced", Map.of("trace", "1")).join();
             var traced = cmq.sendMessage("traced", "x", Duration.ZERO).join();
-            await().until(() -> !cmq.answer("QueryMessageTrace", Map.of("queueName", "traced"))
+            await().until(() -> !cmq.callAndWait("QueryMessageTrace", Map.of("queueName", "traced"))
                     .rows("eventList")
                     .isEmpty());
             script = Files.writeString(
@@ -101,10 +101,11 @@ final class PublishedSdksIT {
     }
 
     private static void run(String... words) throws Exception {
-        assertDone(Launcher.run(new ProcessBuilder(words).directory(directory.toFile()), directory, PATIENCE));
+        assertDone(
+                DistributionLauncher.run(new ProcessBuilder(words).directory(directory.toFile()), directory, PATIENCE));
     }
 
-    private static void assertDone(Outcome outcome) {
+    private static void assertDone(NodeCommandResult outcome) {
         assertThat(outcome.exitCode()).as(outcome.err() + outcome.out()).isZero();
     }
 }

@@ -9,7 +9,7 @@ import io.quorummq.cmqclient.CmqReply;
 import io.quorummq.cmqclient.ReceivedMessage;
 import io.quorummq.config.Port;
 import io.quorummq.openwire.ClassicClient;
-import io.quorummq.replication.identity.Pause;
+import io.quorummq.replication.identity.RetrySleeper;
 import io.quorummq.testing.TestSeed;
 import io.quorummq.torture.cluster.LocalCluster;
 import jakarta.jms.Connection;
@@ -77,28 +77,28 @@ final class RewindFailoverIT {
                             "trace",
                             "1")));
             var early = send("early", Duration.ZERO);
-            assertThat(takeByCmq()).containsExactly("early");
+            assertThat(consumeOverCmq()).containsExactly("early");
             since = Instant.now().getEpochSecond() + 2;
             await().until(() -> Instant.now().getEpochSecond() > since);
             send("leased", Duration.ZERO);
             var leased = call(cmq -> cmq.receiveMessage(QUEUE, Duration.ofSeconds(30)))
                     .orElseThrow();
             fillAndKill();
-            take(new ActiveMQConnectionFactory(leader("tcp")));
+            consumeExpected(new ActiveMQConnectionFactory(leader("tcp")));
 
             call(this::rewind);
             killLeader();
-            take(new JmsConnectionFactory(leader("amqp")));
+            consumeExpected(new JmsConnectionFactory(leader("amqp")));
 
             killDuringRewind(Duration.ofMillis(random.nextInt(300)));
-            take(ClassicClient.at(leader("tcp")));
+            consumeExpected(ClassicClient.at(leader("tcp")));
 
             call(cmq -> cmq.deleteMessage(QUEUE, leased.receiptHandle()));
             commitPrepared();
-            assertThat(takeByCmq()).containsExactly("prepared");
+            assertThat(consumeOverCmq()).containsExactly("prepared");
             expected.addAll(0, List.of("leased", "prepared"));
             killDuringRewind(Duration.ofMillis(random.nextInt(30)));
-            assertThat(takeByCmq()).isEqualTo(expected);
+            assertThat(consumeOverCmq()).isEqualTo(expected);
 
             assertThat(call(cmq -> cmq.call("QueryMessageTrace", Map.of("queueName", QUEUE, "msgId", early)))
                             .objects("eventList"))
@@ -154,7 +154,7 @@ final class RewindFailoverIT {
         try (var cmq = cluster.cmq(leader)) {
             cmq.queueAttributes(QUEUE).join();
             var answered = rewind(cmq).handle((reply, failure) -> failure == null);
-            Pause.real().of(after);
+            RetrySleeper.real().sleep(after);
             leader.kill();
             heal();
             LOG.error("killed {} after asking for a rewind; answered: {}", after, answered.join());
@@ -168,7 +168,7 @@ final class RewindFailoverIT {
         return cmq.call("RewindQueue", Map.of("queueName", QUEUE, "startConsumeTime", Long.toString(since)));
     }
 
-    private void take(ConnectionFactory factory) throws JMSException {
+    private void consumeExpected(ConnectionFactory factory) throws JMSException {
         try (var connection = connect(factory)) {
             var session = connection.createSession(true, Session.SESSION_TRANSACTED);
             var consumer = session.createConsumer(session.createQueue(QUEUE));
@@ -184,7 +184,7 @@ final class RewindFailoverIT {
         }
     }
 
-    private List<String> takeByCmq() throws Exception {
+    private List<String> consumeOverCmq() throws Exception {
         var names = new ArrayList<String>();
         try (var cmq = cluster.cmq(cluster.awaitLeader(TestCluster.PATIENCE))) {
             while (true) {
@@ -238,6 +238,6 @@ final class RewindFailoverIT {
 
     private void heal() throws Exception {
         cluster.startAll();
-        cluster.awaitWhole(TestCluster.PATIENCE);
+        cluster.awaitHealthy(TestCluster.PATIENCE);
     }
 }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.cmqclient.CmqRefusal;
+import io.quorummq.cmqclient.CmqErrorResponseException;
 import io.quorummq.core.credential.Credential;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
@@ -38,14 +38,14 @@ final class RunIT {
     private static final int AUTHENTICATION = 4100;
     private static Path directory;
     private static Path home;
-    private static Launcher launcher;
+    private static DistributionLauncher launcher;
     private static RunningNode node;
 
     @BeforeAll
     static void startNode(@TempDir Path temporary) throws Exception {
         directory = temporary;
         home = directory.resolve("home");
-        launcher = Launcher.assembled(directory);
+        launcher = DistributionLauncher.assembled(directory);
         node = RunningNode.start(launcher, directory, "--home", home.toString());
     }
 
@@ -56,27 +56,27 @@ final class RunIT {
 
     @Test
     void launcherProcessIdIsNodeProcessId() {
-        assertThat(node.said("\\(process (\\d+)\\)")).isEqualTo(Long.toString(node.pid()));
+        assertThat(node.findInOutput("\\(process (\\d+)\\)")).isEqualTo(Long.toString(node.pid()));
     }
 
     @Test
     void printedCurlCommandWorksAsIs() throws Exception {
-        var line = node.said("\n +(curl '[^']+')");
+        var line = node.findInOutput("\n +(curl '[^']+')");
         var url = line.substring(line.indexOf('\'') + 1, line.length() - 1);
 
         assertThat(get(URI.create(url)).body()).contains("\"code\":0").contains("\"queueList\"");
-        assertThat(pasted(line)).contains("\"code\":0").contains("\"queueList\"");
+        assertThat(runInShell(line)).contains("\"code\":0").contains("\"queueList\"");
     }
 
     @Test
     void printedUrlsWorkAsIs() throws Exception {
         var credential = node.credential();
 
-        try (var core = new ActiveMQConnectionFactory(node.said("core +(\\S+)"));
+        try (var core = new ActiveMQConnectionFactory(node.findInOutput("core +(\\S+)"));
                 var connection = core.createConnection(credential.secretId(), credential.secretKey())) {
             connection.start();
         }
-        try (var connection = new JmsConnectionFactory(node.said("amqp +(\\S+)"))
+        try (var connection = new JmsConnectionFactory(node.findInOutput("amqp +(\\S+)"))
                 .createConnection(credential.secretId(), credential.secretKey())) {
             connection.start();
         }
@@ -84,7 +84,7 @@ final class RunIT {
 
     @Test
     void printsChosenPortsOnEveryStartButKeyOnlyOnFirst(@TempDir Path other) throws Exception {
-        var free = new ArrayList<>(Launcher.freePorts());
+        var free = new ArrayList<>(DistributionLauncher.freePorts());
         for (var i = 1; i < free.size(); i += 2) {
             free.set(i, "0");
         }
@@ -97,13 +97,14 @@ final class RunIT {
 
         try (var again = RunningNode.start(launcher, other, free, "--home", fresh.toString())) {
             assertThat(again.out() + again.err()).doesNotContain(credential.secretKey());
-            assertThat(again.said("secretKey +in (.+)"))
+            assertThat(again.findInOutput("secretKey +in (.+)"))
                     .isEqualTo(fresh.resolve("etc/credential").toString());
             var endpoint = again.cmqEndpoint().toString();
             assertThat(endpoint).doesNotEndWith(":0");
-            assertThat(again.said("listening at ([^,]+),")).isEqualTo(endpoint);
+            assertThat(again.findInOutput("listening at ([^,]+),")).isEqualTo(endpoint);
             assertThat(fresh.resolve("data/cmq-endpoint")).hasContent(endpoint);
-            assertThat(get(URI.create(again.said("curl '([^']+)'"))).body()).contains("\"code\":0");
+            assertThat(get(URI.create(again.findInOutput("curl '([^']+)'"))).body())
+                    .contains("\"code\":0");
         }
     }
 
@@ -129,7 +130,7 @@ final class RunIT {
     @Test
     void rejectsSecondNodeOnSameInstanceDirectory() throws Exception {
         var words = new ArrayList<>(List.of("run", "--home", home.toString()));
-        words.addAll(Launcher.freePorts());
+        words.addAll(DistributionLauncher.freePorts());
 
         var second = launcher.run(words.toArray(String[]::new));
 
@@ -141,7 +142,7 @@ final class RunIT {
     @ParameterizedTest
     @ValueSource(strings = {"--cmq-port", "--core-port", "--amqp-port", "--admin-port"})
     void reportsPortInUseWithOptionThatChangesIt(String option) throws Exception {
-        var ports = new ArrayList<>(Launcher.freePorts());
+        var ports = new ArrayList<>(DistributionLauncher.freePorts());
         ports.set(ports.indexOf(option) + 1, node.port(option));
         var words = new ArrayList<>(
                 List.of("run", "--home", directory.resolve("home" + option).toString()));
@@ -178,7 +179,7 @@ final class RunIT {
                     .isInstanceOf(CompletionException.class)
                     .cause()
                     .isInstanceOfSatisfying(
-                            CmqRefusal.class,
+                            CmqErrorResponseException.class,
                             refusal -> assertThat(refusal.code()).isEqualTo(AUTHENTICATION));
         }
     }
@@ -275,7 +276,7 @@ final class RunIT {
         return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString(UTF_8));
     }
 
-    private static String pasted(String line) throws Exception {
+    private static String runInShell(String line) throws Exception {
         var process = new ProcessBuilder("sh", "-c", line + " -s")
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();

@@ -8,7 +8,7 @@ import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqClientSettings;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialFile;
-import io.quorummq.replication.identity.Pause;
+import io.quorummq.replication.identity.RetrySleeper;
 import io.quorummq.torture.cluster.NodeProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -40,11 +40,11 @@ final class RunningNode implements AutoCloseable {
     }
 
     /** Starts a node and returns once it reports that it is ready. */
-    static RunningNode start(Launcher launcher, Path scratch, String... arguments) throws IOException {
-        return start(launcher, scratch, Launcher.freePorts(), arguments);
+    static RunningNode start(DistributionLauncher launcher, Path scratch, String... arguments) throws IOException {
+        return start(launcher, scratch, DistributionLauncher.freePorts(), arguments);
     }
 
-    static RunningNode start(Launcher launcher, Path scratch, List<String> ports, String... arguments)
+    static RunningNode start(DistributionLauncher launcher, Path scratch, List<String> ports, String... arguments)
             throws IOException {
         var out = Files.createTempFile(scratch, "node", ".out");
         var err = Files.createTempFile(scratch, "node", ".err");
@@ -83,16 +83,16 @@ final class RunningNode implements AutoCloseable {
     }
 
     URI cmqEndpoint() {
-        return URI.create(said("CMQ HTTP +(\\S+)"));
+        return URI.create(findInOutput("CMQ HTTP +(\\S+)"));
     }
 
     URI adminEndpoint() {
-        return URI.create(said("admin +(\\S+)"));
+        return URI.create(findInOutput("admin +(\\S+)"));
     }
 
     Credential credential() {
-        var id = said("secretId +(\\S+)");
-        var key = said("secretKey +(.+)");
+        var id = findInOutput("secretId +(\\S+)");
+        var key = findInOutput("secretKey +(.+)");
         return key.startsWith("in ")
                 ? CredentialFile.open(Path.of(key.substring("in ".length())), System::nanoTime)
                         .find(id)
@@ -110,7 +110,7 @@ final class RunningNode implements AutoCloseable {
     }
 
     /** Returns the first capturing group of the pattern's first match in the node's output. */
-    String said(String pattern) {
+    String findInOutput(String pattern) {
         var found = Pattern.compile(pattern).matcher(out());
         if (!found.find()) {
             throw new AssertionError("the node did not say " + pattern + ": " + out());
@@ -121,14 +121,14 @@ final class RunningNode implements AutoCloseable {
     /** Suspends the process for the given time, as if its machine had been suspended. */
     void pause(Duration time) throws IOException, InterruptedException {
         process.pause();
-        Pause.real().of(time);
+        RetrySleeper.real().sleep(time);
         process.resume();
     }
 
     /** Stops the node with SIGTERM and returns its exit code. */
     int stop() throws InterruptedException {
         process.terminate();
-        return process.awaitEnd(START_OR_STOP_MAX)
+        return process.awaitExit(START_OR_STOP_MAX)
                 .orElseThrow(() -> new AssertionError("it did not end: " + out() + err()));
     }
 

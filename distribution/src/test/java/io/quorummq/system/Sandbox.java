@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.torture.cluster.Outcome;
+import io.quorummq.torture.cluster.NodeCommandResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +35,7 @@ final class Sandbox implements AutoCloseable {
     }
 
     static Sandbox boot(Path scratch) throws Exception {
-        Prerequisite.programs("unshare", "nsenter", "setpriv", "ip", "curl", "useradd", "systemctl");
+        TestPrerequisites.programs("unshare", "nsenter", "setpriv", "ip", "curl", "useradd", "systemctl");
         var command = new ArrayList<>(
                 List.of("unshare --mount --propagation private --net --uts --pid --kill-child bash".split(" ")));
         command.add(RESOURCES.resolve("boot").toString());
@@ -44,39 +44,39 @@ final class Sandbox implements AutoCloseable {
         var said = process.inputReader(UTF_8).readLine();
         if (!"booted".equals(said)) {
             process.destroyForcibly().waitFor();
-            Prerequisite.missing("a sandbox needs root, namespaces and overlayfs: " + said);
+            TestPrerequisites.missing("a sandbox needs root, namespaces and overlayfs: " + said);
         }
         var sandbox = new Sandbox(process, scratch);
-        if (!sandbox.attempt("java -version && ! id quorummq").isDone()) {
+        if (!sandbox.attempt("java -version && ! id quorummq").isSuccess()) {
             sandbox.close();
-            Prerequisite.missing("a sandbox needs /usr/bin/java, and a machine without the user quorummq");
+            TestPrerequisites.missing("a sandbox needs /usr/bin/java, and a machine without the user quorummq");
         }
         sandbox.copyResource("systemctl", "/usr/local/bin");
         return sandbox;
     }
 
     /** Returns the built package with the given file name suffix. */
-    static Path built(String extension) {
+    static Path builtPackage(String extension) {
         return Path.of(System.getProperty("quorummq.packages") + extension);
     }
 
     void unpackTarball() throws Exception {
-        feed(built(".tar.gz"), "tar -xz --strip-components 1");
+        runWithInput(builtPackage(".tar.gz"), "tar -xz --strip-components 1");
     }
 
     void copyResource(String name, String directory) throws Exception {
-        feed(RESOURCES.resolve(name), "cd %s; cat >%s; chmod 755 %<s".formatted(directory, name));
+        runWithInput(RESOURCES.resolve(name), "cd %s; cat >%s; chmod 755 %<s".formatted(directory, name));
     }
 
     void write(String file, String text) throws Exception {
-        feed(
+        runWithInput(
                 Files.writeString(Files.createTempFile(scratch, "in", ".txt"), text),
                 "mkdir -p $(dirname %s); cat >%<s".formatted(file));
     }
 
     /** Runs a script that must succeed, with a file of the host machine as its standard input. */
-    String feed(Path input, String script) throws Exception {
-        var outcome = Launcher.run(shell(script).redirectInput(input.toFile()), scratch, COMMAND_MAX);
+    String runWithInput(Path input, String script) throws Exception {
+        var outcome = DistributionLauncher.run(shell(script).redirectInput(input.toFile()), scratch, COMMAND_MAX);
         assertThat(outcome.exitCode())
                 .as("%s%n%s%s", script, outcome.out(), outcome.err())
                 .isZero();
@@ -85,11 +85,11 @@ final class Sandbox implements AutoCloseable {
 
     /** Runs a script that must succeed and returns its output. */
     String run(String script) throws Exception {
-        return feed(Path.of("/dev/null"), script);
+        return runWithInput(Path.of("/dev/null"), script);
     }
 
-    Outcome attempt(String script) throws Exception {
-        return Launcher.run(shell(script), scratch, COMMAND_MAX);
+    NodeCommandResult attempt(String script) throws Exception {
+        return DistributionLauncher.run(shell(script), scratch, COMMAND_MAX);
     }
 
     /** Retries a script until it succeeds. If it never does, the failure includes the given logs. */
@@ -118,7 +118,7 @@ final class Sandbox implements AutoCloseable {
                 "umask 022; mkdir -p %s; cd %<s; %s".formatted(DIRECTORY, script));
         shell.environment().clear();
         shell.environment().put("PATH", "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin");
-        shell.environment().put("QUORUMMQ_JAVA_OPTS", Launcher.SHORT_LIVED);
+        shell.environment().put("QUORUMMQ_JAVA_OPTS", DistributionLauncher.SHORT_LIVED);
         return shell;
     }
 

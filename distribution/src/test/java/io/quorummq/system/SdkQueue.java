@@ -7,7 +7,7 @@ import com.qcloud.cmq.Message;
 import com.qcloud.cmq.Queue;
 import com.qcloud.cmq.entity.CmqConfig;
 import io.quorummq.core.credential.Credential;
-import io.quorummq.endpoints.Access;
+import io.quorummq.endpoints.ClusterEndpoints;
 import java.net.URI;
 import java.util.List;
 
@@ -21,7 +21,7 @@ final class SdkQueue {
     private final List<Queue> nodes;
     private int current;
 
-    SdkQueue(Access access, String queue) {
+    SdkQueue(ClusterEndpoints access, String queue) {
         nodes = access.cmq().stream()
                 .map(endpoint -> account(endpoint, access.credential()).getQueue(queue))
                 .toList();

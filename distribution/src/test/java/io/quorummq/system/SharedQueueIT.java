@@ -59,7 +59,7 @@ final class SharedQueueIT {
 
     private static final String NO_MESSAGE = "code:7000, message:(10200)no message";
 
-    private static SingleNode node;
+    private static SingleNodeCluster node;
     private static Account account;
     private static ServerLocator locator;
     private static ClientSession core;
@@ -70,7 +70,7 @@ final class SharedQueueIT {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        node = SingleNode.in(directory).start();
+        node = SingleNodeCluster.in(directory).start();
         account = SdkQueue.account(node.access().cmq().get(0), node.credential());
         locator = ActiveMQClient.createServerLocator("tcp://127.0.0.1:" + node.port(Port.CORE));
         core = locator.createSessionFactory()
@@ -169,7 +169,7 @@ final class SharedQueueIT {
         }
         assertThat(queue.getQueueAttributes().delayMsgNum).isEqualTo(1);
         assertThatThrownBy(queue::receiveMessage).hasToString(NO_MESSAGE);
-        assertThat(polled().msgBody).isEqualTo("by JMS");
+        assertThat(longPoll().msgBody).isEqualTo("by JMS");
     }
 
     @ParameterizedTest
@@ -257,7 +257,7 @@ final class SharedQueueIT {
 
             assertThat(queue.receiveMessage().msgBody).isEqualTo("poison");
 
-            assertThat(polledUntilNone()).isZero();
+            assertThat(pollUntilEmpty()).isZero();
             name = dead;
             assertThat(receiveAll(client, 1)).containsExactly("poison");
 
@@ -345,7 +345,7 @@ final class SharedQueueIT {
         int share = 0;
         while (true) {
             try {
-                var message = polled();
+                var message = longPoll();
                 taken.add(message.msgBody);
                 queue.deleteMessage(message.receiptHandle);
                 share++;
@@ -402,14 +402,14 @@ final class SharedQueueIT {
     /** Long-polls for the next message. */
     // This is the SDK's only way to set a wait time other than through a queue attribute.
     @SuppressWarnings("deprecation")
-    private Message polled() throws Exception {
+    private Message longPoll() throws Exception {
         return queue.receiveMessage(2);
     }
 
     /** Receives messages until none arrives for longer than the visibility timeout, and returns their number. */
     // This is the SDK's only way to set a wait time other than through a queue attribute.
     @SuppressWarnings("deprecation")
-    private int polledUntilNone() throws Exception {
+    private int pollUntilEmpty() throws Exception {
         int received = 0;
         while (true) {
             try {

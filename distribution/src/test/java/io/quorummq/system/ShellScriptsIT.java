@@ -3,7 +3,7 @@ package io.quorummq.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorummq.torture.cluster.Outcome;
+import io.quorummq.torture.cluster.NodeCommandResult;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -12,10 +12,10 @@ import org.junit.jupiter.api.io.TempDir;
 final class ShellScriptsIT {
     @Test
     void shellcheckReportsNoFindings(@TempDir Path scratch) throws Exception {
-        Prerequisite.programs("shellcheck");
+        TestPrerequisites.programs("shellcheck");
         var search = new ProcessBuilder(
                 "grep", "-rlI", "^#!.*sh$", "../quorummq", "../.ci", "src", "node/src", "--exclude-dir=old-release");
-        var scripts = Launcher.run(search, scratch, TestCluster.PATIENCE)
+        var scripts = DistributionLauncher.run(search, scratch, TestCluster.PATIENCE)
                 .out()
                 .lines()
                 .toList();
@@ -23,6 +23,7 @@ final class ShellScriptsIT {
         var check = new ProcessBuilder("shellcheck", "--format=gcc");
         check.command().addAll(scripts);
 
-        assertThat(Launcher.run(check, scratch, TestCluster.PATIENCE)).isEqualTo(new Outcome(0, "", ""));
+        assertThat(DistributionLauncher.run(check, scratch, TestCluster.PATIENCE))
+                .isEqualTo(new NodeCommandResult(0, "", ""));
     }
 }

@@ -25,7 +25,7 @@ final class SmallHeapIT {
 
     @Test
     void reportsRequiredHeapAndLoadsQueuesWithIt(@TempDir Path directory) throws Exception {
-        var ports = Launcher.freePorts();
+        var ports = DistributionLauncher.freePorts();
         Credential credential;
         try (var node = RunningNode.start(withHeap(directory, "2g"), directory, ports);
                 var connection = connect(node, node.credential())) {
@@ -61,8 +61,8 @@ final class SmallHeapIT {
         }
     }
 
-    private static Launcher withHeap(Path directory, String heap) {
-        return Launcher.assembled(directory).with(Map.of("QUORUMMQ_JAVA_OPTS", "-Xmx" + heap));
+    private static DistributionLauncher withHeap(Path directory, String heap) {
+        return DistributionLauncher.assembled(directory).with(Map.of("QUORUMMQ_JAVA_OPTS", "-Xmx" + heap));
     }
 
     private static Connection connect(RunningNode node, Credential credential) throws Exception {

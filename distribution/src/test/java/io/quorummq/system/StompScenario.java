@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.system;
 
-import static io.quorummq.queues.StompTestClient.naming;
+import static io.quorummq.queues.StompTestClient.ackHeaders;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.config.Port;
@@ -41,13 +41,13 @@ final class StompScenario implements FailoverScenario {
 
         var cumulative = subscribe(leader, CUMULATIVE + " ack:client");
         cumulative.send(CUMULATIVE, "covered", "acked", "unsettled");
-        cumulative.confirm("ACK" + naming(cumulative.receive(3).get(1)));
+        cumulative.confirm("ACK" + ackHeaders(cumulative.receive(3).get(1)));
 
         var individual = subscribe(leader, INDIVIDUAL + " ack:client-individual");
         individual.send(INDIVIDUAL, "unsettled", "acked", "nacked");
         var received = individual.receive(3);
-        individual.confirm("ACK" + naming(received.get(1)));
-        individual.confirm("NACK" + naming(received.get(2)));
+        individual.confirm("ACK" + ackHeaders(received.get(1)));
+        individual.confirm("NACK" + ackHeaders(received.get(2)));
         assertThat(individual.bodies(1)).containsExactly("nacked");
 
         var subscriber = subscribe(leader, DURABLE);
@@ -63,7 +63,7 @@ final class StompScenario implements FailoverScenario {
         for (var message : client.receive(3)) {
             var transaction = " transaction:" + message.getBody();
             client.confirm("BEGIN" + transaction);
-            client.confirm("ACK" + transaction + naming(message));
+            client.confirm("ACK" + transaction + ackHeaders(message));
             client.send(OUTPUT + transaction, message.getBody());
         }
         client.confirm("ABORT transaction:aborted");

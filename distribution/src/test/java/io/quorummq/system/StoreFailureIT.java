@@ -3,8 +3,8 @@ package io.quorummq.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorummq.replication.consensus.Halt;
-import io.quorummq.torture.cluster.Need;
+import io.quorummq.replication.consensus.HaltHandler;
+import io.quorummq.torture.cluster.FaultPrerequisite;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ final class StoreFailureIT {
 
     @Test
     void diskFailureHaltsNodeWithoutLosingAcknowledgedMessages(@TempDir Path directory) throws Exception {
-        try (var node = SingleNode.of(TestCluster.in(directory, "").with(Set.of(Need.DISKS)))) {
+        try (var node = SingleNodeCluster.of(TestCluster.in(directory, "").with(Set.of(FaultPrerequisite.DISKS)))) {
             node.start();
             var acknowledged = new ArrayList<String>();
             try (var cmq = node.cmq()) {
@@ -37,8 +37,8 @@ final class StoreFailureIT {
                 sendUntilRefused(node, acknowledged);
             }
 
-            assertThat(node.awaitEnd()).isIn(Halt.LOG_FAILED, Halt.APPLY_FAILED);
-            assertThat(node.said()).contains("Halting with exit code 7");
+            assertThat(node.awaitEnd()).isIn(HaltHandler.LOG_FAILED, HaltHandler.APPLY_FAILED);
+            assertThat(node.output()).contains("Halting with exit code 7");
 
             node.disk().remount();
             node.start();
@@ -46,7 +46,7 @@ final class StoreFailureIT {
         }
     }
 
-    private static void send(SingleNode node, List<String> acknowledged, int count) throws Exception {
+    private static void send(SingleNodeCluster node, List<String> acknowledged, int count) throws Exception {
         try (var cmq = node.cmq()) {
             for (int i = 0; i < count; i++) {
                 var body = "message " + acknowledged.size();
@@ -56,7 +56,7 @@ final class StoreFailureIT {
         }
     }
 
-    private static void sendUntilRefused(SingleNode node, List<String> acknowledged) throws Exception {
+    private static void sendUntilRefused(SingleNodeCluster node, List<String> acknowledged) throws Exception {
         try {
             send(node, acknowledged, 10_000);
             throw new AssertionError("a disk that cannot be written to took 10,000 messages");
@@ -65,7 +65,7 @@ final class StoreFailureIT {
         }
     }
 
-    private static List<String> received(SingleNode node) throws Exception {
+    private static List<String> received(SingleNodeCluster node) throws Exception {
         var bodies = new ArrayList<String>();
         try (var cmq = node.cmq()) {
             while (true) {

@@ -25,7 +25,7 @@ final class TarballIT {
     void readmeCommandsWorkAsWritten() throws Exception {
         try (var machine = Sandbox.boot(scratch)) {
             machine.unpackTarball();
-            var steps = found(COMMANDS, machine.run("cat README.md"));
+            var steps = findAll(COMMANDS, machine.run("cat README.md"));
             assertThat(steps).hasSize(4);
 
             var node = machine.run(steps.get(0) + " >/run/journal 2>&1 & echo $!");
@@ -42,15 +42,16 @@ final class TarballIT {
     @Test
     void documentationLinksResolveWithinTarball() throws Exception {
         var unpack = new ProcessBuilder(
-                "tar", "-xzf", Sandbox.built(".tar.gz").toString(), "-C", scratch.toString(), "--exclude=*.jar");
-        assertThat(Launcher.run(unpack, scratch, TestCluster.PATIENCE).exitCode())
+                "tar", "-xzf", Sandbox.builtPackage(".tar.gz").toString(), "-C", scratch.toString(), "--exclude=*.jar");
+        assertThat(DistributionLauncher.run(unpack, scratch, TestCluster.PATIENCE)
+                        .exitCode())
                 .isZero();
 
         var targets = new ArrayList<Path>();
         try (var files = Files.walk(scratch)) {
             for (var page :
                     files.filter(file -> file.toString().endsWith(".md")).toList()) {
-                found(LINK, Files.readString(page)).forEach(link -> targets.add(page.resolveSibling(link)));
+                findAll(LINK, Files.readString(page)).forEach(link -> targets.add(page.resolveSibling(link)));
             }
         }
 
@@ -60,7 +61,7 @@ final class TarballIT {
                 .isEmpty();
     }
 
-    private static List<String> found(Pattern pattern, String text) {
+    private static List<String> findAll(Pattern pattern, String text) {
         return pattern.matcher(text).results().map(match -> match.group(1)).toList();
     }
 }

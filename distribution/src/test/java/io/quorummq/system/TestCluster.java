@@ -3,10 +3,10 @@ package io.quorummq.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorummq.config.Installation;
+import io.quorummq.config.InstallationDirectory;
 import io.quorummq.torture.cluster.ClusterSettings;
+import io.quorummq.torture.cluster.FaultPrerequisite;
 import io.quorummq.torture.cluster.LocalCluster;
-import io.quorummq.torture.cluster.Need;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -44,16 +44,17 @@ record TestCluster(ClusterSettings settings) {
 
     /** Returns a three-node cluster below the given directory that uses the given JVM options. */
     static TestCluster in(Path directory, String javaOptions) {
-        return new TestCluster(
-                ClusterSettings.plain(new Installation(Launcher.assembledDirectory()), directory.resolve("nodes"))
-                        .withJavaOptions(Launcher.SHORT_LIVED + " " + javaOptions)
-                        .withProperties(Map.of(
-                                "quorummq.raft.election.timeout.millis", ELECTION_TIMEOUT_MILLIS,
-                                "quorummq.raft.checkpoint.interval.seconds", CHECKPOINT_SECONDS)));
+        return new TestCluster(ClusterSettings.plain(
+                        new InstallationDirectory(DistributionLauncher.assembledDirectory()),
+                        directory.resolve("nodes"))
+                .withJavaOptions(DistributionLauncher.SHORT_LIVED + " " + javaOptions)
+                .withProperties(Map.of(
+                        "quorummq.raft.election.timeout.millis", ELECTION_TIMEOUT_MILLIS,
+                        "quorummq.raft.checkpoint.interval.seconds", CHECKPOINT_SECONDS)));
     }
 
     /** Returns a copy of this cluster with the given fault-injection capabilities. */
-    TestCluster with(Set<Need> needs) {
+    TestCluster with(Set<FaultPrerequisite> needs) {
         return new TestCluster(settings.withNeeds(needs));
     }
 
@@ -70,7 +71,7 @@ record TestCluster(ClusterSettings settings) {
             }
         }
         var cluster = LocalCluster.create(settings, new SecureRandom(), System::nanoTime);
-        cluster.rehearse(0);
+        cluster.setWarmUps(0);
         return cluster;
     }
 
@@ -78,14 +79,14 @@ record TestCluster(ClusterSettings settings) {
      * Runs the body of a test, then stops the cluster and removes all its files. If the test fails, the nodes' logs are
      * kept.
      */
-    void use(Body body) throws Exception {
+    void use(ClusterTestBody body) throws Exception {
         var processes = new ArrayList<ProcessHandle>();
         try (var cluster = create()) {
             try {
                 body.with(cluster);
                 cluster.nodes().forEach(node -> ProcessHandle.of(node.pid()).ifPresent(processes::add));
             } catch (Exception | AssertionError e) {
-                e.addSuppressed(new AssertionError(cluster.lastWords()));
+                e.addSuppressed(new AssertionError(cluster.recentOutput()));
                 var place = settings.directory();
                 var kept = Path.of("target", "failed-clusters").resolve(place.getName(place.getNameCount() - 2));
                 cluster.keepLogs(kept);
@@ -98,7 +99,7 @@ record TestCluster(ClusterSettings settings) {
     }
 
     /** The body of a test that uses a cluster. */
-    interface Body {
+    interface ClusterTestBody {
         void with(LocalCluster cluster) throws Exception;
     }
 }

@@ -11,7 +11,7 @@ public final class TestKeyStore {
     private TestKeyStore() {}
 
     /** Creates the PKCS12 file in the given directory. */
-    public static Path make(Path directory, String password) throws Exception {
+    public static Path create(Path directory, String password) throws Exception {
         var file = directory.resolve("server.p12");
         var keytool = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "keytool")

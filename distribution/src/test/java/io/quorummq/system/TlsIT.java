@@ -33,17 +33,17 @@ final class TlsIT {
     private static Path keyStore;
     private static int httpsPort;
     private static int tlsPort;
-    private static SingleNode node;
+    private static SingleNodeCluster node;
 
     @BeforeAll
     static void start(@TempDir Path temporary) throws Exception {
         directory = temporary;
-        keyStore = TestKeyStore.make(directory, PASSWORD);
+        keyStore = TestKeyStore.create(directory, PASSWORD);
         httpsPort = freePort();
         tlsPort = freePort();
         var acceptor = "<acceptor name=\"tls\">tcp://127.0.0.1:" + tlsPort + "?protocols=CORE,AMQP;sslEnabled=true;"
                 + "keyStorePath=" + keyStore + ";keyStorePassword=" + PASSWORD + "</acceptor>";
-        node = SingleNode.in(directory);
+        node = SingleNodeCluster.in(directory);
         node.configure("</acceptors>", acceptor + "</acceptors>");
         node.configure(
                 "(<broker-plugin class-name=\"io.quorummq.rest.CmqBridge\">)",
@@ -63,7 +63,7 @@ final class TlsIT {
         try (var cmq = node.cmq()) {
             cmq.createQueue("replies", Map.of()).get(SOON, TimeUnit.MILLISECONDS);
             cmq.sendMessage("replies", "to the SDK", Duration.ZERO).get(SOON, TimeUnit.MILLISECONDS);
-            var program = ForeignProgram.compiled("cmq-sdk", directory);
+            var program = ExternalClientProgram.compiled("cmq-sdk", directory);
 
             var outcome = program.run(
                     List.of("-Djavax.net.ssl.trustStore=" + keyStore, "-Djavax.net.ssl.trustStorePassword=" + PASSWORD),
@@ -85,7 +85,7 @@ final class TlsIT {
 
     @Test
     void sdkRejectsUntrustedCertificate() throws Exception {
-        var program = ForeignProgram.compiled("cmq-sdk", directory);
+        var program = ExternalClientProgram.compiled("cmq-sdk", directory);
 
         var outcome = program.run(
                 List.of(),
@@ -104,11 +104,12 @@ final class TlsIT {
     @Test
     void allJmsClientsWorkOverTls() throws Exception {
         var trust = "transport.trustStoreLocation=" + keyStore + "&transport.trustStorePassword=" + PASSWORD;
-        shareAQueue("by-qpid", new JmsConnectionFactory("amqps://localhost:" + tlsPort + "?" + trust));
-        shareAQueue("by-adapter", new QuorumMqConnectionFactory("quorummqs://localhost:" + tlsPort + "?" + trust));
+        assertSharesQueueWithCmq("by-qpid", new JmsConnectionFactory("amqps://localhost:" + tlsPort + "?" + trust));
+        assertSharesQueueWithCmq(
+                "by-adapter", new QuorumMqConnectionFactory("quorummqs://localhost:" + tlsPort + "?" + trust));
         try (var core = new ActiveMQConnectionFactory("tcp://localhost:" + tlsPort + "?sslEnabled=true&trustStorePath="
                 + keyStore + "&trustStorePassword=" + PASSWORD)) {
-            shareAQueue("by-core", core);
+            assertSharesQueueWithCmq("by-core", core);
         }
     }
 
@@ -124,7 +125,7 @@ final class TlsIT {
                 .hasMessageContaining("certification path");
     }
 
-    private static void shareAQueue(String queue, ConnectionFactory factory) throws Exception {
+    private static void assertSharesQueueWithCmq(String queue, ConnectionFactory factory) throws Exception {
         try (var connection = factory.createConnection(
                         node.credential().secretId(), node.credential().secretKey());
                 var session = connection.createSession();

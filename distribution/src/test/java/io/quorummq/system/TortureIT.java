@@ -7,10 +7,10 @@ import static java.util.stream.Collectors.partitioningBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.testing.TestSeed;
-import io.quorummq.torture.cluster.Need;
-import io.quorummq.torture.cluster.Outcome;
+import io.quorummq.torture.cluster.FaultPrerequisite;
+import io.quorummq.torture.cluster.NodeCommandResult;
 import io.quorummq.torture.fault.Fault;
-import io.quorummq.torture.fault.Faults;
+import io.quorummq.torture.fault.FaultCatalog;
 import java.io.IOException;
 import java.net.NetworkInterface;
 import java.nio.file.Files;
@@ -69,9 +69,9 @@ final class TortureIT {
     @Test
     @Timeout(value = 35, unit = TimeUnit.MINUTES)
     void allGuaranteesHoldUnderEveryFault() throws Exception {
-        assertThat(Faults.upTo(LONGEST).all()).extracting(Fault::name).containsAll(ON_THE_FIRST);
+        assertThat(FaultCatalog.upTo(LONGEST).all()).extracting(Fault::name).containsAll(ON_THE_FIRST);
 
-        var byCluster = possible()
+        var byCluster = supportedFaults()
                 .filter(fault -> !TortureOverloadIT.FAULTS.contains(fault))
                 .collect(partitioningBy(ON_THE_FIRST::contains))
                 .values();
@@ -94,13 +94,15 @@ final class TortureIT {
     }
 
     /** Returns the names of all faults that can be injected on this machine. */
-    private static Stream<String> possible() {
-        return Faults.upTo(LONGEST).all().stream().filter(TortureIT::isPossible).map(Fault::name);
+    private static Stream<String> supportedFaults() {
+        return FaultCatalog.upTo(LONGEST).all().stream()
+                .filter(TortureIT::isPossible)
+                .map(Fault::name);
     }
 
     private static boolean isPossible(Fault fault) {
-        var missing = fault.needs().stream()
-                .map(Need::missing)
+        var missing = fault.prerequisites().stream()
+                .map(FaultPrerequisite::missing)
                 .flatMap(Optional::stream)
                 .toList();
         if (missing.isEmpty() || "true".equals(System.getenv("CI"))) {
@@ -110,9 +112,9 @@ final class TortureIT {
         return false;
     }
 
-    private Outcome torture(List<String> faults) {
+    private NodeCommandResult torture(List<String> faults) {
         try {
-            return Launcher.assembled(directory)
+            return DistributionLauncher.assembled(directory)
                     .run(
                             TIME_MAX,
                             "torture",

@@ -30,7 +30,7 @@ final class TortureOverloadIT {
     @Test
     @Timeout(value = 35, unit = TimeUnit.MINUTES)
     void clusterSurvivesLargeBacklogsAndMisbehavingClients(@TempDir Path directory) throws Exception {
-        var outcome = Launcher.assembled(directory)
+        var outcome = DistributionLauncher.assembled(directory)
                 .run(
                         Duration.ofMinutes(30),
                         "torture",

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.upgrade;
 
-import io.quorummq.config.Installation;
+import io.quorummq.config.InstallationDirectory;
 import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -23,7 +23,7 @@ public final class OldRelease {
     private OldRelease() {}
 
     /** Assembles the installation in the given directory, which is created. */
-    public static Installation assemble(Path directory) throws IOException {
+    public static InstallationDirectory assemble(Path directory) throws IOException {
         var files = files();
         try (var tree = Files.walk(files)) {
             for (var file : tree.toList()) {
@@ -35,7 +35,8 @@ public final class OldRelease {
             throw new IOException("cannot make " + launcher + " executable");
         }
         var lib = directory.resolve("lib");
-        try (var jars = Files.newDirectoryStream(today().directory().resolve("lib"), "*.jar")) {
+        try (var jars =
+                Files.newDirectoryStream(currentInstallation().directory().resolve("lib"), "*.jar")) {
             for (var jar : jars) {
                 if (!isOurs(jar)) {
                     Files.createSymbolicLink(lib.resolve(jar.getFileName()), jar);
@@ -48,12 +49,12 @@ public final class OldRelease {
                 Files.createSymbolicLink(lib.resolve(jar.getFileName()), jar);
             }
         }
-        return new Installation(directory);
+        return new InstallationDirectory(directory);
     }
 
     /** Returns the installation of the current version that the build has assembled. */
-    static Installation today() {
-        return new Installation(Path.of(System.getProperty("quorummq.distribution", "target/quorummq"))
+    static InstallationDirectory currentInstallation() {
+        return new InstallationDirectory(Path.of(System.getProperty("quorummq.distribution", "target/quorummq"))
                 .toAbsolutePath());
     }
 

@@ -8,10 +8,10 @@ import io.quorummq.Main;
 import io.quorummq.cluster.ClusterStatus;
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqClientSettings;
-import io.quorummq.config.Home;
+import io.quorummq.config.InstanceDirectory;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.node.Node;
-import io.quorummq.torture.cluster.BrokerXml;
+import io.quorummq.torture.cluster.BrokerXmlEditor;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSException;
@@ -46,17 +46,17 @@ final class StoredCluster implements AutoCloseable, InstantSource {
     private final String archive;
     private final FileChannel lock;
     private final StoredPushEndpoint endpoint;
-    private final List<Home> homes;
+    private final List<InstanceDirectory> homes;
     private final Properties facts = new Properties();
     private final SecureRandom random = new SecureRandom();
     private Duration behind;
-    private Running running;
+    private RunningCluster running;
 
     /**
      * Unpacks the instance directories and starts their nodes with a clock that resumes from the time at which the data
      * was written.
      */
-    static StoredCluster asFilled(OldFiles release, String archive, Path directory) throws Exception {
+    static StoredCluster withStoredClock(ReleaseFixtures release, String archive, Path directory) throws Exception {
         return new StoredCluster(release, archive, directory, true);
     }
 
@@ -64,11 +64,11 @@ final class StoredCluster implements AutoCloseable, InstantSource {
      * Unpacks the instance directories and starts their nodes with the system clock, which CLI commands need for their
      * signed requests.
      */
-    static StoredCluster ofToday(OldFiles release, String archive, Path directory) throws Exception {
+    static StoredCluster withSystemClock(ReleaseFixtures release, String archive, Path directory) throws Exception {
         return new StoredCluster(release, archive, directory, false);
     }
 
-    private StoredCluster(OldFiles release, String archive, Path directory, boolean goesOn) throws Exception {
+    private StoredCluster(ReleaseFixtures release, String archive, Path directory, boolean goesOn) throws Exception {
         this.archive = archive;
         // The instances use fixed ports, so only one test may run at a time.
         lock = FileChannel.open(
@@ -81,12 +81,15 @@ final class StoredCluster implements AutoCloseable, InstantSource {
         try (var in = Files.newBufferedReader(directory.resolve("facts.properties"));
                 var files = Files.list(directory)) {
             facts.load(in);
-            homes = files.filter(Files::isDirectory).sorted().map(Home::at).toList();
+            homes = files.filter(Files::isDirectory)
+                    .sorted()
+                    .map(InstanceDirectory::at)
+                    .toList();
         }
         for (var home : homes) {
             // Disable the follower warm-up, which takes seconds of CPU time and does not use the stored data.
             if (!Files.readString(home.brokerXml()).contains("rehearsals")) {
-                new BrokerXml(home.directory())
+                new BrokerXmlEditor(home.directory())
                         .replace("ReplicationPlugin\">", "$0<property key=\"rehearsals\" value=\"0\"/>");
             }
         }
@@ -95,7 +98,7 @@ final class StoredCluster implements AutoCloseable, InstantSource {
     }
 
     /** Starts the nodes concurrently, because each waits for another in order to elect a leader. */
-    private Running start() throws JMSException {
+    private RunningCluster start() throws JMSException {
         var starting = homes.stream()
                 .map(home -> CompletableFuture.supplyAsync(() -> {
                     var node = new Node(home, this, random);
@@ -105,7 +108,7 @@ final class StoredCluster implements AutoCloseable, InstantSource {
                 .toList();
         var nodes = starting.stream().map(CompletableFuture::join).toList();
         await().atMost(START_MAX).until(() -> nodes.stream().allMatch(Node::isReady));
-        return new Running(
+        return new RunningCluster(
                 nodes,
                 cmq(nodes, LOGIN),
                 connect(new ActiveMQConnectionFactory(coreAddress(nodes)), "core-client"),
@@ -242,7 +245,7 @@ final class StoredCluster implements AutoCloseable, InstantSource {
         return archive;
     }
 
-    private record Running(List<Node> nodes, CmqClient cmq, Connection core, Connection amqp) {
+    private record RunningCluster(List<Node> nodes, CmqClient cmq, Connection core, Connection amqp) {
         void close() throws JMSException {
             core.close();
             amqp.close();

@@ -6,17 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.cluster.ClusterFeatureLevels;
 import io.quorummq.cluster.ClusterStatus;
-import io.quorummq.cluster.Levels;
-import io.quorummq.config.Installation;
+import io.quorummq.config.InstallationDirectory;
 import io.quorummq.testing.TestSeed;
 import io.quorummq.torture.cluster.ClusterSettings;
 import io.quorummq.torture.cluster.LocalCluster;
 import io.quorummq.torture.cluster.LocalNode;
-import io.quorummq.torture.cluster.Outcome;
-import io.quorummq.torture.history.History;
-import io.quorummq.torture.load.Load;
+import io.quorummq.torture.cluster.NodeCommandResult;
+import io.quorummq.torture.history.ClientHistory;
 import io.quorummq.torture.load.LoadSettings;
+import io.quorummq.torture.load.TortureLoad;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,11 +63,11 @@ final class UpgradeIT {
     @TempDir
     private Path directory;
 
-    private Installation old;
-    private Installation today;
+    private InstallationDirectory old;
+    private InstallationDirectory today;
     private LocalCluster cluster;
-    private History history;
-    private Load load;
+    private ClientHistory history;
+    private TortureLoad load;
     private LocalNode n1;
     private LocalNode n2;
     private LocalNode n3;
@@ -76,7 +76,7 @@ final class UpgradeIT {
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void startOldNodesAndLoad() throws Exception {
         old = OldRelease.assemble(directory.resolve("old"));
-        today = OldRelease.today();
+        today = OldRelease.currentInstallation();
         var settings = ClusterSettings.plain(old, directory.resolve("nodes"))
                 // Leave the archive path empty, because each old node would otherwise write a class archive when it
                 // exits.
@@ -91,8 +91,8 @@ final class UpgradeIT {
         n3 = cluster.nodes().get(2);
         cluster.startAll();
         cluster.awaitStarted(PATIENCE);
-        history = new History(System::nanoTime);
-        load = new Load(
+        history = new ClientHistory(System::nanoTime);
+        load = new TortureLoad(
                 cluster.access(),
                 history,
                 LoadSettings.of(BODY_LENGTH, MESSAGES_PER_SECOND).withDelaysTo(DELAY_SECONDS_MAX),
@@ -112,36 +112,37 @@ final class UpgradeIT {
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void rollingUpgradeUnderLoadWorksWithOldAndNewLeaders() throws Exception {
         install(n1, today);
-        var able = levels().nodes().getOrDefault("n1", Levels.UNKNOWN);
-        assertThat(levels()).isEqualTo(new Levels(1, Map.of("n1", able, "n2", 1, "n3", 1)));
-        letLead(n1);
+        var able = levels().nodes().getOrDefault("n1", ClusterFeatureLevels.UNKNOWN);
+        assertThat(levels()).isEqualTo(new ClusterFeatureLevels(1, Map.of("n1", able, "n2", 1, "n3", 1)));
+        transferLeadershipTo(n1);
         install(n2, today);
         // Until the last node is upgraded, every node can still be downgraded.
         assertThat(status()).contains("held back by n3 (1)", "going back: still possible to a version of level 1");
         install(n2, old);
         install(n1, old);
-        letLead(n1);
+        transferLeadershipTo(n1);
 
         install(n1, today);
         install(n2, today);
-        letLead(n3);
+        transferLeadershipTo(n3);
         assertThat(levels().inForce()).isEqualTo(1);
-        whatTheOldLeaderWouldMisreadIsNotDone();
+        assertRejectsRequestsUnsupportedByOldLeader();
 
         install(n3, today);
         await().atMost(PATIENCE)
-                .until(() -> levels().equals(new Levels(able, Map.of("n1", able, "n2", able, "n3", able))));
+                .until(() ->
+                        levels().equals(new ClusterFeatureLevels(able, Map.of("n1", able, "n2", able, "n3", able))));
         assertThat(status()).contains("going back: not possible to a version below level " + able);
 
         install(n3, old);
-        assertThat(levels()).isEqualTo(new Levels(able, Map.of("n1", able, "n2", able, "n3", 1)));
+        assertThat(levels()).isEqualTo(new ClusterFeatureLevels(able, Map.of("n1", able, "n2", able, "n3", 1)));
         assertThat(transfer(n3).err()).contains("too old");
         install(cluster.awaitLeader(PATIENCE), today);
         assertThat(cluster.awaitLeader(PATIENCE)).isNotEqualTo(n3);
 
         load.stopSending();
         load.drain(PATIENCE);
-        history.verdict().requireSound();
+        history.check().requireValid();
         assertThat(cluster.command(n1, "cluster", "verify").exitCode()).isZero();
     }
 
@@ -149,7 +150,7 @@ final class UpgradeIT {
      * The old leader supports neither parameter and would deliver both messages immediately to the default tenant's
      * queue.
      */
-    private void whatTheOldLeaderWouldMisreadIsNotDone() throws Exception {
+    private void assertRejectsRequestsUnsupportedByOldLeader() throws Exception {
         try (var cmq = cluster.cmq(n1)) {
             cmq.createQueue("misread", Map.of()).join();
             var sends = Map.of("transaction", "1", "tenant", "acme").entrySet().stream()
@@ -160,18 +161,18 @@ final class UpgradeIT {
 
             assertThat(sends)
                     .allSatisfy(send -> assertThatThrownBy(send::join).hasMessageContaining("nothing was done"));
-            assertThat(cmq.answer("GetQueueAttributes", Map.of("queueName", "misread"))
+            assertThat(cmq.callAndWait("GetQueueAttributes", Map.of("queueName", "misread"))
                             .number("activeMsgNum"))
                     .isZero();
         }
     }
 
     /** Stops the node, switches it to another version, and starts it again. */
-    private void install(LocalNode node, Installation version) throws Exception {
+    private void install(LocalNode node, InstallationDirectory version) throws Exception {
         LOG.info("{} becomes {}", node, version.equals(old) ? "old" : "new");
         disturb("install", () -> {
             node.terminate();
-            assertThat(node.awaitEnd(PATIENCE)).as(node::lastWords).isZero();
+            assertThat(node.awaitExit(PATIENCE)).as(node::recentOutput).isZero();
             name(version, node.home().resolve("bin/quorummq"));
             skipWarmUp(node, version.equals(today));
             node.start();
@@ -192,12 +193,12 @@ final class UpgradeIT {
     }
 
     /** Points the launcher script of an instance at the given installation. */
-    private static void name(Installation version, Path launcher) throws IOException {
+    private static void name(InstallationDirectory version, Path launcher) throws IOException {
         var text = Files.readString(launcher).replaceFirst("installed='.*'", "installed='" + version.directory() + "'");
         Files.writeString(launcher, text);
     }
 
-    private void letLead(LocalNode node) throws Exception {
+    private void transferLeadershipTo(LocalNode node) throws Exception {
         LOG.info("{} is to lead", node);
         disturb("transfer", () -> {
             var outcome = transfer(node);
@@ -206,25 +207,25 @@ final class UpgradeIT {
         });
     }
 
-    private Outcome transfer(LocalNode node) throws Exception {
+    private NodeCommandResult transfer(LocalNode node) throws Exception {
         return cluster.command(cluster.awaitLeader(PATIENCE), "cluster", "transfer", node.label());
     }
 
     /** Applies a disruption and returns once the cluster is healthy again and serves every protocol. */
     private void disturb(String what, Disturbance disturbance) throws Exception {
-        load.broken(what);
-        disturbance.happen();
-        cluster.awaitWhole(PATIENCE);
+        load.faultStarted(what);
+        disturbance.apply();
+        cluster.awaitHealthy(PATIENCE);
         var whole = System.nanoTime();
         await().atMost(PATIENCE).until(() -> load.everyProtocolServedSince(whole));
-        load.healed();
+        load.faultEnded();
         LOG.info("{} failures so far, the last: {}", load.failures(), load.lastFailures());
         assertThat(load.lastFailures())
                 .noneMatch(failure -> REFUSAL.matcher(failure).find());
     }
 
     /** Returns the feature levels as reported by n1, which runs the current version whenever this is called. */
-    private Levels levels() throws Exception {
+    private ClusterFeatureLevels levels() throws Exception {
         var outcome = cluster.command(n1, "cluster", "status", "--json");
         return ClusterStatus.parse(outcome.out().getBytes(UTF_8)).levels();
     }
@@ -234,6 +235,6 @@ final class UpgradeIT {
     }
 
     private interface Disturbance {
-        void happen() throws Exception;
+        void apply() throws Exception;
     }
 }

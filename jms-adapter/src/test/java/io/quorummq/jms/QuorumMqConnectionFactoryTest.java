@@ -31,11 +31,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests the connection factory against a real broker. */
 @Timeout(60)
 final class QuorumMqConnectionFactoryTest {
-    private EmbeddedArtemis broker;
+    private PlainArtemisBroker broker;
 
     @BeforeEach
     void start() throws Exception {
-        broker = EmbeddedArtemis.start(0);
+        broker = PlainArtemisBroker.start(0);
     }
 
     @AfterEach
@@ -140,7 +140,7 @@ final class QuorumMqConnectionFactoryTest {
             assertThat(consumer.receive(5_000).getBody(String.class)).isEqualTo("before");
 
             broker.stop();
-            broker = EmbeddedArtemis.start(port);
+            broker = PlainArtemisBroker.start(port);
             producer.send(session.createTextMessage("after"));
 
             assertThat(consumer.receive(20_000).getBody(String.class)).isEqualTo("after");

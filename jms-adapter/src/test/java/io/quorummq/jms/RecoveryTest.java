@@ -18,12 +18,12 @@ import org.junit.jupiter.api.Timeout;
 /** Tests recovery when the new leader also fails while a client is re-establishing its transaction. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class RecoveryTest {
-    private EmbeddedArtemis broker;
+    private PlainArtemisBroker broker;
     private CuttingProxy proxy;
 
     @BeforeEach
     void start() throws Exception {
-        broker = EmbeddedArtemis.start(0);
+        broker = PlainArtemisBroker.start(0);
         proxy = new CuttingProxy(broker.port());
     }
 

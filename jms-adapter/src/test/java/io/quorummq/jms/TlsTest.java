@@ -23,7 +23,7 @@ final class TlsTest {
     @Test
     void aTrustedBrokerIsConnectedToAndAnotherIsNot() throws Exception {
         var keyStore = makeKeyStore();
-        var broker = EmbeddedArtemis.startWithTls(keyStore, PASSWORD);
+        var broker = PlainArtemisBroker.startWithTls(keyStore, PASSWORD);
         try {
             var uri = "quorummqs://127.0.0.1:" + broker.port();
             var trusting = new QuorumMqConnectionFactory(

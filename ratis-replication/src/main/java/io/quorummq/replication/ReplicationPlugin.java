@@ -7,7 +7,7 @@ import java.util.Map;
 /** The broker plugin through which {@link ReplicationSettings} are configured in {@code broker.xml}. */
 public final class ReplicationPlugin extends PluginSettings {
     @Override
-    protected Map<String, String> usual() {
+    protected Map<String, String> defaults() {
         return Map.of(
                 "port",
                 "${quorummq.raft.port:}",

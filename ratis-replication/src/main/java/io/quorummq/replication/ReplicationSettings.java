@@ -26,7 +26,7 @@ public record ReplicationSettings(RaftSettings raft, long scrubBytesPerSecond, i
      */
     public static ReplicationSettings of(Map<String, String> properties, long heapBytes) {
         var read = new PluginProperties(ReplicationPlugin.class, properties);
-        var usual = fitting(RaftSettings.defaults(), heapBytes);
+        var usual = limitToHeap(RaftSettings.defaults(), heapBytes);
         var timeout = read.number(
                 "election-timeout-millis", usual.electionTimeoutMin().toMillis(), 50, 60_000);
         var raft = usual.withElectionTimeouts(Duration.ofMillis(timeout), Duration.ofMillis(2 * timeout))
@@ -43,11 +43,11 @@ public record ReplicationSettings(RaftSettings raft, long scrubBytesPerSecond, i
         var scrub = read.number("scrub-megabytes-per-second", 4, 0, 10_000) * MEGABYTE;
         var rehearsals = read.integer("rehearsals", 3, 0, 10);
         var port = read.integer("port", 0, 1, 65_535);
-        read.refuseUnknown();
+        read.rejectUnknownKeys();
         return new ReplicationSettings(raft, scrub, rehearsals, port == 0 ? OptionalInt.empty() : OptionalInt.of(port));
     }
 
-    private static RaftSettings fitting(RaftSettings usual, long heapBytes) {
+    private static RaftSettings limitToHeap(RaftSettings usual, long heapBytes) {
         var writing = usual.writing();
         var waiting = Math.max(writing.operationBytesMax(), heapBytes / WAITING_SHARE_OF_HEAP);
         return usual.withWriting(writing.withWaitingBytesMax(Math.min(writing.waitingBytesMax(), waiting)));

@@ -2,8 +2,8 @@
 package io.quorummq.rest.action;
 
 import io.quorummq.core.CmqError;
-import io.quorummq.core.queue.Queues;
-import io.quorummq.core.tenant.Traffic;
+import io.quorummq.core.queue.CmqQueueService;
+import io.quorummq.core.tenant.TrafficClass;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -20,23 +20,23 @@ public interface Action {
      * {@link io.quorummq.core.CmqException} or by returning a stage that fails with one. Any other failure is a bug and
      * is reported to the caller as {@link #failure()}.
      */
-    CompletionStage<Reply> perform(Queues queues, Params params, Caller caller);
+    CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller);
 
     /**
      * Returns the longest time that a receive may wait for its first message according to its parameters. The request
      * may wait equally long for a leader. Empty for all other actions.
      */
-    default Optional<Duration> pollingTime(Params params) {
+    default Optional<Duration> pollingTime(RequestParams params) {
         return Optional.empty();
     }
 
     /** Returns the tenant rate limit that this action counts against. */
-    default Traffic traffic() {
-        return Traffic.OTHER;
+    default TrafficClass traffic() {
+        return TrafficClass.OTHER;
     }
 
     /** Returns whether the action is read-only, so that it can be retried when its outcome is unknown. */
-    default boolean onlyReads() {
+    default boolean isReadOnly() {
         return false;
     }
 

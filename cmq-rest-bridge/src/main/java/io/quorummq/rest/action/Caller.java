@@ -20,5 +20,5 @@ public interface Caller {
      * caller's connection closes or the server stops. If too many callers are already waiting, cancels the future and
      * fails with 4480/10460.
      */
-    void waitsFor(CompletableFuture<?> work, Duration atMost);
+    void registerWait(CompletableFuture<?> work, Duration atMost);
 }

@@ -31,7 +31,7 @@ public record Reply(CmqError outcome, String message, Map<String, Object> member
     }
 
     /** Returns an error response with CMQ's code and message. */
-    public static Reply refusal(CmqException refusal) {
+    public static Reply error(CmqException refusal) {
         return new Reply(refusal.error(), refusal.message(), Map.of());
     }
 }

@@ -4,7 +4,7 @@ package io.quorummq.rest.http;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.rest.action.Reply;
-import io.quorummq.rest.request.Requests;
+import io.quorummq.rest.request.RequestRouter;
 import io.quorummq.rest.transport.CmqEndPoint;
 import io.quorummq.rest.transport.ResponseMemory;
 import io.quorummq.rest.transport.RestSettings;
@@ -32,25 +32,25 @@ final class ApiHandler extends Handler.Abstract {
     private static final HttpField CLOSE = new PreEncodedHttpField(HttpHeader.CONNECTION, "close");
     private static final byte[] NO_BODY = {};
 
-    private final JerseyResources resources;
-    private final Requests requests;
-    private final JsonAnswers answers;
-    private final RequestBody.Bounds bounds;
+    private final JerseyDispatcher resources;
+    private final RequestRouter requests;
+    private final JsonResponseCodec answers;
+    private final RequestBody.BodyLimits bounds;
     private final long millisPerMegabyte;
     private final ResponseMemory responseMemory;
     private final Scheduler scheduler;
 
     ApiHandler(
-            JerseyResources resources,
-            Requests requests,
-            JsonAnswers answers,
+            JerseyDispatcher resources,
+            RequestRouter requests,
+            JsonResponseCodec answers,
             RestSettings settings,
             ResponseMemory responseMemory,
             Scheduler scheduler) {
         this.resources = resources;
         this.requests = requests;
         this.answers = answers;
-        this.bounds = new RequestBody.Bounds(settings);
+        this.bounds = new RequestBody.BodyLimits(settings);
         this.millisPerMegabyte = settings.requestTimeout().toMillis();
         this.responseMemory = responseMemory;
         this.scheduler = scheduler;
@@ -59,13 +59,13 @@ final class ApiHandler extends Handler.Abstract {
     @Override
     public boolean handle(Request request, Response response, Callback callback) {
         var inFlight = requests.inFlight();
-        inFlight.began();
+        inFlight.requestStarted();
         var connection =
                 CmqEndPoint.of(request.getConnectionMetaData().getConnection().getEndPoint());
         connection.requestBegan();
         // Update the connection before running the callback, because the next request can arrive as soon as the
         // callback has run.
-        var done = Callback.from(connection::requestEnded, Callback.from(callback, inFlight::ended));
+        var done = Callback.from(connection::requestEnded, Callback.from(callback, inFlight::requestFinished));
         if (inFlight.isDraining() || connection.holdsScarceMemory()) {
             response.getHeaders().put(CLOSE);
         }
@@ -75,11 +75,11 @@ final class ApiHandler extends Handler.Abstract {
         if (path == null || !PATHS.contains(path)) {
             Response.writeError(request, response, done, 404);
         } else if (!"GET".equals(method) && !"POST".equals(method)) {
-            refuseUnread(response, done, CmqError.HTTP_METHOD.naming(method));
+            rejectAndClose(response, done, CmqError.HTTP_METHOD.naming(method));
         } else if (encoding != null) {
-            refuseUnread(response, done, CmqError.CANNOT_PARSE.because("body", encoding, "no Content-Encoding"));
+            rejectAndClose(response, done, CmqError.CANNOT_PARSE.because("body", encoding, "no Content-Encoding"));
         } else if ("GET".equals(method)) {
-            pass(request, NO_BODY, response, done);
+            dispatch(request, NO_BODY, response, done);
         } else {
             readBody(request, response, done);
         }
@@ -92,17 +92,17 @@ final class ApiHandler extends Handler.Abstract {
         CompletionStage<byte[]> whole = body;
         whole.whenComplete((bytes, failure) -> {
             if (failure == null) {
-                pass(request, bytes, response, done);
+                dispatch(request, bytes, response, done);
             } else if (failure instanceof CmqException refusal) {
-                refuseUnread(response, done, refusal);
+                rejectAndClose(response, done, refusal);
             } else {
                 done.failed(failure);
             }
         });
     }
 
-    private void pass(Request request, byte[] body, Response response, Callback callback) {
-        resources.answer(
+    private void dispatch(Request request, byte[] body, Response response, Callback callback) {
+        resources.dispatch(
                 request,
                 body,
                 new TimedResponse(request, response, responseMemory, scheduler, millisPerMegabyte),
@@ -110,12 +110,12 @@ final class ApiHandler extends Handler.Abstract {
     }
 
     /** Sends an error without having read the whole body, and therefore closes the connection after the response. */
-    private void refuseUnread(Response response, Callback callback, CmqException refusal) {
+    private void rejectAndClose(Response response, Callback callback, CmqException refusal) {
         response.setStatus(200);
         response.getHeaders().put(CLOSE).put(JSON);
-        var reply = Reply.refusal(refusal);
-        var json = V3Calls.isOne(response.getRequest())
-                ? V3Answers.write(reply, requests.nextId())
+        var reply = Reply.error(refusal);
+        var json = V3RequestHandler.isV3Request(response.getRequest())
+                ? V3ResponseWriter.write(reply, requests.nextId())
                 : answers.write(reply, requests.nextId(), 0);
         response.write(true, ByteBuffer.wrap(json), callback);
     }

@@ -2,14 +2,14 @@
 package io.quorummq.rest.http;
 
 import io.quorummq.core.credential.Credentials;
-import io.quorummq.rest.request.Requests;
+import io.quorummq.rest.request.RequestRouter;
+import io.quorummq.rest.tcp.TcpAuthenticator;
 import io.quorummq.rest.tcp.TcpConnection;
-import io.quorummq.rest.tcp.TcpConnections;
-import io.quorummq.rest.tcp.TcpLogins;
+import io.quorummq.rest.tcp.TcpConnectionFactory;
 import io.quorummq.rest.transport.CmqConnector;
-import io.quorummq.rest.transport.Endpoint;
 import io.quorummq.rest.transport.EndpointException;
 import io.quorummq.rest.transport.HeaderMemory;
+import io.quorummq.rest.transport.ListenEndpoint;
 import io.quorummq.rest.transport.ResponseMemory;
 import io.quorummq.rest.transport.RestSettings;
 import java.io.IOException;
@@ -43,9 +43,9 @@ public final class CmqHttpServer implements AutoCloseable {
     private static final int INPUT_BUFFER_BYTES = 4096;
 
     private final RestSettings settings;
-    private final Requests requests;
+    private final RequestRouter requests;
     private final Server server;
-    private final Supplier<TcpConnections> tcp;
+    private final Supplier<TcpConnectionFactory> tcp;
     private final HeaderMemory headerMemory;
     private final List<CmqConnector> connectors = new ArrayList<>();
 
@@ -55,31 +55,35 @@ public final class CmqHttpServer implements AutoCloseable {
      * @param requests processes the requests; it is closed when this server is closed
      * @param clock the clock used to check the age of signed requests
      */
-    public CmqHttpServer(RestSettings settings, Requests requests, Credentials credentials, InstantSource clock) {
+    public CmqHttpServer(RestSettings settings, RequestRouter requests, Credentials credentials, InstantSource clock) {
         this.settings = settings;
         this.requests = requests;
         // Each endpoint permanently occupies one acceptor thread and one selector thread.
-        this.server = new Server(new HttpThreads(settings.maxThreads()
+        this.server = new Server(new HttpThreadPool(settings.maxThreads()
                 + 2 * (settings.endpoints().size() + (settings.tcpPort().isPresent() ? 1 : 0))));
-        var logins = new TcpLogins(credentials, clock);
+        var logins = new TcpAuthenticator(credentials, clock);
         this.headerMemory = new HeaderMemory(settings);
         var responseMemory = new ResponseMemory(settings.maxResponseMemoryBytes(), System::nanoTime);
-        var bounds = new TcpConnection.Bounds(settings, responseMemory);
-        this.tcp = () -> new TcpConnections(requests, logins, bounds);
-        var answers = new JsonAnswers(settings.gatewayErrors());
-        var authentication = new Authentication(credentials, clock, settings.timestampWindow());
-        var resources = new JerseyResources(new CmqResource(
-                requests, authentication, answers, settings.tcpPort(), new V3Calls(requests, credentials, clock)));
+        var bounds = new TcpConnection.TcpLimits(settings, responseMemory);
+        this.tcp = () -> new TcpConnectionFactory(requests, logins, bounds);
+        var answers = new JsonResponseCodec(settings.gatewayErrors());
+        var authentication = new RequestAuthenticator(credentials, clock, settings.timestampWindow());
+        var resources = new JerseyDispatcher(new CmqResource(
+                requests,
+                authentication,
+                answers,
+                settings.tcpPort(),
+                new V3RequestHandler(requests, credentials, clock)));
         server.setHandler(
                 new ApiHandler(resources, requests, answers, settings, responseMemory, server.getScheduler()));
-        server.setErrorHandler(new BareErrors());
+        server.setErrorHandler(new StatusOnlyErrorHandler());
     }
 
     /**
      * Validates the settings without opening any ports. Throws {@link EndpointException} if a key store cannot be used.
      */
     public static void check(RestSettings settings) {
-        settings.endpoints().stream().filter(Endpoint::tls).forEach(endpoint -> tls(endpoint, settings));
+        settings.endpoints().stream().filter(ListenEndpoint::tls).forEach(endpoint -> tls(endpoint, settings));
     }
 
     /** Starts listening. If any endpoint cannot be opened, closes all of them and throws {@link EndpointException}. */
@@ -90,7 +94,9 @@ public final class CmqHttpServer implements AutoCloseable {
             }
             settings.tcpPort()
                     .ifPresent(port -> listen(
-                            new Endpoint(false, settings.endpoints().get(0).host(), port), tcp.get()));
+                            new ListenEndpoint(
+                                    false, settings.endpoints().get(0).host(), port),
+                            tcp.get()));
             var limit = new NetworkConnectionLimit(settings.maxConnections(), server);
             server.addBean(limit);
             server.start();
@@ -103,7 +109,7 @@ public final class CmqHttpServer implements AutoCloseable {
         }
     }
 
-    private void listen(Endpoint endpoint, ConnectionFactory... protocols) {
+    private void listen(ListenEndpoint endpoint, ConnectionFactory... protocols) {
         var connector =
                 new CmqConnector(server, endpoint, settings.requestTimeout().toMillis(), headerMemory, protocols);
         connector.setIdleTimeout(settings.idleTimeout().toMillis());
@@ -122,7 +128,7 @@ public final class CmqHttpServer implements AutoCloseable {
     }
 
     /**
-     * Stops accepting connections, ends in-flight requests as described in {@link Requests#close}, and stops the
+     * Stops accepting connections, ends in-flight requests as described in {@link RequestRouter#close}, and stops the
      * server.
      */
     @Override
@@ -136,7 +142,7 @@ public final class CmqHttpServer implements AutoCloseable {
         }
     }
 
-    private ConnectionFactory[] protocols(Endpoint endpoint) {
+    private ConnectionFactory[] protocols(ListenEndpoint endpoint) {
         var http = new HttpConfiguration();
         http.setSendServerVersion(false);
         http.setSendXPoweredBy(false);
@@ -151,7 +157,7 @@ public final class CmqHttpServer implements AutoCloseable {
         return new ConnectionFactory[] {new SslConnectionFactory(tls(endpoint, settings), http1.getProtocol()), http1};
     }
 
-    private static SslContextFactory.Server tls(Endpoint endpoint, RestSettings settings) {
+    private static SslContextFactory.Server tls(ListenEndpoint endpoint, RestSettings settings) {
         return tls(
                 endpoint,
                 settings.keyStore().orElseThrow(),
@@ -162,7 +168,7 @@ public final class CmqHttpServer implements AutoCloseable {
      * Creates a TLS context from the certificate in a PKCS12 file. Throws {@link EndpointException} if the file cannot
      * be used.
      */
-    public static SslContextFactory.Server tls(Endpoint endpoint, Path keyStore, String password) {
+    public static SslContextFactory.Server tls(ListenEndpoint endpoint, Path keyStore, String password) {
         var tls = new SslContextFactory.Server();
         tls.setKeyStoreType("PKCS12");
         try {

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.http;
 
-import io.quorummq.rest.action.Params;
-import io.quorummq.rest.request.Answer;
-import io.quorummq.rest.request.CheckedRequest;
-import io.quorummq.rest.request.Requests;
+import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.request.ApiResponse;
+import io.quorummq.rest.request.AuthenticatedRequest;
+import io.quorummq.rest.request.RequestRouter;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
@@ -26,14 +26,18 @@ import org.eclipse.jetty.util.HostPort;
 @Path("{path: .*}")
 @Produces("application/json;charset=utf-8")
 public final class CmqResource {
-    private final Requests requests;
-    private final Authentication authentication;
-    private final JsonAnswers answers;
+    private final RequestRouter requests;
+    private final RequestAuthenticator authentication;
+    private final JsonResponseCodec answers;
     private final OptionalInt tcpPort;
-    private final V3Calls v3;
+    private final V3RequestHandler v3;
 
     CmqResource(
-            Requests requests, Authentication authentication, JsonAnswers answers, OptionalInt tcpPort, V3Calls v3) {
+            RequestRouter requests,
+            RequestAuthenticator authentication,
+            JsonResponseCodec answers,
+            OptionalInt tcpPort,
+            V3RequestHandler v3) {
         this.v3 = v3;
         this.tcpPort = tcpPort;
         this.requests = requests;
@@ -44,7 +48,7 @@ public final class CmqResource {
     /** Handles a request whose parameters are in the query string. */
     @GET
     public void get(ContainerRequestContext context, @Suspended AsyncResponse response) {
-        answer(context, new byte[0], response);
+        handle(context, new byte[0], response);
     }
 
     /**
@@ -53,12 +57,14 @@ public final class CmqResource {
      */
     @POST
     public void post(ContainerRequestContext context, @Suspended AsyncResponse response) throws IOException {
-        answer(context, context.getEntityStream().readAllBytes(), response);
+        handle(context, context.getEntityStream().readAllBytes(), response);
     }
 
-    private void answer(ContainerRequestContext context, byte[] body, AsyncResponse response) {
+    private void handle(ContainerRequestContext context, byte[] body, AsyncResponse response) {
         var http = (Request) context.getProperty(Request.class.getName());
-        var written = V3Calls.isOne(http) ? v3.answer(http, body) : new Call(CmqRequest.of(http)).answer(body);
+        var written = V3RequestHandler.isV3Request(http)
+                ? v3.handle(http, body)
+                : new V2Call(CmqRequest.of(http)).process(body);
         written.whenComplete((json, bug) -> {
             if (bug == null) {
                 response.resume(json);
@@ -69,31 +75,31 @@ public final class CmqResource {
     }
 
     /** The state of one API 2.0 request while it is being processed. */
-    private final class Call {
+    private final class V2Call {
         private final long id = requests.nextId();
         private final CmqRequest request;
 
         private long clientRequestId;
 
-        Call(CmqRequest request) {
+        V2Call(CmqRequest request) {
             this.request = request;
         }
 
-        CompletionStage<byte[]> answer(byte[] body) {
-            return requests.answer(
+        CompletionStage<byte[]> process(byte[] body) {
+            return requests.handle(
                             id,
                             request.connection(),
                             () -> request.method().equals("GET")
-                                    ? checked(request.query().getBytes(StandardCharsets.UTF_8), "query")
-                                    : checked(body, "body"))
+                                    ? parseAndAuthenticate(request.query().getBytes(StandardCharsets.UTF_8), "query")
+                                    : parseAndAuthenticate(body, "body"))
                     .thenApply(this::write);
         }
 
-        private CheckedRequest checked(byte[] form, String what) {
-            var params = new Params(FormParser.parse(form, what));
+        private AuthenticatedRequest parseAndAuthenticate(byte[] form, String what) {
+            var params = new RequestParams(FormParser.parse(form, what));
             clientRequestId = params.unsignedLong("clientRequestId").orElse(0L);
             authentication.check(request, params);
-            return new CheckedRequest(id, clientRequestId, params.required("Action"), params.all(), route());
+            return new AuthenticatedRequest(id, clientRequestId, params.required("Action"), params.all(), route());
         }
 
         /** Returns the endpoint that route queries report, which the TCP SDK then connects to. */
@@ -103,10 +109,10 @@ public final class CmqResource {
                     : new HostPort(request.host()).getHost() + ":" + tcpPort.getAsInt();
         }
 
-        private byte[] write(Answer answer) {
-            return answer instanceof Answer.Own own
+        private byte[] write(ApiResponse answer) {
+            return answer instanceof ApiResponse.Local own
                     ? answers.write(own.reply(), id, clientRequestId)
-                    : ((Answer.Forwarded) answer).written();
+                    : ((ApiResponse.Forwarded) answer).written();
         }
     }
 }

@@ -24,7 +24,7 @@ final class RequestBody extends CompletableFuture<byte[]> implements Runnable {
     private static final int FIRST_BYTES = 4096;
 
     private final Request request;
-    private final Bounds bounds;
+    private final BodyLimits bounds;
     private final Scheduler scheduler;
     private byte[] bytes = {};
     private int length;
@@ -32,7 +32,7 @@ final class RequestBody extends CompletableFuture<byte[]> implements Runnable {
     private long reserved;
     private Scheduler.@Nullable Task timeout;
 
-    private RequestBody(Request request, Bounds bounds, Scheduler scheduler) {
+    private RequestBody(Request request, BodyLimits bounds, Scheduler scheduler) {
         this.request = request;
         this.bounds = bounds;
         this.scheduler = scheduler;
@@ -43,7 +43,7 @@ final class RequestBody extends CompletableFuture<byte[]> implements Runnable {
      * is too large (4000/10420) or no memory is currently available (4480/10460), and otherwise with the connection's
      * error.
      */
-    static RequestBody read(Request request, Bounds bounds, Scheduler scheduler) {
+    static RequestBody read(Request request, BodyLimits bounds, Scheduler scheduler) {
         var body = new RequestBody(request, bounds, scheduler);
         body.begin();
         return body;
@@ -74,19 +74,19 @@ final class RequestBody extends CompletableFuture<byte[]> implements Runnable {
                 return;
             }
             if (Content.Chunk.isFailure(chunk)) {
-                end();
+                cancelTimeout();
                 completeExceptionally(chunk.getFailure());
                 return;
             }
-            var goesOn = take(chunk.getByteBuffer());
+            var goesOn = append(chunk.getByteBuffer());
             var last = chunk.isLast();
             chunk.release();
             if (!goesOn) {
-                end();
+                cancelTimeout();
                 return;
             }
             if (last) {
-                end();
+                cancelTimeout();
                 finish();
                 return;
             }
@@ -94,7 +94,7 @@ final class RequestBody extends CompletableFuture<byte[]> implements Runnable {
     }
 
     /** Appends or discards a chunk of the body, and returns whether reading should continue. */
-    private boolean take(ByteBuffer content) {
+    private boolean append(ByteBuffer content) {
         var more = content.remaining();
         if (discarded > 0 || more > bounds.bodyBytes - length) {
             discarded += more;
@@ -148,21 +148,21 @@ final class RequestBody extends CompletableFuture<byte[]> implements Runnable {
         }
     }
 
-    private void end() {
+    private void cancelTimeout() {
         if (timeout != null) {
             timeout.cancel();
         }
     }
 
     /** The limits that apply to all request bodies of a server. */
-    static final class Bounds {
+    static final class BodyLimits {
         private final int bodyBytes;
         private final long discardedBytes;
         private final long allBodiesBytes;
         private final long timeoutMillis;
         private final AtomicLong reservedBytes = new AtomicLong();
 
-        Bounds(RestSettings settings) {
+        BodyLimits(RestSettings settings) {
             this.bodyBytes = settings.maxRequestBytes();
             this.discardedBytes = 8L * settings.maxRequestBytes();
             this.allBodiesBytes = settings.maxBodyMemoryBytes();

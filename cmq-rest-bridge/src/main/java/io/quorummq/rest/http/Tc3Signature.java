@@ -36,7 +36,7 @@ record Tc3Signature(String secretId, String date, String service, String signedH
      * Returns whether the request was signed with the given key. The host is tried with and without its port, because
      * the Node.js SDK signs it without.
      */
-    boolean isBy(String key, CmqRequest request, UnaryOperator<String> headers, long timestamp, byte[] body) {
+    boolean isSignedWith(String key, CmqRequest request, UnaryOperator<String> headers, long timestamp, byte[] body) {
         var derived = ("TC3" + key).getBytes(UTF_8);
         for (var step : List.of(date, service, END)) {
             derived = SignatureMethod.HMAC_SHA256.mac(derived, step);

@@ -16,7 +16,7 @@ import org.eclipse.jetty.util.SocketAddressResolver;
  */
 final class EndpointGuard implements SocketAddressResolver {
     private final SocketAddressResolver names;
-    private final Networks allowed;
+    private final IpNetworkSet allowed;
     private final Predicate<InetAddress> own;
 
     /**
@@ -26,7 +26,7 @@ final class EndpointGuard implements SocketAddressResolver {
      * @param own tests whether an IP address belongs to a cluster node, which must not be called even if its
      *     address is public
      */
-    EndpointGuard(SocketAddressResolver names, Networks allowed, Predicate<InetAddress> own) {
+    EndpointGuard(SocketAddressResolver names, IpNetworkSet allowed, Predicate<InetAddress> own) {
         this.names = names;
         this.allowed = allowed;
         this.own = own;
@@ -59,10 +59,10 @@ final class EndpointGuard implements SocketAddressResolver {
     }
 
     private void require(InetAddress address) {
-        var meant = PublicAddresses.meant(address);
-        if (!allowed.contain(address)
-                && !allowed.contain(meant)
-                && (!PublicAddresses.include(meant) || own.test(meant))) {
+        var meant = PublicAddresses.effectiveAddress(address);
+        if (!allowed.contains(address)
+                && !allowed.contains(meant)
+                && (!PublicAddresses.isPublic(meant) || own.test(meant))) {
             throw new ForbiddenAddressException(address);
         }
     }

@@ -12,16 +12,16 @@ import java.util.random.RandomGenerator;
 /** The recent health of a push endpoint, which determines how many messages are sent to it concurrently. */
 sealed interface EndpointState {
     /** The initial state, with no recorded failures. */
-    EndpointState NEW = new Taking(Set.of(), 0);
+    EndpointState NEW = new Healthy(Set.of(), 0);
 
     /**
      * Returns how many more messages may be sent now, given the number in flight and the concurrency limit
      * {@code most}.
      */
-    int room(int posted, int most, Instant now);
+    int availableSlots(int posted, int most, Instant now);
 
     /** Returns the state after the endpoint has accepted a message. */
-    EndpointState taken(Instant now);
+    EndpointState onAccepted(Instant now);
 
     /** Returns the state after the endpoint has failed to accept the given message. */
     EndpointState refused(MessageId message, Instant now, RetryPolicy policy, RandomGenerator random);
@@ -42,7 +42,7 @@ sealed interface EndpointState {
      * @param refused the messages that have failed since the last accepted message
      * @param proven the number of messages that the endpoint has accepted
      */
-    record Taking(Set<MessageId> refused, int proven) implements EndpointState {
+    record Healthy(Set<MessageId> refused, int proven) implements EndpointState {
         /**
          * The number of distinct messages that must fail before the endpoint counts as failing, so that a few
          * undeliverable messages do not block the others.
@@ -50,7 +50,7 @@ sealed interface EndpointState {
         private static final int MESSAGES_MAX = 5;
 
         @Override
-        public int room(int posted, int most, Instant now) {
+        public int availableSlots(int posted, int most, Instant now) {
             return Math.min(most, 1 + proven) - posted;
         }
 
@@ -70,15 +70,15 @@ sealed interface EndpointState {
         }
 
         @Override
-        public EndpointState taken(Instant now) {
-            return new Taking(Set.of(), Math.min(proven, Integer.MAX_VALUE - 2) + 1);
+        public EndpointState onAccepted(Instant now) {
+            return new Healthy(Set.of(), Math.min(proven, Integer.MAX_VALUE - 2) + 1);
         }
 
         @Override
         public EndpointState refused(MessageId message, Instant now, RetryPolicy policy, RandomGenerator random) {
             var all = new HashSet<>(refused);
             all.add(message);
-            return all.size() < MESSAGES_MAX ? new Taking(all, proven) : Failing.after(1, now, policy, random);
+            return all.size() < MESSAGES_MAX ? new Healthy(all, proven) : Failing.after(1, now, policy, random);
         }
     }
 
@@ -101,7 +101,7 @@ sealed interface EndpointState {
         }
 
         @Override
-        public int room(int posted, int most, Instant now) {
+        public int availableSlots(int posted, int most, Instant now) {
             return posted == 0 && !now.isBefore(next) ? 1 : 0;
         }
 
@@ -116,8 +116,8 @@ sealed interface EndpointState {
         }
 
         @Override
-        public EndpointState taken(Instant now) {
-            return NEW.taken(now);
+        public EndpointState onAccepted(Instant now) {
+            return NEW.onAccepted(now);
         }
 
         /**
@@ -147,7 +147,7 @@ sealed interface EndpointState {
         }
 
         @Override
-        public int room(int posted, int most, Instant now) {
+        public int availableSlots(int posted, int most, Instant now) {
             return posted == 0 && !now.isBefore(next) ? 1 : 0;
         }
 
@@ -157,8 +157,8 @@ sealed interface EndpointState {
         }
 
         @Override
-        public EndpointState taken(Instant now) {
-            return now.isBefore(next) ? this : NEW.taken(now);
+        public EndpointState onAccepted(Instant now) {
+            return now.isBefore(next) ? this : NEW.onAccepted(now);
         }
 
         @Override

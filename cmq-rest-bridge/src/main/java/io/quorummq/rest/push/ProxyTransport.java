@@ -40,7 +40,7 @@ final class ProxyTransport extends Transport.Wrapper {
     @Override
     public void connect(SocketAddress address, Map<String, Object> context) {
         var target = (InetSocketAddress) address;
-        if (proxy.bypassed().contain(target.getAddress())) {
+        if (proxy.bypassed().contains(target.getAddress())) {
             context.remove(TARGET); // All IP addresses of a host share one context.
             super.connect(target, context);
             return;

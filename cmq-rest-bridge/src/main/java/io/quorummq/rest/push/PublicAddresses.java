@@ -14,7 +14,7 @@ import java.util.Map;
  * networks.
  */
 final class PublicAddresses {
-    private static final Networks OTHERS = new Networks(List.of(
+    private static final IpNetworkSet OTHERS = new IpNetworkSet(List.of(
             "0.0.0.0/8", // "this network"
             "10.0.0.0/8", // private
             "100.64.0.0/10", // carrier-grade NAT
@@ -48,12 +48,12 @@ final class PublicAddresses {
      * Returns whether the address is public. An IPv6 address that embeds an IPv4 address is classified by the embedded
      * address.
      */
-    static boolean include(InetAddress address) {
-        return !OTHERS.contain(meant(address));
+    static boolean isPublic(InetAddress address) {
+        return !OTHERS.contains(effectiveAddress(address));
     }
 
     /** Returns the IPv4 address embedded in the given address, or the address itself if there is none. */
-    static InetAddress meant(InetAddress address) {
+    static InetAddress effectiveAddress(InetAddress address) {
         if (!(address instanceof Inet6Address)) {
             return address;
         }

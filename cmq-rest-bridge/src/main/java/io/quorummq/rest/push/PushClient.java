@@ -4,7 +4,7 @@ package io.quorummq.rest.push;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorummq.core.thread.DaemonThreads;
+import io.quorummq.core.thread.DaemonThreadFactory;
 import java.net.InetAddress;
 import java.net.URI;
 import java.time.Duration;
@@ -56,7 +56,7 @@ final class PushClient implements AutoCloseable {
             10,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(),
-            new DaemonThreads("push-names"));
+            new DaemonThreadFactory("push-names"));
 
     /**
      * Starts a client.

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.push;
 
-import io.quorummq.core.thread.Unattended;
+import io.quorummq.core.thread.BackgroundTasks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -43,7 +43,7 @@ final class PushExchange implements Response.Listener {
     CompletableFuture<PushResponse> send(Scheduler timer, Duration timeout) {
         var deadline = timer.schedule(
                 () -> abort(new TimeoutException("no response within " + timeout.toMillis() + " ms")), timeout);
-        Unattended.whenDone(result, (received, failure) -> deadline.cancel());
+        BackgroundTasks.whenDone(result, (received, failure) -> deadline.cancel());
         request.attribute(ATTRIBUTE, this).send(this);
         return result;
     }
@@ -79,7 +79,7 @@ final class PushExchange implements Response.Listener {
      * interim response is being completed.
      */
     private void abort(Exception reason) {
-        Unattended.logFailure(request.abort(reason), "aborting a push request");
+        BackgroundTasks.logFailure(request.abort(reason), "aborting a push request");
         var connection = request.getConnection();
         if (complete(reason) && connection != null) {
             connection.close();

@@ -14,9 +14,9 @@ import java.util.Optional;
  * @param authorization the value of the {@code Proxy-Authorization} header
  * @param bypassed the networks that are reached directly, without the proxy
  */
-public record PushProxy(String host, int port, Optional<String> authorization, Networks bypassed) {
+public record PushProxy(String host, int port, Optional<String> authorization, IpNetworkSet bypassed) {
     /** Parses {@code http://[user:password@]host:port}. Returns an empty result for any other text. */
-    public static Optional<PushProxy> parse(String text, Networks bypassed) {
+    public static Optional<PushProxy> parse(String text, IpNetworkSet bypassed) {
         try {
             var given = new URI(text);
             var authority = given.getRawAuthority();

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.core.push.PushMessage;
 import io.quorummq.core.topic.Subscription;
-import io.quorummq.core.topic.Target;
+import io.quorummq.core.topic.SubscriptionTarget;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -28,7 +28,11 @@ final class PushRequest {
      * @param topicOwner the ID of the credential that created the topic
      */
     static PushRequest of(
-            PushMessage message, Subscription subscription, Target.OfHttp target, String topicOwner, Instant now) {
+            PushMessage message,
+            Subscription subscription,
+            SubscriptionTarget.HttpTarget target,
+            String topicOwner,
+            Instant now) {
         var body = message.body().get();
         var request = switch (target.format()) {
             case JSON -> cmq(message, CmqEnvelope.of(message, body, subscription, topicOwner));

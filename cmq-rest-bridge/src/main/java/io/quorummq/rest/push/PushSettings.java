@@ -10,7 +10,7 @@ import java.util.Optional;
  *
  * @param allowedNetworks the networks that endpoints may be in, in addition to public addresses
  */
-public record PushSettings(Networks allowedNetworks, Optional<PushProxy> proxy) {
+public record PushSettings(IpNetworkSet allowedNetworks, Optional<PushProxy> proxy) {
     private static final String PROXY = "push-proxy";
 
     /** Reads the properties whose keys begin with {@code push-}. */
@@ -21,20 +21,20 @@ public record PushSettings(Networks allowedNetworks, Optional<PushProxy> proxy) 
                         url -> PushProxy.parse(url, bypassed)
                                 .orElseThrow(
                                         () -> new ConfigurationException(
-                                                read.refusal(
+                                                read.invalidValueMessage(
                                                         PROXY,
                                                         url.replaceFirst("(?s).*@", "***@"),
                                                         "http://host:port or http://user:password@host:port, with a percent-encoded password"))));
         return new PushSettings(networks(read, "push-allowed-networks"), proxy);
     }
 
-    private static Networks networks(PluginProperties read, String key) {
+    private static IpNetworkSet networks(PluginProperties read, String key) {
         var networks = read.list(key);
         try {
-            return new Networks(networks);
+            return new IpNetworkSet(networks);
         } catch (IllegalArgumentException e) {
             var allowed = "addresses and networks such as 192.168.1.7, 10.0.0.0/8, fd00::/8";
-            throw new ConfigurationException(read.refusal(key, String.join(",", networks), allowed), e);
+            throw new ConfigurationException(read.invalidValueMessage(key, String.join(",", networks), allowed), e);
         }
     }
 }

@@ -6,9 +6,9 @@ import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.push.PushListener;
 import io.quorummq.core.push.PushMessage;
 import io.quorummq.core.push.PushQueue;
-import io.quorummq.core.thread.DaemonThreads;
+import io.quorummq.core.thread.DaemonThreadFactory;
 import io.quorummq.core.thread.OffsetClock;
-import io.quorummq.core.topic.Target;
+import io.quorummq.core.topic.SubscriptionTarget;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,10 +32,10 @@ public final class Pusher implements PushListener, AutoCloseable {
     private final Predicate<InetAddress> own;
     private final InstantSource clock;
     private final RandomGenerator random;
-    private final PushMeters meters;
-    private final BodyMemory memory;
+    private final PushMetrics meters;
+    private final PushBodyMemory memory;
     private final ScheduledThreadPoolExecutor timer =
-            new ScheduledThreadPoolExecutor(1, new DaemonThreads("push-retries"), new DiscardPolicy());
+            new ScheduledThreadPoolExecutor(1, new DaemonThreadFactory("push-retries"), new DiscardPolicy());
     private @Nullable PushClient client;
     private boolean closed;
 
@@ -54,26 +54,26 @@ public final class Pusher implements PushListener, AutoCloseable {
             MeterRegistry registry) {
         this.settings = settings;
         this.own = own;
-        this.memory = new BodyMemory(budget.heapBytes() / HEAP_DIVISOR);
+        this.memory = new PushBodyMemory(budget.heapBytes() / HEAP_DIVISOR);
         this.clock = clock;
         this.random = random;
-        this.meters = new PushMeters(registry);
+        this.meters = new PushMetrics(registry);
         timer.setRemoveOnCancelPolicy(true);
     }
 
     @Override
     public void opened(PushQueue queue) {
-        var window = new Window(queue, this::post, timer, clock, random, meters, memory);
+        var window = new PushWindow(queue, this::post, timer, clock, random, meters, memory);
         timer.execute(window::fill);
     }
 
     @Override
-    public void gaveUp(boolean isKept) {
-        meters.gaveUp(isKept);
+    public void deliveryAbandoned(boolean isKept) {
+        meters.recordAbandoned(isKept);
     }
 
     private CompletableFuture<PushResponse> post(
-            PushQueue queue, Target.OfHttp target, PushMessage message, Duration timeout) {
+            PushQueue queue, SubscriptionTarget.HttpTarget target, PushMessage message, Duration timeout) {
         var subscription = queue.subscription();
         var request = PushRequest.of(message, subscription, target, queue.topicOwner(), wallTime());
         return client().post(subscription.id(), target.uri(), request, timeout);
@@ -93,7 +93,7 @@ public final class Pusher implements PushListener, AutoCloseable {
             throw new IllegalStateException("this node is shutting down");
         }
         if (client == null) {
-            client = new PushClient(Window.MESSAGES_MAX, settings, own, this::wallTime);
+            client = new PushClient(PushWindow.MESSAGES_MAX, settings, own, this::wallTime);
         }
         return client;
     }

@@ -6,16 +6,16 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.queue.Broker;
 import io.quorummq.core.queue.BrokerClosedException;
-import io.quorummq.core.queue.Leader;
+import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.queue.NotForwardedException;
-import io.quorummq.core.queue.Queues;
+import io.quorummq.core.queue.ShardLeader;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.rest.action.Action;
-import io.quorummq.rest.action.Actions;
+import io.quorummq.rest.action.ActionRegistry;
 import io.quorummq.rest.action.Caller;
-import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -32,11 +32,11 @@ import org.slf4j.LoggerFactory;
 final class ActionExecutor {
     private static final Logger LOG = LoggerFactory.getLogger(ActionExecutor.class);
 
-    private final Leader leader;
-    private final Actions actions;
-    private final Queues queues;
+    private final ShardLeader leader;
+    private final ActionRegistry actions;
+    private final CmqQueueService queues;
 
-    ActionExecutor(Leader leader, Actions actions, Queues queues) {
+    ActionExecutor(ShardLeader leader, ActionRegistry actions, CmqQueueService queues) {
         this.leader = leader;
         this.actions = actions;
         this.queues = queues;
@@ -47,12 +47,12 @@ final class ActionExecutor {
      * {@link NotForwardedException} if the request had no effect because no broker is active on this node, or is no
      * longer active, and with {@link CancellationException} if a receive was canceled.
      *
-     * @param waits see {@link Caller#waitsFor}
+     * @param waits see {@link Caller#registerWait}
      */
-    CompletableFuture<Reply> execute(CheckedRequest request, BiConsumer<CompletableFuture<?>, Duration> waits) {
+    CompletableFuture<Reply> execute(AuthenticatedRequest request, BiConsumer<CompletableFuture<?>, Duration> waits) {
         var broker = leader.broker();
         return broker.isEmpty()
-                ? CompletableFuture.failedFuture(notHere())
+                ? CompletableFuture.failedFuture(noActiveBroker())
                 : new Execution(request, broker.get(), waits).begin();
     }
 
@@ -61,7 +61,7 @@ final class ActionExecutor {
         return CmqError.INTERNAL_ERROR.naming("the leader was lost, it is unknown whether this was done");
     }
 
-    private static NotForwardedException notHere() {
+    private static NotForwardedException noActiveBroker() {
         return new NotForwardedException("no broker is active on this node");
     }
 
@@ -71,13 +71,13 @@ final class ActionExecutor {
     }
 
     private final class Execution implements Caller {
-        private final CheckedRequest request;
+        private final AuthenticatedRequest request;
         private final Broker broker;
         private final BiConsumer<CompletableFuture<?>, Duration> waits;
         private final CompletableFuture<Reply> reply = new CompletableFuture<>();
         private @Nullable Action action;
 
-        Execution(CheckedRequest request, Broker broker, BiConsumer<CompletableFuture<?>, Duration> waits) {
+        Execution(AuthenticatedRequest request, Broker broker, BiConsumer<CompletableFuture<?>, Duration> waits) {
             this.request = request;
             this.broker = broker;
             this.waits = waits;
@@ -87,7 +87,7 @@ final class ActionExecutor {
             try {
                 var named = actions.named(request.action());
                 action = named;
-                var params = new Params(request.parameters());
+                var params = new RequestParams(request.parameters());
                 var own = queues.as(account(), params.text("tenant").map(TenantName::new));
                 own.admit(named.traffic());
                 // The broker completes its stages on a pool thread that may write the response, which saves a thread
@@ -106,30 +106,32 @@ final class ActionExecutor {
             if (action != null && action.isAudited() && !(cause instanceof CmqException)) {
                 Audit.log(
                         account(),
-                        action.name() + (performed == null ? ", with unknown outcome, " : " ") + request.words());
+                        action.name()
+                                + (performed == null ? ", with unknown outcome, " : " ")
+                                + request.formatParameters());
             }
             if (performed != null) {
                 var didNothing = onlyReads() || performed.outcome() == CmqError.DELETE_FAILED;
-                if (didNothing && !stillLeads()) {
-                    reply.completeExceptionally(notHere());
+                if (didNothing && !isStillLeader()) {
+                    reply.completeExceptionally(noActiveBroker());
                 } else {
                     reply.complete(performed);
                 }
             } else if (cause instanceof CancellationException cancelled) {
                 reply.completeExceptionally(cancelled);
             } else if (cause instanceof BrokerClosedException
-                    || (!stillLeads() && (cause instanceof CmqException || onlyReads()))) {
-                reply.completeExceptionally(notHere());
+                    || (!isStillLeader() && (cause instanceof CmqException || onlyReads()))) {
+                reply.completeExceptionally(noActiveBroker());
             } else {
-                reply.complete(Reply.refusal(refusal(cause)));
+                reply.complete(Reply.error(toError(cause)));
             }
         }
 
-        private CmqException refusal(@Nullable Throwable cause) {
+        private CmqException toError(@Nullable Throwable cause) {
             if (cause instanceof CmqException refusal) {
                 return refusal;
             }
-            if (!stillLeads()) {
+            if (!isStillLeader()) {
                 LOG.info(
                         "Request {} was in progress when this node lost leadership, so its outcome is" + " unknown: {}",
                         request.id(),
@@ -141,10 +143,10 @@ final class ActionExecutor {
         }
 
         private boolean onlyReads() {
-            return action != null && action.onlyReads();
+            return action != null && action.isReadOnly();
         }
 
-        private boolean stillLeads() {
+        private boolean isStillLeader() {
             return leader.broker().filter(now -> now == broker).isPresent();
         }
 
@@ -164,7 +166,7 @@ final class ActionExecutor {
         }
 
         @Override
-        public void waitsFor(CompletableFuture<?> work, Duration atMost) {
+        public void registerWait(CompletableFuture<?> work, Duration atMost) {
             waits.accept(work, atMost);
         }
     }

@@ -58,7 +58,7 @@ final class LongPolls {
     }
 
     /** Cancels all current waits, and every wait that starts later. */
-    void end() {
+    void cancelAll() {
         ended = true;
         waiting.forEach(Poll::run);
     }

@@ -5,7 +5,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
-import io.quorummq.rest.action.Actions;
+import io.quorummq.rest.action.ActionRegistry;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -25,18 +25,18 @@ final class RequestMeters {
     static final String NO_ACTION = "none";
 
     private final MeterRegistry registry;
-    private final Map<String, OfAction> byAction;
-    private final OfAction none;
+    private final Map<String, ActionMeters> byAction;
+    private final ActionMeters none;
     private final Map<Outcome, Counter> forwarded = new ConcurrentHashMap<>();
 
     RequestMeters(
             MeterRegistry registry,
-            Actions actions,
+            ActionRegistry actions,
             Supplier<Number> longPollsWaiting,
             Supplier<Number> waitingForLeader) {
         this.registry = registry;
-        this.byAction = actions.names().stream().collect(Collectors.toUnmodifiableMap(name -> name, OfAction::new));
-        this.none = new OfAction(NO_ACTION);
+        this.byAction = actions.names().stream().collect(Collectors.toUnmodifiableMap(name -> name, ActionMeters::new));
+        this.none = new ActionMeters(NO_ACTION);
         Gauge.builder(LONG_POLLS, longPollsWaiting)
                 .description("Number of receive requests waiting for a message")
                 .register(registry);
@@ -92,12 +92,12 @@ final class RequestMeters {
         }
     }
 
-    private final class OfAction {
+    private final class ActionMeters {
         private final String action;
         private final Timer latency;
         private final Map<Integer, Counter> requests = new ConcurrentHashMap<>();
 
-        OfAction(String action) {
+        ActionMeters(String action) {
             this.action = action;
             this.latency = Timer.builder(LATENCY)
                     .description("Time from receiving a request to its response")

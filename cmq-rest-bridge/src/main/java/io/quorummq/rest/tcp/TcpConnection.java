@@ -2,9 +2,9 @@
 package io.quorummq.rest.tcp;
 
 import io.quorummq.core.CmqException;
-import io.quorummq.core.thread.Unattended;
-import io.quorummq.rest.request.InFlight;
-import io.quorummq.rest.request.Requests;
+import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.rest.request.InFlightRequests;
+import io.quorummq.rest.request.RequestRouter;
 import io.quorummq.rest.transport.CmqEndPoint;
 import io.quorummq.rest.transport.ResponseMemory;
 import io.quorummq.rest.transport.RestSettings;
@@ -41,12 +41,12 @@ public final class TcpConnection extends AbstractConnection implements Connectio
     private static final int REQUEST_BYTES = 4096;
 
     private final CmqEndPoint endPoint;
-    private final InFlight inFlight;
+    private final InFlightRequests inFlight;
     private final TcpSession session;
-    private final Bounds bounds;
+    private final TcpLimits bounds;
     private final ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES).order(ByteOrder.LITTLE_ENDIAN);
-    private final Queue<Outgoing> outgoing = new ConcurrentLinkedQueue<>();
-    private final Writer writer = new Writer();
+    private final Queue<OutgoingFrame> outgoing = new ConcurrentLinkedQueue<>();
+    private final FrameWriter writer = new FrameWriter();
     private final AtomicLong held = new AtomicLong();
     private final AtomicLong reserved = new AtomicLong();
     private final AtomicInteger unanswered = new AtomicInteger();
@@ -61,11 +61,11 @@ public final class TcpConnection extends AbstractConnection implements Connectio
      *     this many bytes
      * @param free the remaining memory for the frames of all connections
      */
-    public record Bounds(int frameBytes, long heldBytes, AtomicLong free, ResponseMemory responses) {
+    public record TcpLimits(int frameBytes, long heldBytes, AtomicLong free, ResponseMemory responses) {
         private static final int AROUND_BODIES_BYTES = 64 << 10;
         private static final int CONNECTIONS_TO_FILL = 8;
 
-        public Bounds(RestSettings settings, ResponseMemory responses) {
+        public TcpLimits(RestSettings settings, ResponseMemory responses) {
             this(
                     settings.maxRequestBytes() + AROUND_BODIES_BYTES,
                     Math.min(HELD_BYTES_MAX, settings.maxBodyMemoryBytes() / CONNECTIONS_TO_FILL),
@@ -74,9 +74,14 @@ public final class TcpConnection extends AbstractConnection implements Connectio
         }
     }
 
-    private record Outgoing(ByteBuffer bytes, Runnable whenGone) {}
+    private record OutgoingFrame(ByteBuffer bytes, Runnable whenGone) {}
 
-    TcpConnection(CmqEndPoint endPoint, Executor executor, Requests requests, TcpLogins logins, Bounds bounds) {
+    TcpConnection(
+            CmqEndPoint endPoint,
+            Executor executor,
+            RequestRouter requests,
+            TcpAuthenticator logins,
+            TcpLimits bounds) {
         super(endPoint, executor);
         this.endPoint = endPoint;
         this.inFlight = requests.inFlight();
@@ -110,7 +115,7 @@ public final class TcpConnection extends AbstractConnection implements Connectio
                     }
                     return;
                 }
-                if (!readOn()) {
+                if (!readFrame()) {
                     return;
                 }
             }
@@ -122,7 +127,7 @@ public final class TcpConnection extends AbstractConnection implements Connectio
     }
 
     /** Consumes the available input for one frame, and returns whether reading should continue. */
-    private boolean readOn() throws IOException {
+    private boolean readFrame() throws IOException {
         var target = frame == null ? head : frame;
         var count = Math.min(input.remaining(), target.remaining());
         target.put(input.slice(input.position(), count));
@@ -131,7 +136,7 @@ public final class TcpConnection extends AbstractConnection implements Connectio
             return true;
         }
         if (frame == null) {
-            frame = announced();
+            frame = allocateFrame();
             return true;
         }
         frame = null;
@@ -142,7 +147,7 @@ public final class TcpConnection extends AbstractConnection implements Connectio
         return session.isLoggedIn();
     }
 
-    private ByteBuffer announced() throws IOException {
+    private ByteBuffer allocateFrame() throws IOException {
         var length = head.getInt(2) - HEAD_BYTES;
         if (head.getShort(0) != 0
                 || length <= 0
@@ -171,16 +176,16 @@ public final class TcpConnection extends AbstractConnection implements Connectio
             return;
         }
         var cost = request.remaining() + REQUEST_BYTES;
-        var answer = session.answer(request);
+        var answer = session.handleFrame(request);
         var memory = reserved.getAndSet(0);
         held.addAndGet(cost);
-        inFlight.began();
+        inFlight.requestStarted();
         unanswered.incrementAndGet();
-        Unattended.whenDone(answer, (message, bug) -> {
+        BackgroundTasks.whenDone(answer, (message, bug) -> {
             bounds.free.addAndGet(memory);
             Runnable end = () -> {
                 var isLast = unanswered.decrementAndGet() == 0;
-                inFlight.ended();
+                inFlight.requestFinished();
                 release(cost);
                 if (bug != null || !session.isLoggedIn() || (isLast && inFlight.isDraining())) {
                     close();
@@ -210,7 +215,7 @@ public final class TcpConnection extends AbstractConnection implements Connectio
                 .put(message)
                 .flip();
         var written = bounds.responses.add(endPoint, length);
-        outgoing.add(new Outgoing(bytes, () -> {
+        outgoing.add(new OutgoingFrame(bytes, () -> {
             written.run();
             bounds.free.addAndGet(length);
             release(length);
@@ -233,7 +238,7 @@ public final class TcpConnection extends AbstractConnection implements Connectio
     }
 
     /** Writes frames sequentially. It continues after a failure, so that the memory of every frame is released. */
-    private final class Writer extends IteratingCallback {
+    private final class FrameWriter extends IteratingCallback {
         @Override
         protected IteratingCallback.Action process() {
             var next = outgoing.poll();

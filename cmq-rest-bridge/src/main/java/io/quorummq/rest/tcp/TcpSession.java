@@ -4,12 +4,12 @@ package io.quorummq.rest.tcp;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.credential.Credential;
-import io.quorummq.core.thread.Unattended;
+import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.json.JsonValues;
-import io.quorummq.rest.request.CheckedRequest;
+import io.quorummq.rest.request.AuthenticatedRequest;
 import io.quorummq.rest.request.ClientConnection;
-import io.quorummq.rest.request.Requests;
+import io.quorummq.rest.request.RequestRouter;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -35,8 +35,8 @@ public final class TcpSession implements ClientConnection {
     private static final int ALREADY_AUTHENTICATED = 307;
     private static final Duration QUERY_PAUSE = Duration.ofSeconds(1);
 
-    private final Requests requests;
-    private final TcpLogins logins;
+    private final RequestRouter requests;
+    private final TcpAuthenticator logins;
     private final String from;
     private final Consumer<byte[]> unasked;
     private final Set<Runnable> watches = ConcurrentHashMap.newKeySet();
@@ -52,7 +52,7 @@ public final class TcpSession implements ClientConnection {
      *
      * @param unasked sends a server-initiated frame, which is not a response to any request
      */
-    public TcpSession(Requests requests, TcpLogins logins, String from, Consumer<byte[]> unasked) {
+    public TcpSession(RequestRouter requests, TcpAuthenticator logins, String from, Consumer<byte[]> unasked) {
         this.requests = requests;
         this.logins = logins;
         this.from = from;
@@ -71,7 +71,7 @@ public final class TcpSession implements ClientConnection {
      * Handles a frame. The future completes with the response, which may be an error response. Throws
      * {@link CmqException} if the frame is malformed.
      */
-    public CompletableFuture<byte[]> answer(ByteBuffer bytes) {
+    public CompletableFuture<byte[]> handleFrame(ByteBuffer bytes) {
         var frame = new ProtoReader(bytes);
         var id = requests.nextId();
         var answer = new ProtoWriter()
@@ -82,7 +82,7 @@ public final class TcpSession implements ClientConnection {
             return perform(frame, id, answer).thenApply(ProtoWriter::toBytes);
         } catch (CmqException refusal) {
             return CompletableFuture.completedFuture(
-                    withOutcome(answer, Reply.refusal(refusal)).toBytes());
+                    withOutcome(answer, Reply.error(refusal)).toBytes());
         }
     }
 
@@ -90,10 +90,10 @@ public final class TcpSession implements ClientConnection {
         var number = frame.number(2);
         var caller = login;
         if (caller == null && number == AUTH) {
-            login = logins.check(frame.message(199), from);
+            login = logins.authenticate(frame.message(199), from);
             return CompletableFuture.completedFuture(answer.number(3, 0));
         }
-        if (caller == null || !logins.holds(caller)) {
+        if (caller == null || !logins.isStillValid(caller)) {
             login = null;
             return CompletableFuture.completedFuture(
                     answer.number(3, NOT_AUTHENTICATED).text(4, "connection is not authenticated"));
@@ -107,7 +107,7 @@ public final class TcpSession implements ClientConnection {
             return confirm(caller, request).thenApply(reply -> {
                 // After a node failure, a confirmation may be the only request that a producer sends on its new
                 // connection.
-                beAsked(caller, queue);
+                startRelayingQueries(caller, queue);
                 return withOutcome(answer, reply);
             });
         }
@@ -115,7 +115,7 @@ public final class TcpSession implements ClientConnection {
         var parameters = command.parameters(frame);
         return call(caller, id, command.action(), parameters).thenApply(reply -> {
             if (parameters.containsKey("transaction")) {
-                beAsked(caller, parameters.getOrDefault("queueName", ""));
+                startRelayingQueries(caller, parameters.getOrDefault("queueName", ""));
             }
             command.write(reply.members(), answer);
             return withOutcome(answer, reply);
@@ -142,7 +142,7 @@ public final class TcpSession implements ClientConnection {
         return all;
     }
 
-    private void beAsked(Credential caller, String queue) {
+    private void startRelayingQueries(Credential caller, String queue) {
         if (transactional.add(queue.toLowerCase(Locale.ROOT))) {
             relayQueries(caller, queue);
         }
@@ -150,17 +150,17 @@ public final class TcpSession implements ClientConnection {
 
     /** Polls the leader for transaction status queries and relays them to the client for as long as it is connected. */
     private void relayQueries(Credential caller, String queue) {
-        if (isClosed || !logins.holds(caller) || requests.inFlight().isDraining()) {
+        if (isClosed || !logins.isStillValid(caller) || requests.inFlight().isDraining()) {
             return;
         }
-        Unattended.whenDone(
+        BackgroundTasks.whenDone(
                 call(
                         caller,
                         requests.nextId(),
                         "ReceiveTransactionQuery",
                         Map.of("queueName", queue, "pollingWaitSeconds", "30")),
                 (reply, bug) -> {
-                    if (bug != null || !isWorthAskingAgain(reply.outcome().code())) {
+                    if (bug != null || !shouldPollAgain(reply.outcome().code())) {
                         transactional.remove(queue.toLowerCase(Locale.ROOT));
                         return;
                     }
@@ -171,13 +171,13 @@ public final class TcpSession implements ClientConnection {
                                 .message(223, new ProtoWriter().text(1, queue).number(2, query, "msgId"))
                                 .toBytes());
                     }
-                    requests.later(
+                    requests.schedule(
                             reply.outcome() == CmqError.SUCCESS ? Duration.ZERO : QUERY_PAUSE,
                             () -> relayQueries(caller, queue));
                 });
     }
 
-    private static boolean isWorthAskingAgain(int code) {
+    private static boolean shouldPollAgain(int code) {
         return code == CmqError.SUCCESS.code()
                 || code == CmqError.NO_MESSAGE.code()
                 || code == CmqError.INTERNAL_ERROR.code()
@@ -187,7 +187,7 @@ public final class TcpSession implements ClientConnection {
     private CompletableFuture<Reply> call(Credential caller, long id, String action, Map<String, String> parameters) {
         var all = new HashMap<>(parameters);
         all.put("SecretId", caller.secretId());
-        return requests.reply(id, this, () -> new CheckedRequest(id, 0, action, all, ""));
+        return requests.handleDecoded(id, this, () -> new AuthenticatedRequest(id, 0, action, all, ""));
     }
 
     private static ProtoWriter withOutcome(ProtoWriter answer, Reply reply) {

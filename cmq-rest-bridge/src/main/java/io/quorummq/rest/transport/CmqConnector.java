@@ -13,7 +13,7 @@ import org.eclipse.jetty.server.ServerConnector;
  * A Jetty connector for one endpoint. Its connections detect a client that disconnects while its request is waiting.
  */
 public final class CmqConnector extends ServerConnector {
-    private final Endpoint endpoint;
+    private final ListenEndpoint endpoint;
     private final long headMillisMax;
     private final HeaderMemory headerMemory;
 
@@ -24,7 +24,7 @@ public final class CmqConnector extends ServerConnector {
      */
     public CmqConnector(
             Server server,
-            Endpoint endpoint,
+            ListenEndpoint endpoint,
             long headMillisMax,
             HeaderMemory headerMemory,
             ConnectionFactory... protocols) {
@@ -36,7 +36,7 @@ public final class CmqConnector extends ServerConnector {
         setPort(endpoint.port());
     }
 
-    public Endpoint endpoint() {
+    public ListenEndpoint endpoint() {
         return endpoint;
     }
 

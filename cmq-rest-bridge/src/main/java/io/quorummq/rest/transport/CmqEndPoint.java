@@ -80,7 +80,7 @@ public final class CmqEndPoint extends SocketChannelEndPoint implements ClientCo
      * headers.
      */
     public synchronized boolean holdsScarceMemory() {
-        return reservedHeaderBytes > 0 && headerMemory.isShort();
+        return reservedHeaderBytes > 0 && headerMemory.isLow();
     }
 
     /** Records that the response has been sent, so any further input belongs to the next request. */
@@ -124,7 +124,7 @@ public final class CmqEndPoint extends SocketChannelEndPoint implements ClientCo
     public @Nullable Runnable onSelected() {
         var task = super.onSelected();
         if (isWatched() && !isFillInterested()) {
-            var closed = lookAhead();
+            var closed = checkForDisconnect();
             if (closed != null) {
                 executor.execute(closed);
             } else if (isWatched()) {
@@ -147,7 +147,7 @@ public final class CmqEndPoint extends SocketChannelEndPoint implements ClientCo
             }
             var filled = super.fill(buffer);
             if (filled > 0 && !inRequest) {
-                refuseSlowHead();
+                checkHeaderDeadline();
                 reserveHeaderMemory(filled);
             }
             return filled;
@@ -185,7 +185,7 @@ public final class CmqEndPoint extends SocketChannelEndPoint implements ClientCo
      * Enforces the deadline for the request line and headers. A client could evade the idle timeout by sending an
      * occasional byte, but every read passes through this check.
      */
-    private void refuseSlowHead() throws IOException {
+    private void checkHeaderDeadline() throws IOException {
         if (!headBegan) {
             headBegan = true;
             headBeganAt = NanoTime.now();
@@ -210,7 +210,7 @@ public final class CmqEndPoint extends SocketChannelEndPoint implements ClientCo
     }
 
     /** Reads ahead and returns the task to run if the client has closed the connection, or null otherwise. */
-    private synchronized @Nullable Runnable lookAhead() {
+    private synchronized @Nullable Runnable checkForDisconnect() {
         var task = whenClosed;
         if (task == null) {
             return null;

@@ -6,15 +6,15 @@ package io.quorummq.rest.transport;
  * cannot be loaded.
  */
 public final class EndpointException extends RuntimeException {
-    private final Endpoint endpoint;
+    private final ListenEndpoint endpoint;
 
-    public EndpointException(Endpoint endpoint, String reason, Throwable cause) {
+    public EndpointException(ListenEndpoint endpoint, String reason, Throwable cause) {
         super("cannot listen on " + endpoint.host() + ":" + endpoint.port() + ": " + reason, cause);
         this.endpoint = endpoint;
     }
 
     /** Returns the endpoint that could not be opened. */
-    public Endpoint endpoint() {
+    public ListenEndpoint endpoint() {
         return endpoint;
     }
 }

@@ -35,7 +35,7 @@ public final class HeaderMemory {
      * Returns whether connections that hold a reservation should be closed after their response, to free memory for
      * others.
      */
-    boolean isShort() {
+    boolean isLow() {
         return reserved.get() > bytesMax / 2;
     }
 }

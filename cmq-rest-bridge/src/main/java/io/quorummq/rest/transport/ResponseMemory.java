@@ -28,7 +28,7 @@ public final class ResponseMemory {
 
     private final long bytesMax;
     private final LongSupplier nanoTicker;
-    private final Set<Pending> oldestFirst = new LinkedHashSet<>();
+    private final Set<PendingResponse> oldestFirst = new LinkedHashSet<>();
     private long bytes;
 
     public ResponseMemory(long bytesMax, LongSupplier nanoTicker) {
@@ -44,16 +44,16 @@ public final class ResponseMemory {
         if (size < COUNTED_BYTES_MIN) {
             return () -> {};
         }
-        var response = new Pending(connection, size);
+        var response = new PendingResponse(connection, size);
         for (var dropped : makeRoomFor(response)) {
             dropped.connection.close(new IOException("unread responses exceed max-response-memory-bytes"));
         }
         return response;
     }
 
-    private synchronized List<Pending> makeRoomFor(Pending response) {
+    private synchronized List<PendingResponse> makeRoomFor(PendingResponse response) {
         bytes += response.size;
-        var dropped = new ArrayList<Pending>();
+        var dropped = new ArrayList<PendingResponse>();
         for (var responses = oldestFirst.iterator(); bytes > bytesMax && responses.hasNext(); ) {
             var oldest = responses.next();
             if (response.sinceNanos - oldest.sinceNanos < SLOW.toNanos() && bytes <= BURST_FACTOR * bytesMax) {
@@ -67,18 +67,18 @@ public final class ResponseMemory {
         return dropped;
     }
 
-    private synchronized void remove(Pending response) {
+    private synchronized void remove(PendingResponse response) {
         if (oldestFirst.remove(response)) {
             bytes -= response.size;
         }
     }
 
-    private final class Pending implements Runnable {
+    private final class PendingResponse implements Runnable {
         private final EndPoint connection;
         private final int size;
         private final long sinceNanos = nanoTicker.getAsLong();
 
-        Pending(EndPoint connection, int size) {
+        PendingResponse(EndPoint connection, int size) {
             this.connection = connection;
             this.size = size;
         }

@@ -40,7 +40,7 @@ import java.util.OptionalInt;
  * @param limits the limits of the CMQ API
  */
 public record RestSettings(
-        List<Endpoint> endpoints,
+        List<ListenEndpoint> endpoints,
         OptionalInt tcpPort,
         Optional<Path> keyStore,
         Optional<String> keyStorePassword,
@@ -67,7 +67,7 @@ public record RestSettings(
     /** Copies the endpoint list, and rejects a TLS endpoint without a key store. */
     public RestSettings {
         endpoints = List.copyOf(endpoints);
-        if (endpoints.stream().anyMatch(Endpoint::tls) && (keyStore.isEmpty() || keyStorePassword.isEmpty())) {
+        if (endpoints.stream().anyMatch(ListenEndpoint::tls) && (keyStore.isEmpty() || keyStorePassword.isEmpty())) {
             throw new ConfigurationException(
                     "an HTTPS endpoint needs 'key-store' and 'key-store-password' of " + CmqBridge.class.getName());
         }
@@ -120,24 +120,25 @@ public record RestSettings(
                         read.seconds("max-delay-seconds", defaults.delay(), 0, Integer.MAX_VALUE),
                         defaults.deadLetterSources(),
                         read.isTrue("strict-names", defaults.strictNames())));
-        read.refuseUnknown();
+        read.rejectUnknownKeys();
         return settings;
     }
 
     /** Returns the plain HTTP endpoint, the HTTPS endpoint if configured, and any additional endpoints. */
-    private static List<Endpoint> endpoints(PluginProperties read) {
+    private static List<ListenEndpoint> endpoints(PluginProperties read) {
         var host = read.text("host").orElse("127.0.0.1");
-        var endpoints = new ArrayList<Endpoint>();
-        endpoints.add(new Endpoint(false, host, read.integer("port", 8080, 0, 65_535)));
+        var endpoints = new ArrayList<ListenEndpoint>();
+        endpoints.add(new ListenEndpoint(false, host, read.integer("port", 8080, 0, 65_535)));
         if (read.text("https-port").isPresent()) {
-            endpoints.add(new Endpoint(true, host, read.integer("https-port", 0, 0, 65_535)));
+            endpoints.add(new ListenEndpoint(true, host, read.integer("https-port", 0, 0, 65_535)));
         }
         for (var text : read.list("endpoints")) {
             try {
-                endpoints.add(Endpoint.parse(text));
+                endpoints.add(ListenEndpoint.parse(text));
             } catch (IllegalArgumentException e) {
                 throw new ConfigurationException(
-                        read.refusal("endpoints", text, "host:port, http://host:port or https://host:port"), e);
+                        read.invalidValueMessage("endpoints", text, "host:port, http://host:port or https://host:port"),
+                        e);
             }
         }
         return endpoints;

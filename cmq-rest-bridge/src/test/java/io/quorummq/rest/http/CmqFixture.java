@@ -5,9 +5,9 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.queue.Broker;
-import io.quorummq.core.queue.Leader;
-import io.quorummq.core.queue.Queues;
-import io.quorummq.rest.request.Requests;
+import io.quorummq.core.queue.CmqQueueService;
+import io.quorummq.core.queue.ShardLeader;
+import io.quorummq.rest.request.RequestRouter;
 import io.quorummq.rest.transport.RestSettings;
 import java.time.Instant;
 import java.util.HashMap;
@@ -23,7 +23,7 @@ final class CmqFixture implements AutoCloseable {
     final ManualClock clock;
     final InMemoryBroker broker;
     final SimpleMeterRegistry registry = new SimpleMeterRegistry();
-    final Requests requests;
+    final RequestRouter requests;
     final CmqHttpServer server;
     volatile boolean active = true;
 
@@ -38,13 +38,13 @@ final class CmqFixture implements AutoCloseable {
         for (var credential : credentials) {
             known.put(credential.secretId(), credential);
         }
-        var leader = Leader.alone(() -> active ? Optional.<Broker>of(broker) : Optional.empty());
-        var queues = new Queues(leader::broker, settings.limits());
-        requests = new Requests(
+        var leader = ShardLeader.singleNode(() -> active ? Optional.<Broker>of(broker) : Optional.empty());
+        var queues = new CmqQueueService(leader::broker, settings.limits());
+        requests = new RequestRouter(
                 settings.requests(),
                 queues,
                 leader,
-                new JsonAnswers(settings.gatewayErrors()),
+                new JsonResponseCodec(settings.gatewayErrors()),
                 new Random(1),
                 registry);
         server = new CmqHttpServer(settings, requests, id -> Optional.ofNullable(known.get(id)), clock);

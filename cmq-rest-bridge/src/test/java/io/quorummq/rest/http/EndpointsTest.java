@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.rest.transport.Endpoint;
 import io.quorummq.rest.transport.EndpointException;
+import io.quorummq.rest.transport.ListenEndpoint;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -40,7 +40,7 @@ final class EndpointsTest {
             assertThatThrownBy(() -> new CmqFixture(Map.of("port", Integer.toString(port))))
                     .isInstanceOfSatisfying(
                             EndpointException.class,
-                            e -> assertThat(e.endpoint()).isEqualTo(new Endpoint(false, "127.0.0.1", port)))
+                            e -> assertThat(e.endpoint()).isEqualTo(new ListenEndpoint(false, "127.0.0.1", port)))
                     .hasMessageContaining("127.0.0.1:" + port)
                     .hasMessageContaining("in use");
         }

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.queue.NotForwardedException;
-import io.quorummq.rest.http.TwoNodes.Node;
-import io.quorummq.rest.request.CheckedRequest;
+import io.quorummq.rest.http.TwoNodeFixture.Node;
+import io.quorummq.rest.request.AuthenticatedRequest;
 import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ForwardingTest {
     private static final Duration SOON = Duration.ofSeconds(20);
 
-    private final TwoNodes nodes = new TwoNodes(Map.of("max-long-polls", "2", "max-waiting-requests", "2"));
+    private final TwoNodeFixture nodes = new TwoNodeFixture(Map.of("max-long-polls", "2", "max-waiting-requests", "2"));
     private final Node leader = nodes.first;
     private final Node follower = nodes.second;
 
@@ -49,8 +49,8 @@ final class ForwardingTest {
 
     @Test
     void followerResponsesAreIdenticalToLeaderResponsesForEveryAction() {
-        try (var local = new TwoNodes();
-                var remote = new TwoNodes()) {
+        try (var local = new TwoNodeFixture();
+                var remote = new TwoNodeFixture()) {
             var byLeader = everyAction(local.first);
             var throughFollower = everyAction(remote.second);
 
@@ -145,9 +145,9 @@ final class ForwardingTest {
     @Test
     void authenticationParametersAreNotForwarded() {
         var parameters = new ConcurrentLinkedQueue<String>();
-        nodes.linkedBy((request, to) -> {
-            parameters.addAll(CheckedRequest.decode(request).parameters().keySet());
-            return to.requests.forwarded(request);
+        nodes.setLink((request, to) -> {
+            parameters.addAll(AuthenticatedRequest.decode(request).parameters().keySet());
+            return to.requests.handleForwarded(request);
         });
 
         follower.caller.call("GetQueueAttributes", "queueName", "orders");
@@ -157,11 +157,11 @@ final class ForwardingTest {
 
     @Test
     void nonLeaderDoesNotExecuteForwardedRequest() {
-        nodes.lead(follower);
-        var request = new CheckedRequest(
+        nodes.setLeader(follower);
+        var request = new AuthenticatedRequest(
                 1, 0, "SendMessage", Map.of("queueName", "orders", "msgBody", "x"), "host", Duration.ZERO);
 
-        assertThat(leader.requests.forwarded(request.encode()))
+        assertThat(leader.requests.handleForwarded(request.encode()))
                 .failsWithin(SOON)
                 .withThrowableThat()
                 .withCauseInstanceOf(NotForwardedException.class);
@@ -172,10 +172,10 @@ final class ForwardingTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 5, 30})
     void malformedForwardedRequestIsNotExecuted(int length) {
-        var bytes = new CheckedRequest(1, 0, "ListQueue", Map.of("a", "b"), "host", Duration.ZERO).encode();
+        var bytes = new AuthenticatedRequest(1, 0, "ListQueue", Map.of("a", "b"), "host", Duration.ZERO).encode();
         var broken = Arrays.copyOf(bytes, length);
 
-        assertThat(leader.requests.forwarded(broken))
+        assertThat(leader.requests.handleForwarded(broken))
                 .failsWithin(SOON)
                 .withThrowableThat()
                 .withCauseInstanceOf(NotForwardedException.class);
@@ -183,13 +183,13 @@ final class ForwardingTest {
 
     @Test
     void requestWaitsForLeaderAndIsExecutedOnce() {
-        nodes.lead(null);
+        nodes.setLeader(null);
         var here = leader.caller.callAsync("SendMessage", "queueName", "orders", "msgBody", "here");
         var there = follower.caller.callAsync("SendMessage", "queueName", "orders", "msgBody", "there");
         await().until(() -> leader.waitingForLeader() == 1 && follower.waitingForLeader() == 1);
         assertThat(active()).isZero();
 
-        nodes.lead(leader);
+        nodes.setLeader(leader);
 
         assertThat(code(here)).isZero();
         assertThat(code(there)).isZero();
@@ -199,8 +199,8 @@ final class ForwardingTest {
 
     @Test
     void requestFailsWhenNoLeaderIsElectedInTime() {
-        try (var impatient = new TwoNodes(Map.of("leader-wait-seconds", "1"))) {
-            impatient.lead(null);
+        try (var impatient = new TwoNodeFixture(Map.of("leader-wait-seconds", "1"))) {
+            impatient.setLeader(null);
 
             for (var call : List.of("SendMessage", "ListQueue")) {
                 assertThat(impatient.first.caller.call(call, "queueName", "orders", "msgBody", "x"))
@@ -214,7 +214,7 @@ final class ForwardingTest {
 
     @Test
     void receiveWaitsForLeaderUpToItsPollingTime() {
-        nodes.lead(null);
+        nodes.setLeader(null);
 
         assertThat(follower.caller.call("ReceiveMessage", "queueName", "orders", "pollingWaitSeconds", "0"))
                 .containsEntry("code", 6000L);
@@ -225,15 +225,15 @@ final class ForwardingTest {
     @Test
     void timeWaitingForLeaderCountsTowardPollingTime() {
         var waited = new ConcurrentLinkedQueue<Duration>();
-        nodes.linkedBy((request, to) -> {
-            waited.add(CheckedRequest.decode(request).waited());
-            return to.requests.forwarded(request);
+        nodes.setLink((request, to) -> {
+            waited.add(AuthenticatedRequest.decode(request).waited());
+            return to.requests.handleForwarded(request);
         });
-        nodes.lead(null);
+        nodes.setLeader(null);
         var receiving = follower.caller.callAsync("ReceiveMessage", "queueName", "orders", "pollingWaitSeconds", "20");
         await().until(() -> follower.waitingForLeader() == 1);
 
-        nodes.lead(leader);
+        nodes.setLeader(leader);
         await().until(() -> nodes.broker.waiters("orders") == 1);
         nodes.clock.advance(Duration.ofSeconds(20).minus(waited.element()));
 
@@ -244,8 +244,8 @@ final class ForwardingTest {
     @ParameterizedTest
     @ValueSource(strings = {"SendMessage", "ReceiveMessage", "BatchDeleteMessage", "ListQueue"})
     void forwardedRequestWithUnknownOutcomeFailsWithoutRetry(String action) {
-        nodes.linkedBy((request, to) -> {
-            CompletionStage<byte[]> done = to.requests.forwarded(request);
+        nodes.setLink((request, to) -> {
+            CompletionStage<byte[]> done = to.requests.handleForwarded(request);
             return done.<byte[]>thenApply(answer -> {
                         throw new IllegalStateException("the connection broke before the answer came");
                     })
@@ -273,7 +273,7 @@ final class ForwardingTest {
     @Test
     void forwardedReceiveTimesOutShortlyAfterPollingTime() {
         var sent = new ConcurrentLinkedQueue<CompletableFuture<byte[]>>();
-        nodes.linkedBy((request, to) -> {
+        nodes.setLink((request, to) -> {
             var never = new CompletableFuture<byte[]>();
             sent.add(never);
             return never;
@@ -287,9 +287,9 @@ final class ForwardingTest {
     @Test
     void requestNotAcceptedByLeaderIsForwardedAgain() {
         var refusals = new AtomicInteger(3);
-        nodes.linkedBy((request, to) -> refusals.getAndDecrement() > 0
+        nodes.setLink((request, to) -> refusals.getAndDecrement() > 0
                 ? CompletableFuture.failedFuture(new NotForwardedException("not yet"))
-                : to.requests.forwarded(request));
+                : to.requests.handleForwarded(request));
 
         assertThat(follower.caller.call("SendMessage", "queueName", "orders", "msgBody", "x"))
                 .containsEntry("code", 0L);
@@ -300,8 +300,8 @@ final class ForwardingTest {
 
     @Test
     void forwardingRetriesBackOffAndEventuallyStop() {
-        try (var impatient = new TwoNodes(Map.of("leader-wait-seconds", "2"))) {
-            impatient.linkedBy((request, to) -> CompletableFuture.failedFuture(new NotForwardedException("no")));
+        try (var impatient = new TwoNodeFixture(Map.of("leader-wait-seconds", "2"))) {
+            impatient.setLink((request, to) -> CompletableFuture.failedFuture(new NotForwardedException("no")));
 
             assertThat(impatient.second.caller.call("ListQueue")).containsEntry("code", 6000L);
             assertThat(impatient.forwarded.get()).isBetween(2, 8);
@@ -324,14 +324,14 @@ final class ForwardingTest {
 
     @Test
     void requestIsDroppedWhenClientDisconnectsWhileThereIsNoLeader() throws IOException {
-        nodes.lead(null);
+        nodes.setLeader(null);
         try (var leaving = RawHttp.connect(follower.server)) {
             leaving.getOutputStream().write(post(follower, "SendMessage", "queueName", "orders", "msgBody", "x"));
             await().until(() -> follower.waitingForLeader() == 1);
         }
         await().until(() -> follower.waitingForLeader() == 0);
 
-        nodes.lead(leader);
+        nodes.setLeader(leader);
 
         assertThat(leader.caller.call("ReceiveMessage", "queueName", "orders")).containsEntry("code", 7000L);
         assertThat(nodes.forwarded).hasValue(0);
@@ -355,7 +355,7 @@ final class ForwardingTest {
 
     @Test
     void rejectsRequestsAboveLimitOfRequestsWaitingForLeader() {
-        nodes.lead(null);
+        nodes.setLeader(null);
         var waiting = IntStream.range(0, 2)
                 .mapToObj(i -> follower.caller.callAsync("ListQueue"))
                 .toList();
@@ -367,7 +367,7 @@ final class ForwardingTest {
                 .asString()
                 .contains("more than 2 requests are waiting");
 
-        nodes.lead(leader);
+        nodes.setLeader(leader);
         waiting.forEach(call -> assertThat(code(call)).isZero());
     }
 
@@ -378,11 +378,11 @@ final class ForwardingTest {
         var receiving = caller.callAsync("ReceiveMessage", "queueName", "orders", "pollingWaitSeconds", "30");
         await().until(() -> nodes.broker.waiters("orders") == 1);
 
-        nodes.lead(null);
+        nodes.setLeader(null);
         nodes.broker.close();
         await().until(() -> nodes.broker.waiters("orders") == 0);
         await().until(() -> leader.waitingForLeader() + follower.waitingForLeader() == 1);
-        nodes.lead(follower);
+        nodes.setLeader(follower);
         await().until(() -> nodes.broker.waiters("orders") == 1);
         leader.caller.call("SendMessage", "queueName", "orders", "msgBody", "x");
 
@@ -397,7 +397,7 @@ final class ForwardingTest {
         await().until(() -> nodes.broker.waiters("orders") == 1);
 
         leader.server.close();
-        nodes.lead(follower);
+        nodes.setLeader(follower);
         await().until(() -> nodes.broker.waiters("orders") == 1);
         follower.caller.call("SendMessage", "queueName", "orders", "msgBody", "x");
 
@@ -413,7 +413,7 @@ final class ForwardingTest {
         var sending = leader.caller.callAsync("SendMessage", "queueName", "orders", "msgBody", "x");
         await().until(() -> active() == 1);
 
-        nodes.lead(follower);
+        nodes.setLeader(follower);
         durable.completeExceptionally(new IllegalStateException("fenced"));
 
         assertThat(code(sending)).isEqualTo(6000);
@@ -423,7 +423,7 @@ final class ForwardingTest {
     @ParameterizedTest
     @ValueSource(strings = {"none", "orders"})
     void readResultIsDiscardedWhenLeadershipIsLostMeanwhile(String queue) {
-        nodes.broker.onNextLook(() -> nodes.lead(follower));
+        nodes.broker.onNextLookup(() -> nodes.setLeader(follower));
 
         var answer = leader.caller.call("GetQueueAttributes", "queueName", queue);
 
@@ -433,7 +433,7 @@ final class ForwardingTest {
 
     @Test
     void requestWaitingForLeaderFailsWhenServerStops() {
-        nodes.lead(null);
+        nodes.setLeader(null);
         var sending = follower.caller.callAsync("SendMessage", "queueName", "orders", "msgBody", "x");
         await().until(() -> follower.waitingForLeader() == 1);
 
@@ -445,7 +445,7 @@ final class ForwardingTest {
     @Test
     void retryWithDeduplicationIdAfterUnknownOutcomeIsStoredOnce() {
         var lossy = new AtomicInteger(1);
-        nodes.linkedBy((request, to) -> to.requests.forwarded(request).thenApply(answer -> {
+        nodes.setLink((request, to) -> to.requests.handleForwarded(request).thenApply(answer -> {
             if (lossy.getAndDecrement() > 0) {
                 throw new IllegalStateException("the connection broke before the answer came");
             }

@@ -4,7 +4,7 @@ package io.quorummq.rest.http;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.management.Inventory;
-import io.quorummq.core.management.Management;
+import io.quorummq.core.management.QueueManagement;
 import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.message.MessageId;
@@ -13,13 +13,13 @@ import io.quorummq.core.message.QueueName;
 import io.quorummq.core.message.ReceiptHandle;
 import io.quorummq.core.queue.Broker;
 import io.quorummq.core.queue.BrokerClosedException;
-import io.quorummq.core.queue.Horizon;
+import io.quorummq.core.queue.DelayHorizon;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueCounts;
 import io.quorummq.core.queue.QueueRecord;
 import io.quorummq.core.queue.RewindPreview;
 import io.quorummq.core.queue.SendRules;
-import io.quorummq.core.queue.TimeFigures;
+import io.quorummq.core.queue.TimingStatistics;
 import io.quorummq.core.trace.Traces;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,7 +46,7 @@ final class InMemoryBroker implements Broker {
     volatile FeatureLevel level = FeatureLevel.LATEST;
 
     private final InstantSource clock;
-    private final Map<String, Stored> queues = new LinkedHashMap<>();
+    private final Map<String, InMemoryQueue> queues = new LinkedHashMap<>();
     private final InMemoryTopics topics;
     private long nextId = 1_000_000;
     private @Nullable RuntimeException failure;
@@ -71,7 +71,7 @@ final class InMemoryBroker implements Broker {
     }
 
     /** Makes every queue report the given number of messages in addition to those that it holds. */
-    synchronized void pretend(long messages) {
+    synchronized void inflateMessageCounts(long messages) {
         pretendedMessages = messages;
     }
 
@@ -90,11 +90,11 @@ final class InMemoryBroker implements Broker {
     }
 
     /** Runs the task during the next call that looks up queues. */
-    synchronized void onNextLook(Runnable task) {
+    synchronized void onNextLookup(Runnable task) {
         onNextLook = task;
     }
 
-    private void looked() {
+    private void runLookupHook() {
         var task = onNextLook;
         onNextLook = null;
         if (task != null) {
@@ -128,7 +128,7 @@ final class InMemoryBroker implements Broker {
 
     @Override
     public synchronized List<QueueRecord> queues() {
-        looked();
+        runLookupHook();
         return queues.values().stream()
                 .map(stored -> stored.queue)
                 .sorted(Comparator.comparing(queue -> queue.name().value(), String.CASE_INSENSITIVE_ORDER))
@@ -137,7 +137,7 @@ final class InMemoryBroker implements Broker {
 
     @Override
     public synchronized Optional<QueueRecord> find(QueueName name) {
-        looked();
+        runLookupHook();
         if (failure != null) {
             throw failure;
         }
@@ -227,7 +227,7 @@ final class InMemoryBroker implements Broker {
                 nextDelayed(stored));
     }
 
-    private Optional<Instant> nextDelayed(Stored stored) {
+    private Optional<Instant> nextDelayed(InMemoryQueue stored) {
         var now = clock.instant();
         return stored.messages.stream()
                 .filter(message -> message.handle == null)
@@ -237,18 +237,18 @@ final class InMemoryBroker implements Broker {
     }
 
     @Override
-    public synchronized TimeFigures timeFigures() {
+    public synchronized TimingStatistics timeFigures() {
         var counts = queues().stream().map(this::counts).toList();
         var delayed = counts.stream().mapToLong(QueueCounts::delayed).sum();
         var leased = counts.stream().mapToLong(QueueCounts::leased).sum();
-        return new TimeFigures(
+        return new TimingStatistics(
                 clock.instant(),
-                Horizon.sort(clock.instant(), delayed, 0, (from, until) -> 0),
+                DelayHorizon.classify(clock.instant(), delayed, 0, (from, until) -> 0),
                 counts.stream().flatMap(queue -> queue.nextDelayed().stream()).min(Comparator.naturalOrder()),
                 List.of(),
                 0,
                 true,
-                new TimeFigures.Leases(leased, 0, 0));
+                new TimingStatistics.LeaseStatistics(leased, 0, 0));
     }
 
     @Override
@@ -257,7 +257,7 @@ final class InMemoryBroker implements Broker {
         CompletableFuture<Void> durable;
         synchronized (this) {
             var stored = stored(queue);
-            SendRules.of(queue).checkRoom(pretendedMessages + stored.messages.size(), messages.size());
+            SendRules.of(queue).checkCapacity(pretendedMessages + stored.messages.size(), messages.size());
             var now = clock.instant();
             for (var message : messages) {
                 var id = new MessageId(nextId++);
@@ -314,15 +314,15 @@ final class InMemoryBroker implements Broker {
         return CompletableFuture.completedStage(refused);
     }
 
-    private Stored put(QueueName name, QueueAttributes attributes, boolean governed) {
+    private InMemoryQueue put(QueueName name, QueueAttributes attributes, boolean governed) {
         var now = clock.instant();
         var id = "queue-%08d".formatted(nextId++);
-        var stored = new Stored(new QueueRecord(name, id, attributes, governed, now, now));
+        var stored = new InMemoryQueue(new QueueRecord(name, id, attributes, governed, now, now));
         queues.put(name.value(), stored);
         return stored;
     }
 
-    private Stored stored(QueueRecord queue) {
+    private InMemoryQueue stored(QueueRecord queue) {
         if (failure != null) {
             throw failure;
         }
@@ -333,18 +333,18 @@ final class InMemoryBroker implements Broker {
         return stored;
     }
 
-    private synchronized void forget(Stored stored, Waiter waiter) {
+    private synchronized void forget(InMemoryQueue stored, Waiter waiter) {
         stored.waiters.remove(waiter);
     }
 
-    private void expire(Stored stored) {
+    private void expire(InMemoryQueue stored) {
         var oldest = clock.instant().minus(stored.queue.attributes().retention());
         if (stored.queue.governed()) {
             stored.messages.removeIf(message -> !message.enqueued.isAfter(oldest));
         }
     }
 
-    private List<Delivery> lease(Stored stored, int max) {
+    private List<Delivery> lease(InMemoryQueue stored, int max) {
         expire(stored);
         var now = clock.instant();
         var found = new ArrayList<Delivery>();
@@ -380,13 +380,13 @@ final class InMemoryBroker implements Broker {
         woken.forEach(CompletableFuture::complete);
     }
 
-    private static final class Stored {
+    private static final class InMemoryQueue {
         private QueueRecord queue;
         private final List<StoredMessage> messages = new ArrayList<>();
         private final LinkedHashSet<Waiter> waiters = new LinkedHashSet<>();
         private final Map<DeduplicationId, CompletionStage<List<MessageId>>> sentOnce = new HashMap<>();
 
-        Stored(QueueRecord queue) {
+        InMemoryQueue(QueueRecord queue) {
             this.queue = queue;
         }
     }
@@ -431,7 +431,7 @@ final class InMemoryBroker implements Broker {
     }
 
     @Override
-    public Management management(String account) {
+    public QueueManagement management(String account) {
         throw new UnsupportedOperationException();
     }
 

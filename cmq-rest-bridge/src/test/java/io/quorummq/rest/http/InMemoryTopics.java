@@ -11,7 +11,7 @@ import io.quorummq.core.topic.RoutingKey;
 import io.quorummq.core.topic.Subscription;
 import io.quorummq.core.topic.SubscriptionFilter;
 import io.quorummq.core.topic.SubscriptionName;
-import io.quorummq.core.topic.Target;
+import io.quorummq.core.topic.SubscriptionTarget;
 import io.quorummq.core.topic.Topic;
 import io.quorummq.core.topic.TopicBroker;
 import io.quorummq.core.topic.TopicName;
@@ -61,7 +61,7 @@ final class InMemoryTopics implements TopicBroker {
     }
 
     @Override
-    public Optional<String> lacking(String account, Permission permission, TopicName topic) {
+    public Optional<String> missingPermission(String account, Permission permission, TopicName topic) {
         return Optional.empty();
     }
 
@@ -110,7 +110,7 @@ final class InMemoryTopics implements TopicBroker {
 
     @Override
     public synchronized CompletionStage<Subscription> subscribe(
-            Topic topic, SubscriptionName name, String owner, Target target, SubscriptionFilter filter) {
+            Topic topic, SubscriptionName name, String owner, SubscriptionTarget target, SubscriptionFilter filter) {
         var now = clock.instant();
         var id = "subsc-%08d".formatted(nextId++);
         return put(new Subscription(topic.name(), name, id, owner, target, filter, now, now));
@@ -118,7 +118,7 @@ final class InMemoryTopics implements TopicBroker {
 
     @Override
     public synchronized CompletionStage<Subscription> update(
-            Subscription subscription, Target target, SubscriptionFilter filter) {
+            Subscription subscription, SubscriptionTarget target, SubscriptionFilter filter) {
         return put(new Subscription(
                 subscription.topic(),
                 subscription.name(),
@@ -180,7 +180,7 @@ final class InMemoryTopics implements TopicBroker {
     }
 
     private void deliver(Subscription subscription, PublishedMessage message) {
-        if (subscription.target() instanceof Target.OfQueue ofQueue) {
+        if (subscription.target() instanceof SubscriptionTarget.QueueTarget ofQueue) {
             var queue = queues.find(ofQueue.queue()).orElseThrow();
             queues.send(queue, List.of(new NewMessage(message.body(), Duration.ZERO)))
                     .toCompletableFuture()

@@ -10,8 +10,8 @@ import com.qcloud.cmq.Message;
 import com.qcloud.cmq.QueueMeta;
 import com.qcloud.cmq.entity.CmqConfig;
 import io.quorummq.core.Limits;
-import io.quorummq.core.queue.Attribute;
 import io.quorummq.core.queue.AttributeChanges;
+import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
 import java.time.Duration;
 import java.time.Instant;
@@ -181,7 +181,7 @@ final class PublishedSdkTest {
 
         assertThat(fixture.broker.queues().get(0).attributes())
                 .isEqualTo(AttributeChanges.none()
-                        .with(Attribute.VISIBILITY_TIMEOUT, 5)
+                        .with(QueueAttribute.VISIBILITY_TIMEOUT, 5)
                         .applyTo(QueueAttributes.UNSET, Limits.DEFAULT));
     }
 

@@ -61,7 +61,7 @@ final class TcpFramesTest {
                 .entrySet()) {
             try (var socket = connect()) {
                 send(socket, first.getKey());
-                assertThat(answer(socket)).contains(first.getValue());
+                assertThat(readResponse(socket)).contains(first.getValue());
                 assertThat(socket.getInputStream().read()).isEqualTo(-1);
             }
         }
@@ -78,7 +78,7 @@ final class TcpFramesTest {
             assertThat(waiting()).isLessThan(1100);
             fixture.caller().call("DeleteQueue", "queueName", "q");
             for (var i = 0; i < 1500; i++) {
-                assertThat(answer(socket)).containsAnyOf("10200", "10100");
+                assertThat(readResponse(socket)).containsAnyOf("10200", "10100");
             }
         }
     }
@@ -90,7 +90,7 @@ final class TcpFramesTest {
             send(socket, PULL);
             send(socket, PULL);
             send(socket, HEARTBEAT);
-            answer(socket);
+            readResponse(socket);
             assertThat(waiting()).isEqualTo(2);
         }
         await().until(() -> waiting() == 0);
@@ -114,7 +114,7 @@ final class TcpFramesTest {
             socket.setSoTimeout(20_000);
             durable.complete(null);
 
-            assertThat(answer(socket)).startsWith("\10\2").contains("\30\0");
+            assertThat(readResponse(socket)).startsWith("\10\2").contains("\30\0");
             stopped.join();
             assertThat(fixture.broker.counts(queue).active()).isEqualTo(1);
         }
@@ -133,7 +133,7 @@ final class TcpFramesTest {
             assertThat(own.caller().call("QueryQueueRoute", "queueName", "q"))
                     .containsEntry("addr", List.of("127.0.0.1:" + port));
             send(socket, PULL);
-            assertThat(answer(socket)).contains("hello");
+            assertThat(readResponse(socket)).contains("hello");
         }
     }
 
@@ -149,7 +149,7 @@ final class TcpFramesTest {
 
     private static Socket loggedIn(Socket socket) throws IOException {
         send(socket, auth(CmqFixture.CREDENTIAL.secretKey()));
-        assertThat(answer(socket)).endsWith("\30\0");
+        assertThat(readResponse(socket)).endsWith("\30\0");
         return socket;
     }
 
@@ -169,7 +169,7 @@ final class TcpFramesTest {
                         "0000" + HEX.toHexDigits(Integer.reverseBytes(6 + message.length() / 2)) + message));
     }
 
-    private static String answer(Socket socket) throws IOException {
+    private static String readResponse(Socket socket) throws IOException {
         var in = new DataInputStream(socket.getInputStream());
         in.readShort();
         return new String(in.readNBytes(Integer.reverseBytes(in.readInt()) - 6), StandardCharsets.ISO_8859_1);

@@ -8,7 +8,7 @@ import io.quorummq.core.topic.ContentFormat;
 import io.quorummq.core.topic.PublishedMessage;
 import io.quorummq.core.topic.RetryPolicy;
 import io.quorummq.core.topic.SignatureKey;
-import io.quorummq.core.topic.Target;
+import io.quorummq.core.topic.SubscriptionTarget;
 import io.quorummq.core.topic.Topic;
 import io.quorummq.core.topic.TopicName;
 import java.net.URI;
@@ -149,7 +149,7 @@ final class TopicActionsTest {
         set("hook", "notifyStrategy", "backoff_retry", "ordered", "1");
         set("hook", "notifyContentFormat", "CLOUDEVENTS_BINARY", "filterTag.0", "apple", "filterTag.1", "");
         assertThat(fixture.broker.topics().subscriptions(topic()).get(0).target())
-                .isEqualTo(new Target.OfHttp(
+                .isEqualTo(new SubscriptionTarget.HttpTarget(
                         URI.create(HOOK),
                         RetryPolicy.BACKOFF_RETRY,
                         ContentFormat.CLOUDEVENTS_BINARY,

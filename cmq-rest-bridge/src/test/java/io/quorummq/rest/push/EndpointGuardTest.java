@@ -61,7 +61,7 @@ final class EndpointGuardTest {
     }
 
     private static List<InetSocketAddress> resolved(String allowed, String... addresses) {
-        var networks = new Networks(
+        var networks = new IpNetworkSet(
                 Stream.of(allowed.split(",")).filter(text -> !text.isEmpty()).toList());
         var guard = new EndpointGuard(
                 namesOf(addresses),

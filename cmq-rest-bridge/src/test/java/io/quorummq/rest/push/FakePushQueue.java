@@ -146,7 +146,7 @@ final class FakePushQueue implements PushQueue {
     }
 
     @Override
-    public CompletionStage<Void> giveBack(PushMessage message) {
+    public CompletionStage<Void> releaseUnattempted(PushMessage message) {
         return settle(() -> {
             attempts.merge(message.id().value(), -1, Integer::sum);
             visible.put(message.id().value(), now);
@@ -155,7 +155,7 @@ final class FakePushQueue implements PushQueue {
 
     @Override
     public CompletionStage<Void> releaseThrottled(PushMessage message) {
-        return giveBack(message);
+        return releaseUnattempted(message);
     }
 
     @Override
@@ -164,7 +164,7 @@ final class FakePushQueue implements PushQueue {
     }
 
     @Override
-    public CompletionStage<Void> giveUp(PushMessage message) {
+    public CompletionStage<Void> deadLetter(PushMessage message) {
         return settle(() -> givenUp.add(message.id().value()));
     }
 

@@ -3,7 +3,7 @@ package io.quorummq.rest.push;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.quorummq.core.thread.DaemonThreads;
+import io.quorummq.core.thread.DaemonThreadFactory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -20,7 +20,7 @@ final class LoopbackProxy implements AutoCloseable {
     final List<String> requests = new CopyOnWriteArrayList<>();
 
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-    private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("proxy"));
+    private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreadFactory("proxy"));
     private final int endpointPort;
 
     LoopbackProxy(RawEndpoint endpoint) throws IOException {

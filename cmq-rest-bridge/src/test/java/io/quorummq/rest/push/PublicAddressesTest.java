@@ -34,7 +34,7 @@ final class PublicAddressesTest {
                 "::ffff:8.8.8.8"
             })
     void publicAddressesAreClassifiedAsPublic(String address) throws UnknownHostException {
-        assertThat(PublicAddresses.include(InetAddress.getByName(address))).isTrue();
+        assertThat(PublicAddresses.isPublic(InetAddress.getByName(address))).isTrue();
     }
 
     @ParameterizedTest
@@ -85,7 +85,7 @@ final class PublicAddressesTest {
                 "2002:c0a8:1::5"
             })
     void privateAndReservedAddressesAreNotPublic(String address) throws UnknownHostException {
-        assertThat(PublicAddresses.include(InetAddress.getByName(address))).isFalse();
+        assertThat(PublicAddresses.isPublic(InetAddress.getByName(address))).isFalse();
     }
 
     @ParameterizedTest
@@ -102,6 +102,6 @@ final class PublicAddressesTest {
                 "*"
             })
     void invalidNetworkIsRejectedWithoutDnsLookup(String text) {
-        assertThatIllegalArgumentException().isThrownBy(() -> new Networks(List.of(text)));
+        assertThatIllegalArgumentException().isThrownBy(() -> new IpNetworkSet(List.of(text)));
     }
 }

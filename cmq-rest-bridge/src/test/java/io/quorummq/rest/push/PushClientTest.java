@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the push client against test servers on the loopback interface. */
 final class PushClientTest {
     private static final Duration LONG = Duration.ofSeconds(15);
-    private static final PushClient CLIENT = Samples.loopbackClient(Map.of("push-allowed-networks", "127.0.0.1"));
+    private static final PushClient CLIENT = PushTestData.loopbackClient(Map.of("push-allowed-networks", "127.0.0.1"));
 
     @AfterAll
     static void close() {
@@ -89,10 +89,11 @@ final class PushClientTest {
 
     @Test
     void deadlineIncludesNameResolution() {
-        var settings = new PushSettings(new Networks(List.of()), Optional.empty());
+        var settings = new PushSettings(new IpNetworkSet(List.of()), Optional.empty());
         try (var client = new PushClient(
                 1, settings, address -> false, InstantSource.system(), system -> (host, port, context, never) -> {})) {
-            assertThat(client.post("a", URI.create("http://slow.test/"), Samples.request(), Duration.ofMillis(100)))
+            assertThat(client.post(
+                            "a", URI.create("http://slow.test/"), PushTestData.request(), Duration.ofMillis(100)))
                     .failsWithin(LONG)
                     .withThrowableOfType(ExecutionException.class)
                     .withCauseInstanceOf(TimeoutException.class);
@@ -139,7 +140,7 @@ final class PushClientTest {
     void retryAfterIsParsedAndClamped(int status, String retryAfter, String date, Long seconds) throws Exception {
         try (var endpoint = new RawEndpoint(RawEndpoint.always("HTTP/1.1 " + status + " Later\r\nRetry-After: "
                 + retryAfter + (date == null ? "" : "\r\nDate: " + date) + "\r\nContent-Length: 0\r\n\r\n"))) {
-            assertThat(CLIENT.post("a", endpoint.uri("/"), Samples.request(), LONG)
+            assertThat(CLIENT.post("a", endpoint.uri("/"), PushTestData.request(), LONG)
                             .join())
                     .isEqualTo(new PushResponse(
                             status, Optional.ofNullable(seconds).map(Duration::ofSeconds)));
@@ -216,7 +217,7 @@ final class PushClientTest {
         try (var endpoint = new RawEndpoint(RawEndpoint.always("HTTP/1.1 200 OK\r\n\r\n"));
                 var client = new PushClient(
                         2,
-                        new PushSettings(new Networks(List.of()), Optional.empty()),
+                        new PushSettings(new IpNetworkSet(List.of()), Optional.empty()),
                         address -> false,
                         InstantSource.system())) {
             for (var host : List.of("127.0.0.1", "localhost", "[::ffff:127.0.0.1]")) {
@@ -224,7 +225,7 @@ final class PushClientTest {
 
                 // Post twice, to check that a rejection does not block the next request.
                 for (var i = 0; i < 2; i++) {
-                    assertThatThrownBy(() -> client.post("a", uri, Samples.request(), LONG)
+                    assertThatThrownBy(() -> client.post("a", uri, PushTestData.request(), LONG)
                                     .join())
                             .hasCauseInstanceOf(EndpointGuard.ForbiddenAddressException.class);
                 }
@@ -265,6 +266,6 @@ final class PushClientTest {
     }
 
     private static CompletableFuture<Integer> post(String line, URI endpoint, Duration timeout) {
-        return CLIENT.post(line, endpoint, Samples.request(), timeout).thenApply(PushResponse::status);
+        return CLIENT.post(line, endpoint, PushTestData.request(), timeout).thenApply(PushResponse::status);
     }
 }

@@ -63,8 +63,9 @@ final class PushOverTlsTest {
 
     private static int post(RawEndpoint endpoint, String host, String proxy) {
         var uri = URI.create("https://" + host + ":" + endpoint.uri("/").getPort() + "/");
-        try (var client = Samples.loopbackClient(Map.of("push-allowed-networks", "127.0.0.1", "push-proxy", proxy))) {
-            return client.post("a", uri, Samples.request(), Duration.ofSeconds(15))
+        try (var client =
+                PushTestData.loopbackClient(Map.of("push-allowed-networks", "127.0.0.1", "push-proxy", proxy))) {
+            return client.post("a", uri, PushTestData.request(), Duration.ofSeconds(15))
                     .join()
                     .status();
         }

@@ -84,7 +84,7 @@ final class PushProxyTest {
     }
 
     private static PushClient client(String proxy, String allowed, String bypassed) {
-        return Samples.loopbackClient(Map.of(
+        return PushTestData.loopbackClient(Map.of(
                 "push-proxy",
                 "http://" + proxy,
                 "push-allowed-networks",
@@ -97,7 +97,7 @@ final class PushProxyTest {
         return client.post(
                         "a",
                         URI.create("http://shop.test:" + port + "/hook"),
-                        Samples.request(),
+                        PushTestData.request(),
                         Duration.ofSeconds(15))
                 .join()
                 .status();

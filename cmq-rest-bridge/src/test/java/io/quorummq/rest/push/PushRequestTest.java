@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.push;
 
-import static io.quorummq.rest.push.Samples.message;
-import static io.quorummq.rest.push.Samples.subscription;
-import static io.quorummq.rest.push.Samples.target;
+import static io.quorummq.rest.push.PushTestData.message;
+import static io.quorummq.rest.push.PushTestData.subscription;
+import static io.quorummq.rest.push.PushTestData.target;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -3,7 +3,7 @@ package io.quorummq.rest.push;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.quorummq.core.thread.DaemonThreads;
+import io.quorummq.core.thread.DaemonThreadFactory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -27,25 +27,25 @@ final class RawEndpoint implements AutoCloseable {
     final AtomicInteger closed = new AtomicInteger();
 
     private final ServerSocket server;
-    private final Answer answer;
-    private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("endpoint"));
+    private final RawResponder answer;
+    private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreadFactory("endpoint"));
 
     /** Writes the response to a request, given its request line, headers and body. */
-    interface Answer {
+    interface RawResponder {
         void write(String request, OutputStream out) throws IOException;
     }
 
-    RawEndpoint(Answer answer) throws IOException {
+    RawEndpoint(RawResponder answer) throws IOException {
         this(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()), answer);
     }
 
-    RawEndpoint(ServerSocket server, Answer answer) {
+    RawEndpoint(ServerSocket server, RawResponder answer) {
         this.server = server;
         this.answer = answer;
         threads.execute(this::accept);
     }
 
-    static Answer always(String response) {
+    static RawResponder always(String response) {
         return (request, out) -> out.write(response.getBytes(ISO_8859_1));
     }
 

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.Limits;
 import io.quorummq.core.memory.MemoryBudget;
-import io.quorummq.rest.push.Networks;
+import io.quorummq.rest.push.IpNetworkSet;
 import io.quorummq.rest.push.PushProxy;
 import io.quorummq.rest.push.PushSettings;
 import io.quorummq.rest.request.RequestSettings;
@@ -40,7 +40,7 @@ final class RestSettingsTest {
     void defaultsHaveExpectedValues() {
         assertThat(RestSettings.of(Map.of(), LARGE_HEAP))
                 .isEqualTo(new RestSettings(
-                        List.of(new Endpoint(false, "127.0.0.1", 8080)),
+                        List.of(new ListenEndpoint(false, "127.0.0.1", 8080)),
                         OptionalInt.empty(),
                         Optional.empty(),
                         Optional.empty(),
@@ -55,7 +55,7 @@ final class RestSettingsTest {
                         Duration.ofHours(2),
                         false,
                         new RequestSettings(List.of(), 20_000, 10_000, Duration.ofSeconds(8)),
-                        new PushSettings(new Networks(List.of()), Optional.empty()),
+                        new PushSettings(new IpNetworkSet(List.of()), Optional.empty()),
                         new Limits(1000, 16, 1_048_576, 1_048_576, Duration.ofDays(365), 6, false)));
     }
 
@@ -93,10 +93,10 @@ final class RestSettingsTest {
         assertThat(RestSettings.of(all, LARGE_HEAP))
                 .isEqualTo(new RestSettings(
                         List.of(
-                                new Endpoint(false, "0.0.0.0", 1),
-                                new Endpoint(true, "0.0.0.0", 2),
-                                new Endpoint(false, "a", 3),
-                                new Endpoint(true, "[::1]", 4)),
+                                new ListenEndpoint(false, "0.0.0.0", 1),
+                                new ListenEndpoint(true, "0.0.0.0", 2),
+                                new ListenEndpoint(false, "a", 3),
+                                new ListenEndpoint(true, "[::1]", 4)),
                         OptionalInt.empty(),
                         Optional.of(Path.of("/k.p12")),
                         Optional.of("p"),
@@ -112,12 +112,12 @@ final class RestSettingsTest {
                         true,
                         new RequestSettings(List.of("x:5", "y:6"), 8, 12, Duration.ofSeconds(6)),
                         new PushSettings(
-                                new Networks(List.of("10.0.0.0/8", "fd00::1")),
+                                new IpNetworkSet(List.of("10.0.0.0/8", "fd00::1")),
                                 Optional.of(new PushProxy(
                                         "proxy",
                                         3128,
                                         Optional.of("Basic YTpi"),
-                                        new Networks(List.of("10.1.0.0/16"))))),
+                                        new IpNetworkSet(List.of("10.1.0.0/16"))))),
                         new Limits(11, 16, 1_048_576, 65_536, Duration.ofHours(1), 6, true)));
     }
 

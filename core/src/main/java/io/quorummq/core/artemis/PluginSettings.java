@@ -27,12 +27,12 @@ public abstract class PluginSettings implements ActiveMQServerPlugin {
      * Returns the default properties, which apply when the file has no such element. They match the element in a newly
      * created instance directory, including its placeholders.
      */
-    protected Map<String, String> usual() {
+    protected Map<String, String> defaults() {
         return Map.of();
     }
 
-    public final Map<String, String> usualProperties() {
-        return usual().entrySet().stream()
+    public final Map<String, String> resolvedDefaults() {
+        return defaults().entrySet().stream()
                 .collect(Collectors.toUnmodifiableMap(
                         Map.Entry::getKey, property -> XMLUtil.replaceSystemPropsInString(property.getValue())));
     }

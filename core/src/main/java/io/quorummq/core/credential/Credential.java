@@ -110,7 +110,7 @@ public record Credential(
     }
 
     /** Returns a copy that belongs to the named tenant. Throws if the tenant name is invalid. */
-    public Credential in(String name) {
+    public Credential withTenant(String name) {
         try {
             return new Credential(secretId, secretKey, olderKey, roles, new TenantName(name));
         } catch (CmqException e) {
@@ -141,7 +141,7 @@ public record Credential(
     }
 
     /** Returns the keys that are not hashed. Only these can be used for signing and for SCRAM. */
-    public List<String> clearKeys() {
+    public List<String> plaintextKeys() {
         return keys().stream().filter(key -> !HashedKey.isHashed(key)).toList();
     }
 

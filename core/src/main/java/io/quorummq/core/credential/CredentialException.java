@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.credential;
 
-import io.quorummq.core.OneLine;
+import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.tenant.TenantName;
 
 /** Thrown when a credential or the credential file is invalid. The message is meant for the operator. */
@@ -28,7 +28,7 @@ public final class CredentialException extends RuntimeException {
 
     /** Shortens and sanitizes external input so that it fits into a one-line message. */
     static String shown(String text) {
-        return OneLine.of(text, SHOWN_CHARACTERS_MAX);
+        return LineSanitizer.of(text, SHOWN_CHARACTERS_MAX);
     }
 
     /** Creates the error for a credential whose tenant does not exist. */

@@ -3,7 +3,7 @@ package io.quorummq.core.credential;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorummq.core.file.OwnerOnly;
+import io.quorummq.core.file.OwnerOnlyFiles;
 import io.quorummq.core.file.SyncedFiles;
 import io.quorummq.core.file.TextFile;
 import java.io.IOException;
@@ -53,13 +53,13 @@ public final class CredentialFile implements Credentials {
     private final LongSupplier nanoTime;
     private final List<Consumer<String>> removalListeners = new CopyOnWriteArrayList<>();
     private final AtomicLong lookAgainAt = new AtomicLong();
-    private volatile Content content;
+    private volatile FileContent content;
     private final Set<String> removed = new LinkedHashSet<>();
 
     private CredentialFile(Path file, LongSupplier nanoTime) {
         this.file = file;
         this.nanoTime = nanoTime;
-        this.content = Content.read(file);
+        this.content = FileContent.read(file);
         lookAgainAt.set(nanoTime.getAsLong() + LOOK_NANOS);
         warnIfOthersCanRead();
     }
@@ -92,14 +92,14 @@ public final class CredentialFile implements Credentials {
         var due = lookAgainAt.get();
         var now = nanoTime.getAsLong();
         if (now - due >= 0 && lookAgainAt.compareAndSet(due, now + LOOK_NANOS)) {
-            look();
+            reloadIfChanged();
         }
         return Optional.ofNullable(content.lines.byId().get(secretId));
     }
 
     /** Checks the file for changes and returns all credentials in file order. */
     public List<Credential> list() {
-        look();
+        reloadIfChanged();
         return List.copyOf(content.lines.byId().values());
     }
 
@@ -131,13 +131,13 @@ public final class CredentialFile implements Credentials {
      * the last call. Meant to be called by a timer.
      */
     public synchronized void poll() {
-        look();
+        reloadIfChanged();
         var gone = List.copyOf(removed);
         removed.clear();
-        gone.forEach(this::tellRemoved);
+        gone.forEach(this::notifyRemoved);
     }
 
-    private void tellRemoved(String secretId) {
+    private void notifyRemoved(String secretId) {
         for (var listener : removalListeners) {
             try {
                 listener.accept(secretId);
@@ -148,19 +148,19 @@ public final class CredentialFile implements Credentials {
     }
 
     /** Reloads the file if it has changed since the last check. */
-    private synchronized void look() {
-        var stamp = Stamp.of(file);
+    private synchronized void reloadIfChanged() {
+        var stamp = FileStamp.of(file);
         if (stamp.equals(content.stamp)) {
             return;
         }
         try {
-            replaceBy(Content.read(file));
+            replaceBy(FileContent.read(file));
             LOG.info(
                     "Reloaded credential file {}: {} credentials",
                     file,
                     content.lines.byId().size());
         } catch (CredentialException e) {
-            content = new Content(stamp, content.lines);
+            content = new FileContent(stamp, content.lines);
             LOG.error(
                     "Failed to reload the credential file. The previous credentials stay in effect until it is"
                             + " fixed: {}",
@@ -172,7 +172,7 @@ public final class CredentialFile implements Credentials {
      * Replaces the content and records the removed credentials. Every reload records them, so that a credential is
      * reported even if it was added and removed between two polls.
      */
-    private void replaceBy(Content next) {
+    private void replaceBy(FileContent next) {
         for (var credential : content.lines.byId().values()) {
             if (!next.lines.includes(credential)) {
                 removed.add(credential.secretId());
@@ -182,13 +182,13 @@ public final class CredentialFile implements Credentials {
     }
 
     private synchronized void change(UnaryOperator<CredentialLines> operation) {
-        try (var lockChannel = FileChannel.open(sibling(file, ".lock"), createOrWrite(), OwnerOnly.file(file));
+        try (var lockChannel = FileChannel.open(sibling(file, ".lock"), createOrWrite(), OwnerOnlyFiles.file(file));
                 var lock = lockChannel.lock()) {
             var target = file.toRealPath();
-            var changed = operation.apply(Content.read(file).lines);
+            var changed = operation.apply(FileContent.read(file).lines);
             SyncedFiles.replace(target, bytes(changed.lines()));
             SyncedFiles.syncDirectory(directoryOf(target));
-            replaceBy(Content.read(file));
+            replaceBy(FileContent.read(file));
             LOG.debug("Changed the credential file while holding lock {}", lock);
         } catch (OverlappingFileLockException e) {
             throw new CredentialException("credential file " + file + " is already being changed; try again", e);
@@ -239,17 +239,17 @@ public final class CredentialFile implements Credentials {
     }
 
     /** The content of the file together with its stamp at the time it was read. */
-    private record Content(Stamp stamp, CredentialLines lines) {
-        static Content read(Path file) {
+    private record FileContent(FileStamp stamp, CredentialLines lines) {
+        static FileContent read(Path file) {
             // The stamp is taken first, so that a file that is replaced in the meantime is read again rather than
             // missed.
-            var stamp = Stamp.of(file);
+            var stamp = FileStamp.of(file);
             try {
                 if (stamp.size > FILE_BYTES_MAX) {
                     throw new CredentialException(
                             "credential file " + file + " is larger than " + FILE_BYTES_MAX + " bytes");
                 }
-                return new Content(
+                return new FileContent(
                         stamp,
                         new CredentialLines(
                                 file.toString(), TextFile.read(file).lines().toList()));
@@ -264,17 +264,17 @@ public final class CredentialFile implements Credentials {
     }
 
     /** The file attributes that reveal a change without reading the file. */
-    private record Stamp(
+    private record FileStamp(
             @Nullable FileTime modified,
             long size,
             @Nullable Object inode) {
-        static Stamp of(Path file) {
+        static FileStamp of(Path file) {
             try {
                 var attributes = Files.readAttributes(file, BasicFileAttributes.class);
-                return new Stamp(attributes.lastModifiedTime(), attributes.size(), attributes.fileKey());
+                return new FileStamp(attributes.lastModifiedTime(), attributes.size(), attributes.fileKey());
             } catch (IOException e) {
                 // The next attempt to read the file reports the cause.
-                return new Stamp(null, -1, null);
+                return new FileStamp(null, -1, null);
             }
         }
     }

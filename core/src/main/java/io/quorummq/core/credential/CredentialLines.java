@@ -159,7 +159,7 @@ final class CredentialLines {
             }
         }
         var read = new Credential(words[0], words[1], olderKey, roles);
-        return tenant == null ? read : read.in(tenant);
+        return tenant == null ? read : read.withTenant(tenant);
     }
 
     /**

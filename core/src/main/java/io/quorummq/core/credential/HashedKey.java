@@ -52,7 +52,7 @@ public final class HashedKey {
     }
 
     /** Hashes a password and returns the stored form of the hash. */
-    public static String make(String password, SecureRandom random) {
+    public static String hashPassword(String password, SecureRandom random) {
         var salt = new byte[SALT_BYTES];
         random.nextBytes(salt);
         return PREFIX + ITERATIONS + ":" + HEX.formatHex(salt) + ":"
@@ -60,7 +60,7 @@ public final class HashedKey {
     }
 
     /** Returns whether the password matches this hash. The time taken depends on the hash's iteration count. */
-    public boolean isOf(String password) {
+    public boolean matches(String password) {
         return MessageDigest.isEqual(hash, hash(password, salt, iterations, hash.length));
     }
 

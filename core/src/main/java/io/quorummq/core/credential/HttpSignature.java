@@ -4,7 +4,7 @@ package io.quorummq.core.credential;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorummq.core.credential.SignedRequest.LeftOut;
+import io.quorummq.core.credential.SignedRequest.OmittedValues;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -27,14 +27,14 @@ import org.jspecify.annotations.Nullable;
  * when the key changes, because creating one costs more than using it.
  */
 public final class HttpSignature {
-    private static final LeftOut[] VARIANTS = LeftOut.values();
+    private static final OmittedValues[] VARIANTS = OmittedValues.values();
 
     private final ThreadLocal<EnumMap<SignatureMethod, KeyedMac>> macs =
             ThreadLocal.withInitial(() -> new EnumMap<>(SignatureMethod.class));
 
     /** Returns the value of the {@code Signature} parameter for the request. An existing signature is ignored. */
     public String sign(Credential credential, SignedRequest request, String path) {
-        return new String(signature(credential.secretKey(), request, path, LeftOut.NOTHING), ISO_8859_1);
+        return new String(signature(credential.secretKey(), request, path, OmittedValues.NOTHING), ISO_8859_1);
     }
 
     /**
@@ -44,13 +44,13 @@ public final class HttpSignature {
      * the request's age and whether its ID can sign.
      */
     public boolean verify(Credential credential, SignedRequest request, List<String> paths) {
-        return credential.clearKeys().stream().anyMatch(key -> verify(key, request, paths));
+        return credential.plaintextKeys().stream().anyMatch(key -> verify(key, request, paths));
     }
 
     private boolean verify(String key, SignedRequest request, List<String> paths) {
         var given = request.signature().getBytes(ISO_8859_1);
         for (var leftOut : VARIANTS) {
-            if (request.has(leftOut)) {
+            if (request.appliesTo(leftOut)) {
                 for (var path : paths) {
                     if (MessageDigest.isEqual(signature(key, request, path, leftOut), given)
                             || (request.maySha256()
@@ -69,11 +69,11 @@ public final class HttpSignature {
     }
 
     /** Returns whether the signature was computed over exactly this text. */
-    boolean isMadeOf(Credential credential, String text, SignatureMethod method, String signature) {
+    boolean isSignatureOf(Credential credential, String text, SignatureMethod method, String signature) {
         return MessageDigest.isEqual(signature(credential.secretKey(), text, method), signature.getBytes(ISO_8859_1));
     }
 
-    private byte[] signature(String key, SignedRequest request, String path, LeftOut leftOut) {
+    private byte[] signature(String key, SignedRequest request, String path, OmittedValues leftOut) {
         return signature(key, request.textToSign(path, leftOut), request.signatureMethod());
     }
 

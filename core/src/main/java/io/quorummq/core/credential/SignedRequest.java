@@ -57,7 +57,7 @@ public final class SignedRequest {
     }
 
     /** Returns the string to sign, without the parameters that some SDK families omit. */
-    String textToSign(String path, LeftOut leftOut) {
+    String textToSign(String path, OmittedValues leftOut) {
         var text = new StringBuilder(lengthAtMost(path));
         text.append(method).append(host).append(path).append('?');
         var separator = "";
@@ -77,11 +77,11 @@ public final class SignedRequest {
      * Returns whether this variant has to be checked, which is the case if it omits nothing or if it yields a different
      * string to sign for this request.
      */
-    boolean has(LeftOut leftOut) {
-        if (leftOut == LeftOut.NOTHING) {
+    boolean appliesTo(OmittedValues leftOut) {
+        if (leftOut == OmittedValues.NOTHING) {
             return true;
         }
-        if (leftOut == LeftOut.AT_VALUES && !"POST".equals(method)) {
+        if (leftOut == OmittedValues.AT_VALUES && !"POST".equals(method)) {
             return false;
         }
         for (var key : keys) {
@@ -131,7 +131,7 @@ public final class SignedRequest {
     }
 
     /** The parameter values that an SDK family sends but omits from the signature. */
-    enum LeftOut {
+    enum OmittedValues {
         NOTHING {
             @Override
             boolean covers(String value) {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.delay;
 
-import io.quorummq.core.delay.Wheel.Bucket;
+import io.quorummq.core.delay.TimingWheel.Bucket;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -17,26 +17,26 @@ import org.jspecify.annotations.Nullable;
  * milliseconds since the epoch. Thread-safe.
  */
 public final class DelayIndex {
-    private final Map<Bucket, Content> buckets = new HashMap<>();
+    private final Map<Bucket, BucketContent> buckets = new HashMap<>();
     private final Map<Long, Long> byQueue = new HashMap<>();
     private long total;
 
     /** Records a new message in the bucket for the given queues and due time. */
     public synchronized void add(Bucket bucket, Collection<Long> queues, long due) {
         count(bucket, queues, due);
-        stays(bucket, due);
+        recordRemaining(bucket, due);
     }
 
     /**
      * Counts a message that was found while scanning the bucket. If the message remains in the bucket, the caller must
-     * also call {@link #stays}.
+     * also call {@link #recordRemaining}.
      */
     public synchronized void count(Bucket bucket, Collection<Long> queues, long due) {
-        var content = buckets.computeIfAbsent(bucket, empty -> new Content());
+        var content = buckets.computeIfAbsent(bucket, empty -> new BucketContent());
         content.messages++;
         total++;
         for (var queue : queues) {
-            var tally = content.tallies.computeIfAbsent(queue, none -> new Tally());
+            var tally = content.tallies.computeIfAbsent(queue, none -> new QueueTally());
             tally.messages++;
             tally.firstDue = Math.min(tally.firstDue, due);
             byQueue.merge(queue, 1L, Long::sum);
@@ -75,9 +75,9 @@ public final class DelayIndex {
 
     /**
      * Resets the bucket's first due time before the bucket is scanned. The caller must report the messages that remain
-     * with {@link #stays}.
+     * with {@link #recordRemaining}.
      */
-    public synchronized void visited(Bucket bucket) {
+    public synchronized void beginScan(Bucket bucket) {
         var content = buckets.get(bucket);
         if (content != null) {
             content.firstDue = Long.MAX_VALUE;
@@ -94,9 +94,9 @@ public final class DelayIndex {
     }
 
     /** Records that a message with the given due time remains in the bucket. */
-    public synchronized void stays(Bucket bucket, long due) {
+    public synchronized void recordRemaining(Bucket bucket, long due) {
         if (due != Long.MAX_VALUE) {
-            var content = buckets.computeIfAbsent(bucket, empty -> new Content());
+            var content = buckets.computeIfAbsent(bucket, empty -> new BucketContent());
             content.firstDue = Math.min(content.firstDue, due);
         }
     }
@@ -117,7 +117,7 @@ public final class DelayIndex {
     }
 
     /** Returns the buckets that hold messages of the queue. */
-    public synchronized List<Bucket> holding(long queue) {
+    public synchronized List<Bucket> bucketsOf(long queue) {
         return buckets.entrySet().stream()
                 .filter(entry -> entry.getValue().tallies.containsKey(queue))
                 .map(Map.Entry::getKey)
@@ -191,13 +191,13 @@ public final class DelayIndex {
         byQueue.computeIfPresent(queue, (id, count) -> count > messages ? (@Nullable Long) (count - messages) : null);
     }
 
-    private static final class Content {
-        private final Map<Long, Tally> tallies = new HashMap<>();
+    private static final class BucketContent {
+        private final Map<Long, QueueTally> tallies = new HashMap<>();
         private long messages;
         private long firstDue = Long.MAX_VALUE;
     }
 
-    private static final class Tally {
+    private static final class QueueTally {
         private long messages;
         private long firstDue = Long.MAX_VALUE;
     }

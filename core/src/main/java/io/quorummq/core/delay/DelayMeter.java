@@ -32,7 +32,7 @@ public final class DelayMeter {
     }
 
     /** Records that a message was moved from one bucket to another. */
-    public void movedOn() {
+    public void recordMove() {
         moves.increment();
     }
 

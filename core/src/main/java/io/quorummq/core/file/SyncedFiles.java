@@ -17,7 +17,7 @@ public final class SyncedFiles {
     /** Creates a file that only its owner may read and syncs its content to disk. Fails if the file exists. */
     public static void create(Path file, byte[] bytes) throws IOException {
         try (var channel = FileChannel.open(
-                file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), OwnerOnly.file(file))) {
+                file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), OwnerOnlyFiles.file(file))) {
             var left = ByteBuffer.wrap(bytes);
             while (left.hasRemaining()) {
                 channel.write(left);

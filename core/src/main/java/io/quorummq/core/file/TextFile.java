@@ -48,7 +48,7 @@ public final class TextFile {
                     .decode(text)
                     .toString();
         } catch (CharacterCodingException e) {
-            throw new NoTextException(encoding.charset, line(bytes, text.position()), e);
+            throw new UndecodableTextException(encoding.charset, line(bytes, text.position()), e);
         }
     }
 
@@ -101,12 +101,12 @@ public final class TextFile {
     }
 
     /** Reports the line at which the content can no longer be decoded. */
-    private static final class NoTextException extends CharacterCodingException {
+    private static final class UndecodableTextException extends CharacterCodingException {
         private static final long serialVersionUID = 1;
 
         private final String text;
 
-        NoTextException(Charset charset, long line, Throwable cause) {
+        UndecodableTextException(Charset charset, long line, Throwable cause) {
             text = "line " + line + " is not valid " + charset + " text: save it as UTF-8";
             initCause(cause);
         }

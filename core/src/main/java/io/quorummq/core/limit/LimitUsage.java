@@ -8,4 +8,4 @@ package io.quorummq.core.limit;
  *     or transaction
  * @param rejections how often the limit was enforced since this node became the leader
  */
-public record LimitUsage(Limit limit, long used, long max, long rejections) {}
+public record LimitUsage(ResourceLimit limit, long used, long max, long rejections) {}

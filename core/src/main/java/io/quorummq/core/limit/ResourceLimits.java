@@ -8,10 +8,10 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * The value of every {@link Limit}, either configured or derived from the memory budget and the measured size of each
+ * The value of every {@link ResourceLimit}, either configured or derived from the memory budget and the measured size of each
  * resource.
  */
-public record ResourceLimits(Map<Limit, Long> values) {
+public record ResourceLimits(Map<ResourceLimit, Long> values) {
     /** The heap usage of an empty queue and its address. */
     public static final long QUEUE_BYTES = 26 << 10;
 
@@ -35,33 +35,33 @@ public record ResourceLimits(Map<Limit, Long> values) {
      * Reads the limits. The default of a per-connection or per-transaction limit is derived from the broker-wide limit.
      */
     public static ResourceLimits of(PluginProperties properties, MemoryBudget budget) {
-        var read = new Reader(properties, new EnumMap<>(Limit.class));
+        var read = new LimitReader(properties, new EnumMap<>(ResourceLimit.class));
         var clientBytes = budget.bytes(Share.CONNECTIONS);
-        read.pair(Limit.QUEUES, Limit.CONNECTION_QUEUES, budget.count(Share.QUEUES, QUEUE_BYTES));
-        var connections = read.one(Limit.CONNECTIONS, clientBytes * 4 / 5 / CONNECTION_BYTES);
-        read.one(Limit.UNAUTHENTICATED_CONNECTIONS, connections / UNAUTHENTICATED_DIVISOR);
-        read.pair(Limit.SESSIONS, Limit.CONNECTION_SESSIONS, clientBytes / 5 / SESSION_BYTES);
-        read.pair(Limit.LINKS, Limit.CONNECTION_LINKS, clientBytes / 9 / LINK_BYTES);
+        read.pair(ResourceLimit.QUEUES, ResourceLimit.CONNECTION_QUEUES, budget.count(Share.QUEUES, QUEUE_BYTES));
+        var connections = read.one(ResourceLimit.CONNECTIONS, clientBytes * 4 / 5 / CONNECTION_BYTES);
+        read.one(ResourceLimit.UNAUTHENTICATED_CONNECTIONS, connections / UNAUTHENTICATED_DIVISOR);
+        read.pair(ResourceLimit.SESSIONS, ResourceLimit.CONNECTION_SESSIONS, clientBytes / 5 / SESSION_BYTES);
+        read.pair(ResourceLimit.LINKS, ResourceLimit.CONNECTION_LINKS, clientBytes / 9 / LINK_BYTES);
         read.pair(
-                Limit.TRANSACTIONS,
-                Limit.CONNECTION_TRANSACTIONS,
+                ResourceLimit.TRANSACTIONS,
+                ResourceLimit.CONNECTION_TRANSACTIONS,
                 budget.count(Share.OPEN_TRANSACTIONS, TRANSACTION_BYTES));
-        var transactionBytes = read.one(Limit.BROKER_TRANSACTION_BYTES, budget.bytes(Share.OPEN_TRANSACTIONS));
-        read.one(Limit.TRANSACTION_BYTES, transactionBytes / 4 * 3);
+        var transactionBytes = read.one(ResourceLimit.BROKER_TRANSACTION_BYTES, budget.bytes(Share.OPEN_TRANSACTIONS));
+        read.one(ResourceLimit.TRANSACTION_BYTES, transactionBytes / 4 * 3);
         return new ResourceLimits(read.values);
     }
 
     /** Returns the value of a limit. */
-    public long max(Limit limit) {
+    public long max(ResourceLimit limit) {
         return values.getOrDefault(limit, Long.MAX_VALUE);
     }
 
-    private record Reader(PluginProperties properties, Map<Limit, Long> values) {
-        void pair(Limit total, Limit part, long defaultTotal) {
+    private record LimitReader(PluginProperties properties, Map<ResourceLimit, Long> values) {
+        void pair(ResourceLimit total, ResourceLimit part, long defaultTotal) {
             one(part, one(total, defaultTotal) / CONNECTION_DIVISOR);
         }
 
-        long one(Limit limit, long defaultValue) {
+        long one(ResourceLimit limit, long defaultValue) {
             var value = properties.number(limit.key(), Math.max(1, defaultValue), 1, Long.MAX_VALUE);
             values.put(limit, value);
             return value;

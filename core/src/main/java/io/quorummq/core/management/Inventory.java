@@ -12,19 +12,20 @@ public interface Inventory {
     long now();
 
     /** Returns the queues ordered by name, excluding the broker's internal queues. */
-    List<QueueFigures> queues();
+    List<QueueSummary> queues();
 
     /** Returns the topics ordered by name. */
-    List<TopicFigures> topics();
+    List<TopicSummary> topics();
 
     /** Returns the connections of all protocols except CMQ's, oldest first. */
-    List<ConnectionFigures> connections();
+    List<ConnectionSummary> connections();
 
     /** Returns the consumers of a queue. Fails with 4440/10100 if no queue has exactly this name. */
-    List<ConsumerFigures> consumers(String queue);
+    List<ConsumerSummary> consumers(String queue);
 
     /** The definition and statistics of a queue. Its {@code id} is empty unless the queue is visible to CMQ actions. */
-    record QueueFigures(QueueDefinition definition, String id, boolean isGoverned, boolean isDurable, Counts counts) {
+    record QueueSummary(
+            QueueDefinition definition, String id, boolean isGoverned, boolean isDurable, QueueStatistics counts) {
         public String name() {
             return definition.name();
         }
@@ -34,10 +35,10 @@ public interface Inventory {
      * A topic with the combined counts of all its subscriptions. Its {@code id} is empty unless the topic is visible to
      * CMQ actions.
      */
-    record TopicFigures(String name, String id, int subscriptions, long published, Counts counts) {}
+    record TopicSummary(String name, String id, int subscriptions, long published, QueueStatistics counts) {}
 
     /** The identity of a connected client and the time at which it connected, in milliseconds. */
-    record Peer(String user, String protocol, String remoteAddress, String clientId, long since) {
+    record ClientInfo(String user, String protocol, String remoteAddress, String clientId, long since) {
         /** Returns the text that a search for this client is matched against. */
         public String words() {
             return String.join(" ", user, protocol, remoteAddress, clientId);
@@ -45,8 +46,8 @@ public interface Inventory {
     }
 
     /** A connection. */
-    record ConnectionFigures(String id, Peer peer, int sessions, int consumers) {}
+    record ConnectionSummary(String id, ClientInfo peer, int sessions, int consumers) {}
 
     /** A consumer and the number of unacknowledged messages that it holds. */
-    record ConsumerFigures(Peer peer, String selector, long held) {}
+    record ConsumerSummary(ClientInfo peer, String selector, long held) {}
 }

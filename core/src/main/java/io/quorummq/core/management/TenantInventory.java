@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.management;
 
-import io.quorummq.core.management.Inventory.ConnectionFigures;
-import io.quorummq.core.management.Inventory.ConsumerFigures;
-import io.quorummq.core.management.Inventory.QueueFigures;
-import io.quorummq.core.management.Inventory.TopicFigures;
+import io.quorummq.core.management.Inventory.ConnectionSummary;
+import io.quorummq.core.management.Inventory.ConsumerSummary;
+import io.quorummq.core.management.Inventory.QueueSummary;
+import io.quorummq.core.management.Inventory.TopicSummary;
 import io.quorummq.core.tenant.TenantName;
 import java.util.List;
 
@@ -16,9 +16,9 @@ public record TenantInventory(Inventory byAddress, TenantName tenant) implements
     }
 
     @Override
-    public List<QueueFigures> queues() {
+    public List<QueueSummary> queues() {
         return byAddress.queues().stream()
-                .map(queue -> new QueueFigures(
+                .map(queue -> new QueueSummary(
                         queue.definition().renamed(tenant::nameOf),
                         queue.id(),
                         queue.isGoverned(),
@@ -28,9 +28,9 @@ public record TenantInventory(Inventory byAddress, TenantName tenant) implements
     }
 
     @Override
-    public List<TopicFigures> topics() {
+    public List<TopicSummary> topics() {
         return byAddress.topics().stream()
-                .map(topic -> new TopicFigures(
+                .map(topic -> new TopicSummary(
                         tenant.nameOf(topic.name()),
                         topic.id(),
                         topic.subscriptions(),
@@ -40,12 +40,12 @@ public record TenantInventory(Inventory byAddress, TenantName tenant) implements
     }
 
     @Override
-    public List<ConnectionFigures> connections() {
+    public List<ConnectionSummary> connections() {
         return byAddress.connections();
     }
 
     @Override
-    public List<ConsumerFigures> consumers(String queue) {
+    public List<ConsumerSummary> consumers(String queue) {
         return byAddress.consumers(tenant.addressOf(queue));
     }
 }

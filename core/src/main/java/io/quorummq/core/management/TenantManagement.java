@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.management;
 
-import io.quorummq.core.management.Management.Browsed;
-import io.quorummq.core.management.Management.Browsing;
-import io.quorummq.core.management.Management.DeadLetterGroup;
-import io.quorummq.core.management.Management.DeadLetterGroups;
+import io.quorummq.core.management.QueueManagement.BrowseRequest;
+import io.quorummq.core.management.QueueManagement.BrowseResult;
+import io.quorummq.core.management.QueueManagement.DeadLetterGroup;
+import io.quorummq.core.management.QueueManagement.DeadLetterGroups;
 import io.quorummq.core.message.DeadLetterEvent;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.tenant.TenantName;
@@ -13,18 +13,22 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
 /** A tenant's view of the management operations, which uses the tenant's own names instead of addresses. */
-public record TenantManagement(Management byAddress, TenantName tenant) implements Management {
+public record TenantManagement(QueueManagement byAddress, TenantName tenant) implements QueueManagement {
     /** The prefix of the broker's internal queues, which are the source of dead letters from push subscriptions. */
     private static final String OF_THE_BROKER = "quorummq.";
 
     @Override
-    public CompletionStage<Browsed> browse(String queue, Browsing what) {
-        var asked = new Browsing(
-                what.selection().by(tenant), what.isOfDelayed(), what.offset(), what.limit(), what.bodyLength());
+    public CompletionStage<BrowseResult> browse(String queue, BrowseRequest what) {
+        var asked = new BrowseRequest(
+                what.selection().withTenant(tenant),
+                what.isOfDelayed(),
+                what.offset(),
+                what.limit(),
+                what.bodyLength());
         return byAddress
                 .browse(addressOf(queue), asked)
-                .thenApply(found ->
-                        new Browsed(found.messages().stream().map(this::shown).toList(), found.hasMore()));
+                .thenApply(found -> new BrowseResult(
+                        found.messages().stream().map(this::withTenantNames).toList(), found.hasMore()));
     }
 
     @Override
@@ -32,22 +36,22 @@ public record TenantManagement(Management byAddress, TenantName tenant) implemen
         return byAddress
                 .deadLetters()
                 .thenApply(all -> new DeadLetterGroups(
-                        all.groups().stream().map(this::shown).toList(), all.isCounting()));
+                        all.groups().stream().map(this::withTenantNames).toList(), all.isCounting()));
     }
 
     @Override
-    public Move move(Move.Request request) {
-        return shown(byAddress.move(renamed(request, this::addressOf)));
+    public MessageMove move(MessageMove.Request request) {
+        return withTenantNames(byAddress.move(renamed(request, this::addressOf)));
     }
 
     @Override
-    public List<Move> moves() {
-        return byAddress.moves().stream().map(this::shown).toList();
+    public List<MessageMove> moves() {
+        return byAddress.moves().stream().map(this::withTenantNames).toList();
     }
 
     @Override
-    public CompletionStage<Move> cancel(String moveId) {
-        return byAddress.cancel(moveId).thenApply(this::shown);
+    public CompletionStage<MessageMove> cancel(String moveId) {
+        return byAddress.cancel(moveId).thenApply(this::withTenantNames);
     }
 
     @Override
@@ -79,7 +83,7 @@ public record TenantManagement(Management byAddress, TenantName tenant) implemen
         return name.isEmpty() || name.startsWith(OF_THE_BROKER) ? name : tenant.addressOf(name);
     }
 
-    private BrowsedMessage shown(BrowsedMessage message) {
+    private BrowsedMessage withTenantNames(BrowsedMessage message) {
         return new BrowsedMessage(
                 message.id(),
                 message.sentId(),
@@ -89,24 +93,24 @@ public record TenantManagement(Management byAddress, TenantName tenant) implemen
                 message.headers(),
                 message.properties(),
                 message.body(),
-                message.deadLetter().map(cause -> cause.shownTo(tenant)),
+                message.deadLetter().map(cause -> cause.withTenantNames(tenant)),
                 message.history().stream()
-                        .map(event ->
-                                new DeadLetterEvent(event.time(), event.cause().shownTo(tenant), event.attempts()))
+                        .map(event -> new DeadLetterEvent(
+                                event.time(), event.cause().withTenantNames(tenant), event.attempts()))
                         .toList());
     }
 
-    private DeadLetterGroup shown(DeadLetterGroup group) {
+    private DeadLetterGroup withTenantNames(DeadLetterGroup group) {
         return new DeadLetterGroup(
                 tenant.nameOf(group.queue()),
-                group.cause().shownTo(tenant),
+                group.cause().withTenantNames(tenant),
                 group.count(),
                 group.first(),
                 group.last());
     }
 
-    private Move shown(Move move) {
-        return new Move(
+    private MessageMove withTenantNames(MessageMove move) {
+        return new MessageMove(
                 move.id(),
                 renamed(move.request(), tenant::nameOf),
                 move.user(),
@@ -117,11 +121,11 @@ public record TenantManagement(Management byAddress, TenantName tenant) implemen
                 move.problem());
     }
 
-    private Move.Request renamed(Move.Request request, UnaryOperator<String> names) {
-        return new Move.Request(
+    private MessageMove.Request renamed(MessageMove.Request request, UnaryOperator<String> names) {
+        return new MessageMove.Request(
                 request.kind(),
                 names.apply(request.queue()),
-                request.selection().by(tenant),
+                request.selection().withTenant(tenant),
                 names.apply(request.target()),
                 request.messagesMax(),
                 request.perSecond());

@@ -11,7 +11,7 @@ import io.quorummq.core.tenant.TenantName;
  */
 public record DeadLetter(String sourceQueue, String reason) {
     /** Returns a copy that names the source queue as the given tenant does. */
-    public DeadLetter shownTo(TenantName tenant) {
+    public DeadLetter withTenantNames(TenantName tenant) {
         return new DeadLetter(tenant.nameOf(sourceQueue), reason);
     }
 }

@@ -25,13 +25,13 @@ public record QueueName(TenantName tenant, String value) {
     }
 
     /** Parses an address as a queue name, if CMQ's grammar allows it. The tenant does not have to exist. */
-    public static Optional<QueueName> at(String address) {
+    public static Optional<QueueName> fromAddress(String address) {
         var tenant = TenantName.namedBy(address);
         return Optional.of(tenant.nameOf(address)).filter(QueueName::isValid).map(name -> new QueueName(tenant, name));
     }
 
     /** Returns the same name in the given tenant. */
-    public QueueName in(TenantName other) {
+    public QueueName withTenant(TenantName other) {
         return other.equals(tenant) ? this : new QueueName(other, value);
     }
 

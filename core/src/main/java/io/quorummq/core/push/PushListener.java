@@ -11,5 +11,5 @@ public interface PushListener {
      *
      * @param isKept true if the message was moved to a dead-letter queue, false if it was discarded
      */
-    void gaveUp(boolean isKept);
+    void deliveryAbandoned(boolean isKept);
 }

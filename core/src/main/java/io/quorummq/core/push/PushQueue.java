@@ -38,7 +38,7 @@ public interface PushQueue {
     /**
      * Releases a message that was not posted at all. It is redelivered immediately, and this attempt does not count.
      */
-    CompletionStage<Void> giveBack(PushMessage message);
+    CompletionStage<Void> releaseUnattempted(PushMessage message);
 
     /**
      * Releases a message after the endpoint has asked for a pause. The message returns to its position in the queue,
@@ -50,5 +50,5 @@ public interface PushQueue {
      * Dead-letters a message after its last attempt has failed. The message goes to the subscription's dead-letter
      * queue, or else to the dead-letter address in {@code broker.xml}. If there is neither, it is deleted.
      */
-    CompletionStage<Void> giveUp(PushMessage message);
+    CompletionStage<Void> deadLetter(PushMessage message);
 }

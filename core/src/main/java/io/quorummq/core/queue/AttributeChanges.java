@@ -12,17 +12,17 @@ import org.jspecify.annotations.Nullable;
  * added, and constraints between values are checked when the changes are applied.
  */
 public final class AttributeChanges {
-    private static final AttributeChanges NONE = new AttributeChanges(new EnumMap<>(Attribute.class), null, false);
+    private static final AttributeChanges NONE = new AttributeChanges(new EnumMap<>(QueueAttribute.class), null, false);
     private static final int MAX_RECEIVE_COUNT = 1000;
     private static final long MIN_TIME_TO_LIVE_SECONDS = 300;
     private static final long MAX_TIME_TO_LIVE_SECONDS = 43_200;
 
-    private final Map<Attribute, Long> values;
+    private final Map<QueueAttribute, Long> values;
     private final @Nullable DeadLetterPolicy deadLetterPolicy;
     private final boolean endsDeadLettering;
 
     private AttributeChanges(
-            Map<Attribute, Long> values, @Nullable DeadLetterPolicy deadLetterPolicy, boolean endsDeadLettering) {
+            Map<QueueAttribute, Long> values, @Nullable DeadLetterPolicy deadLetterPolicy, boolean endsDeadLettering) {
         this.values = values;
         this.deadLetterPolicy = deadLetterPolicy;
         this.endsDeadLettering = endsDeadLettering;
@@ -37,21 +37,21 @@ public final class AttributeChanges {
      * Returns these changes plus one more, or fails with 4000/10350 if the value is outside CMQ's range.
      * {@link QueueAttributes#NO_LIMIT} removes a limit, so that a caller can write back the values that it read.
      */
-    public AttributeChanges with(Attribute attribute, long value) {
+    public AttributeChanges with(QueueAttribute attribute, long value) {
         if (value != attribute.unset() && (value < attribute.min() || value > attribute.max())) {
-            if (attribute == Attribute.REWIND && value > 0) {
+            if (attribute == QueueAttribute.REWIND && value > 0) {
                 throw CmqError.REWIND_OVER_RETENTION.because(attribute.parameter(), value);
             }
             throw CmqError.OUT_OF_RANGE.because(attribute.parameter(), value, allowed(attribute, attribute.max()));
         }
-        var more = new EnumMap<Attribute, Long>(Attribute.class);
+        var more = new EnumMap<QueueAttribute, Long>(QueueAttribute.class);
         more.putAll(values);
         more.put(attribute, value);
         return new AttributeChanges(more, deadLetterPolicy, endsDeadLettering);
     }
 
     /** Returns these changes plus a reset of the attribute to its unset state. */
-    public AttributeChanges without(Attribute attribute) {
+    public AttributeChanges without(QueueAttribute attribute) {
         return with(attribute, attribute.unset());
     }
 
@@ -84,16 +84,18 @@ public final class AttributeChanges {
      * that is older than the retention would expire immediately.
      */
     public AttributeChanges withRetentionCoveringRewind(QueueAttributes before) {
-        long rewind = values.getOrDefault(Attribute.REWIND, Attribute.REWIND.of(before));
-        long retention = values.getOrDefault(Attribute.RETENTION, Attribute.RETENTION.of(before));
-        if (rewind > Attribute.RETENTION.max()) {
+        long rewind = values.getOrDefault(QueueAttribute.REWIND, QueueAttribute.REWIND.of(before));
+        long retention = values.getOrDefault(QueueAttribute.RETENTION, QueueAttribute.RETENTION.of(before));
+        if (rewind > QueueAttribute.RETENTION.max()) {
             throw CmqError.OUT_OF_RANGE.because(
-                    Attribute.REWIND.parameter(), rewind, allowed(Attribute.REWIND, Attribute.RETENTION.max()));
+                    QueueAttribute.REWIND.parameter(),
+                    rewind,
+                    allowed(QueueAttribute.REWIND, QueueAttribute.RETENTION.max()));
         }
-        return rewind > retention ? with(Attribute.RETENTION, rewind) : this;
+        return rewind > retention ? with(QueueAttribute.RETENTION, rewind) : this;
     }
 
-    private static String allowed(Attribute attribute, long max) {
+    private static String allowed(QueueAttribute attribute, long max) {
         return attribute.min() + " to " + max + (attribute.isLimit() ? ", or none" : "");
     }
 
@@ -117,18 +119,18 @@ public final class AttributeChanges {
         } else if (endsDeadLettering) {
             after = after.withoutDeadLetterPolicy();
         }
-        if (values.containsKey(Attribute.MAX_MESSAGE_BYTES)
-                && Attribute.MAX_MESSAGE_BYTES.binds(after)
+        if (values.containsKey(QueueAttribute.MAX_MESSAGE_BYTES)
+                && QueueAttribute.MAX_MESSAGE_BYTES.isEnforced(after)
                 && after.maxMessageBytes() > limits.messageBytes()) {
             throw CmqError.OUT_OF_RANGE.because(
-                    Attribute.MAX_MESSAGE_BYTES.parameter(),
+                    QueueAttribute.MAX_MESSAGE_BYTES.parameter(),
                     after.maxMessageBytes(),
-                    allowed(Attribute.MAX_MESSAGE_BYTES, limits.messageBytes()));
+                    allowed(QueueAttribute.MAX_MESSAGE_BYTES, limits.messageBytes()));
         }
-        var rewindMax = Math.min(Attribute.RETENTION.of(after), Attribute.RETENTION.max());
-        if (Attribute.REWIND.of(after) > rewindMax) {
+        var rewindMax = Math.min(QueueAttribute.RETENTION.of(after), QueueAttribute.RETENTION.max());
+        if (QueueAttribute.REWIND.of(after) > rewindMax) {
             throw CmqError.REWIND_OVER_RETENTION.because(
-                    Attribute.REWIND.parameter(), Attribute.REWIND.of(after), "0 to " + rewindMax);
+                    QueueAttribute.REWIND.parameter(), QueueAttribute.REWIND.of(after), "0 to " + rewindMax);
         }
         if (after.deadLetterPolicy().orElse(null) instanceof DeadLetterPolicy.ByAge age
                 && age.maxTimeToLive().compareTo(after.retention()) >= 0) {

@@ -6,7 +6,7 @@ import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.Permission;
 import io.quorummq.core.limit.LimitUsage;
 import io.quorummq.core.management.Inventory;
-import io.quorummq.core.management.Management;
+import io.quorummq.core.management.QueueManagement;
 import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.message.MessageId;
@@ -61,10 +61,10 @@ public interface Broker {
     }
 
     /** Returns the management operations that the given credential may perform. */
-    Management management(String account);
+    QueueManagement management(String account);
 
     /** Returns the management operations for one tenant, in which queues and topics are named by their addresses. */
-    default Management management(String account, TenantName tenant) {
+    default QueueManagement management(String account, TenantName tenant) {
         return management(account);
     }
 
@@ -72,7 +72,7 @@ public interface Broker {
     List<QueueRecord> queues();
 
     /** Returns the durable queues that CMQ callers cannot see, in no particular order. */
-    default List<OtherQueue> otherQueues() {
+    default List<NonCmqQueue> otherQueues() {
         return List.of();
     }
 
@@ -84,7 +84,7 @@ public interface Broker {
      * a queue in a different case keeps resolving to that queue, even if a queue with exactly this name is created
      * later.
      */
-    default Optional<QueueRecord> findMeant(QueueName name) {
+    default Optional<QueueRecord> resolve(QueueName name) {
         return find(name);
     }
 
@@ -92,7 +92,7 @@ public interface Broker {
      * Describes the object that has exactly this name but is not a queue visible to CMQ callers, and therefore prevents
      * a queue of this name from being created. The description is a noun phrase that can follow "that of".
      */
-    default Optional<String> inTheWay(QueueName name) {
+    default Optional<String> nameConflict(QueueName name) {
         return Optional.empty();
     }
 
@@ -108,7 +108,7 @@ public interface Broker {
      * Returns the permission, by its name in broker.xml, that the credential lacks for this operation on the queue.
      * Returns an empty result if the operation is allowed.
      */
-    default Optional<String> lacking(String account, Permission permission, QueueName queue) {
+    default Optional<String> missingPermission(String account, Permission permission, QueueName queue) {
         return Optional.empty();
     }
 
@@ -149,7 +149,7 @@ public interface Broker {
      * Returns current statistics on the delayed and leased messages of all queues, including queues that CMQ callers
      * cannot see.
      */
-    TimeFigures timeFigures();
+    TimingStatistics timeFigures();
 
     /** Returns the current usage of the broker's resource limits. */
     default List<LimitUsage> limits() {
@@ -158,7 +158,7 @@ public interface Broker {
 
     /**
      * Stores all messages atomically and completes with their IDs in the same order. Fails with 4410/10240 if
-     * {@link SendRules#checkRoom} rejects them, and with 6070/10690 if there would be too many delayed messages.
+     * {@link SendRules#checkCapacity} rejects them, and with 6070/10690 if there would be too many delayed messages.
      */
     CompletionStage<List<MessageId>> send(QueueRecord queue, List<NewMessage> messages);
 

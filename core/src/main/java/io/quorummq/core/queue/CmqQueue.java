@@ -27,9 +27,9 @@ import java.util.function.Function;
 public final class CmqQueue {
     private final Broker broker;
     private final QueueRecord queue;
-    private final Queues queues;
+    private final CmqQueueService queues;
 
-    CmqQueue(Broker broker, QueueRecord queue, Queues queues) {
+    CmqQueue(Broker broker, QueueRecord queue, CmqQueueService queues) {
         this.broker = broker;
         this.queue = queue;
         this.queues = queues;
@@ -66,22 +66,22 @@ public final class CmqQueue {
     }
 
     /** Previews {@link #set} without changing anything. Fails in the same cases. */
-    public CompletionStage<Preview> preview(AttributeChanges changes) {
+    public CompletionStage<AttributeChangePreview> preview(AttributeChanges changes) {
         queues.require(broker, Permission.CHANGE, queue.name());
         var after = changed(queue, changes, queues.all(broker));
         var changed = new QueueRecord(queue.name(), queue.id(), after, true, queue.created(), queue.modified());
-        return broker.countTooOld(queue, after, Preview.MESSAGES_MAX)
-                .thenApply(tooOld -> new Preview(new CmqQueue(broker, changed, queues), tooOld));
+        return broker.countTooOld(queue, after, AttributeChangePreview.MESSAGES_MAX)
+                .thenApply(tooOld -> new AttributeChangePreview(new CmqQueue(broker, changed, queues), tooOld));
     }
 
     private QueueAttributes changed(QueueRecord now, AttributeChanges changes, List<QueueRecord> all) {
         var after = changes.applyTo(now.attributes(), queues.limits());
         // Otherwise, the commit and rollback decisions of JMS producers would be delivered as ordinary messages.
-        if (Attribute.TRANSACTION.of(now.attributes()) > Attribute.TRANSACTION.of(after)) {
+        if (QueueAttribute.TRANSACTION.of(now.attributes()) > QueueAttribute.TRANSACTION.of(after)) {
             var undecided = broker.halfMessages(now).count();
             if (undecided > 0) {
                 throw CmqError.PARAMETERS_ERROR.because(
-                        Attribute.TRANSACTION.parameter(),
+                        QueueAttribute.TRANSACTION.parameter(),
                         0,
                         "1 until its " + undecided + " half messages are decided");
             }
@@ -158,15 +158,15 @@ public final class CmqQueue {
     public CompletionStage<List<MessageId>> prepare(
             List<NewMessage> messages, String account, OptionalLong firstQuerySeconds) {
         check(messages);
-        if (!takesHalfMessages()) {
+        if (!acceptsHalfMessages()) {
             throw CmqError.NO_TRANSACTIONS.because("queueName", queue.name(), "a queue with transaction=1");
         }
-        var seconds = firstQuerySeconds.orElse(Attribute.FIRST_QUERY_INTERVAL.of(queue.attributes()));
+        var seconds = firstQuerySeconds.orElse(QueueAttribute.FIRST_QUERY_INTERVAL.of(queue.attributes()));
         return broker.halfMessages(queue).prepare(messages, account, Duration.ofSeconds(seconds));
     }
 
-    private boolean takesHalfMessages() {
-        return Attribute.TRANSACTION.of(queue.attributes()) == 1;
+    private boolean acceptsHalfMessages() {
+        return QueueAttribute.TRANSACTION.of(queue.attributes()) == 1;
     }
 
     /** Returns the half messages of this queue. The caller must have the permission to send. */
@@ -177,7 +177,9 @@ public final class CmqQueue {
 
     /** Returns the number of undecided half messages, or an empty result if the queue does not accept them. */
     public OptionalLong halfMessageCount() {
-        return takesHalfMessages() ? OptionalLong.of(broker.halfMessages(queue).count()) : OptionalLong.empty();
+        return acceptsHalfMessages()
+                ? OptionalLong.of(broker.halfMessages(queue).count())
+                : OptionalLong.empty();
     }
 
     private void check(List<NewMessage> messages) {

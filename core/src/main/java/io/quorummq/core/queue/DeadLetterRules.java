@@ -19,8 +19,8 @@ final class DeadLetterRules {
         if (policy.isEmpty()) {
             return attributes;
         }
-        var name = policy.get().target().in(source.tenant());
-        var found = QueueNames.among(all, name);
+        var name = policy.get().target().withTenant(source.tenant());
+        var found = QueueNameResolver.findIn(all, name);
         if (found.map(QueueRecord::name).orElse(name).equals(source) || (found.isEmpty() && name.matches(source))) {
             throw CmqError.DEAD_LETTER_NESTED.because("deadLetterQueue", name, "a queue other than the source queue");
         }

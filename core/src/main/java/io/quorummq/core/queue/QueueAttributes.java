@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param retention how long a message is kept after it was enqueued, regardless of its state
  * @param rewind how long a deleted message is retained for rewinding; zero disables rewinding
  * @param trace whether message tracing is enabled
- * @param optional the {@linkplain Attribute#isOptional optional attributes} that are set
+ * @param optional the {@linkplain QueueAttribute#isOptional optional attributes} that are set
  */
 public record QueueAttributes(
         long maxMessages,
@@ -28,7 +28,7 @@ public record QueueAttributes(
         Duration rewind,
         Optional<DeadLetterPolicy> deadLetterPolicy,
         boolean trace,
-        Map<Attribute, Long> optional) {
+        Map<QueueAttribute, Long> optional) {
     /**
      * The value of a limit that does not apply. It fits the integer type of every SDK, and a node that does not know
      * this convention treats it as a limit that is never reached.
@@ -85,7 +85,7 @@ public record QueueAttributes(
         var byAge = deadLetterPolicy
                 .filter(DeadLetterPolicy.ByAge.class::isInstance)
                 .map(policy -> ((DeadLetterPolicy.ByAge) policy).maxTimeToLive());
-        if (!Attribute.RETENTION.binds(this)) {
+        if (!QueueAttribute.RETENTION.isEnforced(this)) {
             return byAge;
         }
         return Optional.of(byAge.filter(age -> age.compareTo(retention) < 0).orElse(retention));
@@ -161,7 +161,7 @@ public record QueueAttributes(
                 optional);
     }
 
-    QueueAttributes withOptional(Attribute attribute, long value) {
+    QueueAttributes withOptional(QueueAttribute attribute, long value) {
         var set = new HashMap<>(optional);
         set.put(attribute, value);
         set.remove(attribute, attribute.unset());

@@ -33,7 +33,7 @@ public record SendRules(QueueName queue, boolean governed, int maxMessageBytes, 
     }
 
     /** Fails with 4410/10240 if adding the messages would exceed the queue's maxMsgHeapNum. */
-    public void checkRoom(long messagesKept, int messagesAdded) {
+    public void checkCapacity(long messagesKept, int messagesAdded) {
         if (governed && maxMessages != QueueAttributes.NO_LIMIT && messagesKept + messagesAdded > maxMessages) {
             throw CmqError.TOO_MANY_MESSAGES.because(
                     "messages", messagesKept, "at most " + maxMessages + " in queue " + queue);

@@ -17,7 +17,7 @@ public final class RateLimiter {
     private final ToLongFunction<Quota> limits;
     private final Function<Quota, CmqException> refusal;
     private final LongSupplier nanoTime;
-    private final Map<Traffic, TokenBucket> requests = new EnumMap<>(Traffic.class);
+    private final Map<TrafficClass, TokenBucket> requests = new EnumMap<>(TrafficClass.class);
     private final TokenBucket bytes = new TokenBucket();
     private long refused;
 
@@ -32,17 +32,17 @@ public final class RateLimiter {
         this.nanoTime = nanoTime;
     }
 
-    public boolean binds() {
+    public boolean isLimited() {
         return limits.applyAsLong(Quota.REQUESTS) != Quota.NONE || limits.applyAsLong(Quota.BYTES) != Quota.NONE;
     }
 
     /** Counts a request, or rejects it if returning to the allowed rate would take longer than the given time. */
-    public void admit(Traffic traffic, Duration debtMax) {
-        if (!binds()) {
+    public void admit(TrafficClass traffic, Duration debtMax) {
+        if (!isLimited()) {
             return;
         }
         synchronized (this) {
-            if (traffic == Traffic.SEND) {
+            if (traffic == TrafficClass.SEND) {
                 require(bytes, Quota.BYTES, debtMax);
             }
             require(bucketOf(traffic), Quota.REQUESTS, debtMax);
@@ -52,7 +52,7 @@ public final class RateLimiter {
 
     /** Counts the bytes of a send that was admitted. */
     public void sent(LongSupplier size) {
-        if (binds()) {
+        if (isLimited()) {
             var amount = size.getAsLong();
             synchronized (this) {
                 bytes.take(amount);
@@ -62,7 +62,7 @@ public final class RateLimiter {
 
     /** Returns the time until a send is within the rate limits again. */
     public synchronized long nanosUntilFree() {
-        return Math.max(debtOf(bytes, Quota.BYTES), debtOf(bucketOf(Traffic.SEND), Quota.REQUESTS));
+        return Math.max(debtOf(bytes, Quota.BYTES), debtOf(bucketOf(TrafficClass.SEND), Quota.REQUESTS));
     }
 
     /** Returns how many messages of this size are allowed per second. */
@@ -70,7 +70,7 @@ public final class RateLimiter {
         return Math.min(limits.applyAsLong(Quota.REQUESTS), limits.applyAsLong(Quota.BYTES) / Math.max(1, size));
     }
 
-    public synchronized long refused() {
+    public synchronized long rejectedCount() {
         return refused;
     }
 
@@ -85,7 +85,7 @@ public final class RateLimiter {
         return bucket.nanosUntilFree(limits.applyAsLong(quota), nanoTime.getAsLong());
     }
 
-    private TokenBucket bucketOf(Traffic traffic) {
+    private TokenBucket bucketOf(TrafficClass traffic) {
         return requests.computeIfAbsent(traffic, first -> new TokenBucket());
     }
 }

@@ -22,7 +22,7 @@ public interface Tenants {
     boolean isOperator(String account);
 
     /** Counts a request against the tenant's rate limit, or rejects it with 4480/10460. */
-    void admit(TenantName tenant, Traffic traffic);
+    void admit(TenantName tenant, TrafficClass traffic);
 
     boolean exists(TenantName name);
 
@@ -30,7 +30,7 @@ public interface Tenants {
     Tenant get(TenantName name);
 
     /** Returns the statistics of the matching tenants, including the default tenant, ordered by name. */
-    List<Figures> figures(Predicate<TenantName> wanted);
+    List<TenantStatistics> statistics(Predicate<TenantName> wanted);
 
     /** Creates a tenant. Fails if the name is taken or is the first word of an existing address. */
     CompletionStage<Void> create(Tenant tenant);
@@ -45,5 +45,5 @@ public interface Tenants {
      * A tenant's current usage of every quota except the rates, and how many requests its rate limits have rejected
      * since this node became the leader.
      */
-    record Figures(Tenant tenant, Map<Quota, Long> used, long messages, long throttled) {}
+    record TenantStatistics(Tenant tenant, Map<Quota, Long> used, long messages, long throttled) {}
 }

@@ -14,7 +14,7 @@ public record Subscription(
         SubscriptionName name,
         String id,
         String owner,
-        Target target,
+        SubscriptionTarget target,
         SubscriptionFilter filter,
         Instant created,
         Instant modified) {}

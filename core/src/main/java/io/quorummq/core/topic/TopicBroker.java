@@ -24,7 +24,7 @@ public interface TopicBroker {
      * Returns the permission, by its name in broker.xml, that the credential lacks for this operation on the topic.
      * Returns an empty result if the operation is allowed.
      */
-    Optional<String> lacking(String account, Permission permission, TopicName topic);
+    Optional<String> missingPermission(String account, Permission permission, TopicName topic);
 
     /** Creates a topic. Fails with 4460/10550 if a topic with exactly this name was created in the meantime. */
     CompletionStage<Topic> create(
@@ -41,13 +41,14 @@ public interface TopicBroker {
 
     /** Creates a subscription, which from then on receives the messages that match its filter. */
     CompletionStage<Subscription> subscribe(
-            Topic topic, SubscriptionName name, String owner, Target target, SubscriptionFilter filter);
+            Topic topic, SubscriptionName name, String owner, SubscriptionTarget target, SubscriptionFilter filter);
 
     /**
      * Replaces the filter and the target of a subscription. The new target must be of the same kind, and it also
      * receives the messages that have not been pushed yet.
      */
-    CompletionStage<Subscription> update(Subscription subscription, Target target, SubscriptionFilter filter);
+    CompletionStage<Subscription> update(
+            Subscription subscription, SubscriptionTarget target, SubscriptionFilter filter);
 
     /** Deletes a subscription and the messages that it has not pushed yet. */
     CompletionStage<Void> delete(Subscription subscription);

@@ -21,12 +21,12 @@ public record TopicName(TenantName tenant, String value) {
     }
 
     /** Parses an address as a topic name, if CMQ's grammar allows it. The tenant does not have to exist. */
-    public static Optional<TopicName> at(String address) {
-        return QueueName.at(address).map(name -> new TopicName(name.tenant(), name.value()));
+    public static Optional<TopicName> fromAddress(String address) {
+        return QueueName.fromAddress(address).map(name -> new TopicName(name.tenant(), name.value()));
     }
 
     /** Returns the same name in the given tenant. */
-    public TopicName in(TenantName other) {
+    public TopicName withTenant(TenantName other) {
         return other.equals(tenant) ? this : new TopicName(other, value);
     }
 

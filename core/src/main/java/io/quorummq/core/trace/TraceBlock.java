@@ -29,7 +29,7 @@ public final class TraceBlock {
 
     private static final byte FORMAT = 1;
     private static final int FRAME_BYTES = 1 + Integer.BYTES;
-    private static final List<Stage> STAGES = List.of(Stage.values());
+    private static final List<TraceStage> STAGES = List.of(TraceStage.values());
 
     private final long first;
     private final long last;
@@ -131,7 +131,7 @@ public final class TraceBlock {
     }
 
     /** Returns false if no event in the block has this destination name or message ID. False positives are possible. */
-    boolean mayName(String key) {
+    boolean mayContain(String key) {
         return Arrays.binarySearch(keys, key.hashCode()) >= 0;
     }
 
@@ -145,7 +145,7 @@ public final class TraceBlock {
                 events.add(new TraceEvent(
                         in.readLong(),
                         STAGES.get(in.readByte()),
-                        new Destination(in.readUTF(), in.readBoolean()),
+                        new TraceDestination(in.readUTF(), in.readBoolean()),
                         in.readUTF(),
                         new TracedMessage(in.readLong(), in.readUTF(), in.readLong(), ""),
                         in.readUTF(),

@@ -11,8 +11,8 @@ package io.quorummq.core.trace;
  */
 public record TraceEvent(
         long time,
-        Stage stage,
-        Destination destination,
+        TraceStage stage,
+        TraceDestination destination,
         String subscription,
         TracedMessage message,
         String client,
@@ -20,18 +20,18 @@ public record TraceEvent(
     private static final int CHARACTERS_MAX = 200;
 
     public TraceEvent {
-        subscription = bounded(subscription);
-        client = bounded(client);
-        detail = bounded(detail);
+        subscription = truncate(subscription);
+        client = truncate(client);
+        detail = truncate(detail);
     }
 
     /** Truncates a text, because clients can choose IDs and names of any length. */
-    static String bounded(String text) {
+    static String truncate(String text) {
         return text.length() <= CHARACTERS_MAX ? text : text.substring(0, CHARACTERS_MAX);
     }
 
     /** Returns a copy of this event with the later time at which it took effect. */
-    public TraceEvent at(long later) {
+    public TraceEvent withTime(long later) {
         return new TraceEvent(later, stage, destination, subscription, message, client, detail);
     }
 }

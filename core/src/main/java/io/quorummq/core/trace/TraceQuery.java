@@ -10,7 +10,7 @@ package io.quorummq.core.trace;
  */
 public record TraceQuery(String messageId, long from, long to, int eventsMax, TraceCursor cursor) {
     public TraceQuery {
-        messageId = TraceEvent.bounded(messageId);
+        messageId = TraceEvent.truncate(messageId);
     }
 
     /** Returns a copy that excludes events older than the given time. */

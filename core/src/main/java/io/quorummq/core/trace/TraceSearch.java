@@ -18,7 +18,7 @@ public final class TraceSearch {
     private static final String ID_OF_REWINDS =
             Long.toString(TracedMessage.allSince(0).id());
 
-    private final Destination destination;
+    private final TraceDestination destination;
     private final TraceQuery query;
     private final List<TraceEvent> found = new ArrayList<>();
     private TraceCursor next;
@@ -26,7 +26,7 @@ public final class TraceSearch {
     private long dropped;
     private int segments;
 
-    public TraceSearch(Destination destination, TraceQuery query) {
+    public TraceSearch(TraceDestination destination, TraceQuery query) {
         this.destination = destination;
         this.query = query;
         this.next = query.cursor();
@@ -70,8 +70,8 @@ public final class TraceSearch {
     private int read(TraceBlock block, int passed) throws IOException {
         dropped += passed == 0 ? block.dropped() : 0;
         var id = query.messageId();
-        if (!block.mayName(destination.name())
-                || !(id.isEmpty() || block.mayName(id) || block.mayName(ID_OF_REWINDS))) {
+        if (!block.mayContain(destination.name())
+                || !(id.isEmpty() || block.mayContain(id) || block.mayContain(ID_OF_REWINDS))) {
             return block.count();
         }
         var events = block.events().listIterator(passed);
@@ -92,9 +92,9 @@ public final class TraceSearch {
         if (query.messageId().isEmpty()) {
             return true;
         }
-        return event.stage() == Stage.REWOUND
+        return event.stage() == TraceStage.REWOUND
                 ? event.message().produced() <= produced
-                : event.message().isCalled(query.messageId());
+                : event.message().hasId(query.messageId());
     }
 
     /** Returns the result. To be called when the page is full or no segment is left. */

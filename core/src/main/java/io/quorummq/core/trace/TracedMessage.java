@@ -12,8 +12,8 @@ package io.quorummq.core.trace;
  */
 public record TracedMessage(long id, String sentId, long produced, String traceParent) {
     public TracedMessage {
-        sentId = TraceEvent.bounded(sentId);
-        traceParent = TraceEvent.bounded(traceParent);
+        sentId = TraceEvent.truncate(sentId);
+        traceParent = TraceEvent.truncate(traceParent);
     }
 
     /** Returns a placeholder for all messages produced since the given time. */
@@ -22,7 +22,7 @@ public record TracedMessage(long id, String sentId, long produced, String traceP
     }
 
     /** Returns whether either of the message's IDs equals the given one. */
-    boolean isCalled(String name) {
+    boolean hasId(String name) {
         return name.equals(sentId) || name.equals(Long.toString(id));
     }
 }

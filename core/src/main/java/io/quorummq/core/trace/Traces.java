@@ -10,7 +10,7 @@ public interface Traces {
      * Searches a trace with a limited amount of work. The result may contain no events and only a cursor for
      * continuing.
      */
-    CompletionStage<TracePage> find(Destination destination, TraceQuery query);
+    CompletionStage<TracePage> find(TraceDestination destination, TraceQuery query);
 
     /**
      * Runs the work and attributes the trace events that it causes or requests on this thread to the given credential.

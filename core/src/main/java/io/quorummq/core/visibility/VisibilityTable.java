@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the queue's own type of message reference
  */
 public final class VisibilityTable<R> {
-    private final HiddenTotals totals;
+    private final HiddenMessageTotals totals;
     private final Map<Long, Entry<R>> entries = new HashMap<>();
     private final Map<Long, Entry<R>> byHandle = new HashMap<>();
     private final TreeSet<Entry<R>> hidden = new TreeSet<>();
@@ -38,7 +38,7 @@ public final class VisibilityTable<R> {
     private volatile boolean empty = true;
 
     /** Creates a table whose messages are also counted in the given totals. */
-    public VisibilityTable(HiddenTotals totals) {
+    public VisibilityTable(HiddenMessageTotals totals) {
         this.totals = totals;
     }
 
@@ -100,7 +100,7 @@ public final class VisibilityTable<R> {
     }
 
     /** Records a new receive count or delay for a message that is not hidden. */
-    public synchronized void remember(Lease lease) {
+    public synchronized void updateLease(Lease lease) {
         var entry = entry(lease.messageId());
         if (entry.isHidden && entry.message == null) {
             reveal(entry);

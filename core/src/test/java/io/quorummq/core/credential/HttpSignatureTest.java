@@ -46,8 +46,8 @@ final class HttpSignatureTest {
     @MethodSource("vectors")
     void stringToSignMatchesRealClients(SignatureVector vector) {
         var leftOut = vector.name().startsWith("php-post-at-value")
-                ? SignedRequest.LeftOut.AT_VALUES
-                : SignedRequest.LeftOut.NOTHING;
+                ? SignedRequest.OmittedValues.AT_VALUES
+                : SignedRequest.OmittedValues.NOTHING;
 
         assertThat(vector.request().textToSign(vector.path(), leftOut)).isEqualTo(vector.stringToSign());
     }
@@ -153,7 +153,7 @@ final class HttpSignatureTest {
     void underscoreBecomesDotInKeysButNotInValues() {
         var request = new SignedRequest("POST", HOST, Map.of("my_key_1", "a_b", "my.key", "c_d"));
 
-        assertThat(request.textToSign("/", SignedRequest.LeftOut.NOTHING))
+        assertThat(request.textToSign("/", SignedRequest.OmittedValues.NOTHING))
                 .isEqualTo("POST127.0.0.1:18080/?my.key=c_d&my.key.1=a_b");
     }
 
@@ -161,7 +161,7 @@ final class HttpSignatureTest {
     void keysAreSortedInByteOrderIncludingSupplementaryCharacters() {
         var parameters = Map.of("b", "1", "B", "2", "b.10", "3", "b.2", "4", "\uffee", "5", "😀", "6");
 
-        assertThat(new SignedRequest("GET", "h", parameters).textToSign("/", SignedRequest.LeftOut.NOTHING))
+        assertThat(new SignedRequest("GET", "h", parameters).textToSign("/", SignedRequest.OmittedValues.NOTHING))
                 .isEqualTo("GETh/?B=2&b=1&b.10=3&b.2=4&\uffee=5&😀=6");
     }
 

@@ -3,15 +3,15 @@ package io.quorummq.core.delay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorummq.core.delay.Wheel.Bucket;
+import io.quorummq.core.delay.TimingWheel.Bucket;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests the counts of bucket contents and the order in which buckets are scanned. */
 final class DelayIndexTest {
     private static final long NOW = 1_800_000_000_000L;
-    private static final Bucket MINUTE = Wheel.place(NOW + 60_000, NOW);
-    private static final Bucket DAY = Wheel.place(NOW + 90L * 86_400_000, NOW);
+    private static final Bucket MINUTE = TimingWheel.place(NOW + 60_000, NOW);
+    private static final Bucket DAY = TimingWheel.place(NOW + 90L * 86_400_000, NOW);
 
     private final DelayIndex index = new DelayIndex();
 
@@ -25,7 +25,7 @@ final class DelayIndexTest {
         assertThat(index.total()).isEqualTo(2);
         assertThat(index.messages(MINUTE)).isEqualTo(1);
         assertThat(index.firstDueOf(1)).hasValue(NOW + 60_000);
-        assertThat(index.holding(1)).containsExactlyInAnyOrder(MINUTE, DAY);
+        assertThat(index.bucketsOf(1)).containsExactlyInAnyOrder(MINUTE, DAY);
 
         index.remove(MINUTE, List.of(1L, 2L));
 
@@ -48,14 +48,14 @@ final class DelayIndexTest {
     void firstDueTimeCoversRemainingAndNewMessagesAfterScan() {
         index.add(MINUTE, List.of(1L), NOW + 60_000);
         index.add(MINUTE, List.of(1L), NOW + 70_000);
-        index.visited(MINUTE);
+        index.beginScan(MINUTE);
         index.add(MINUTE, List.of(1L), NOW + 80_000);
 
-        index.stays(MINUTE, NOW + 70_000);
+        index.recordRemaining(MINUTE, NOW + 70_000);
 
         assertThat(index.firstDue(MINUTE)).isEqualTo(NOW + 70_000);
-        index.visited(MINUTE);
-        index.stays(MINUTE, Long.MAX_VALUE);
+        index.beginScan(MINUTE);
+        index.recordRemaining(MINUTE, Long.MAX_VALUE);
         assertThat(index.firstDue(MINUTE)).isEqualTo(Long.MAX_VALUE);
     }
 
@@ -67,7 +67,7 @@ final class DelayIndexTest {
         assertThat(index.count(1)).isEqualTo(2);
         assertThat(index.firstDue(DAY)).isEqualTo(Long.MAX_VALUE);
 
-        index.stays(DAY, NOW + 90L * 86_400_000);
+        index.recordRemaining(DAY, NOW + 90L * 86_400_000);
 
         assertThat(index.firstDue(DAY)).isEqualTo(NOW + 90L * 86_400_000);
     }

@@ -20,23 +20,23 @@ final class WheelOrderTest {
                         0,
                         Duration.ofMinutes(3).toMillis(),
                         Duration.ofMinutes(50).toMillis())
-                .mapToObj(ahead -> Wheel.place(NOW + ahead, NOW + ahead))
+                .mapToObj(ahead -> TimingWheel.place(NOW + ahead, NOW + ahead))
                 .toList();
         var shuffled =
                 LongStream.of(4, 2, 0, 3, 1).mapToObj(i -> buckets.get((int) i)).toList();
 
-        assertThat(shuffled.stream().sorted(Wheel.byTime(NOW)).toList()).isEqualTo(buckets);
+        assertThat(shuffled.stream().sorted(TimingWheel.byTime(NOW)).toList()).isEqualTo(buckets);
     }
 
     @Test
     void coarseBucketsSortAfterFineOnes() {
-        var yesterday = Wheel.place(
+        var yesterday = TimingWheel.place(
                 NOW - Duration.ofDays(1).toMillis(), NOW - Duration.ofDays(30).toMillis());
-        var inAYear = Wheel.place(NOW + Duration.ofDays(365).toMillis(), NOW);
-        var inAnHour = Wheel.moveOn(NOW + Duration.ofMinutes(62).toMillis(), NOW);
+        var inAYear = TimingWheel.place(NOW + Duration.ofDays(365).toMillis(), NOW);
+        var inAnHour = TimingWheel.nextBucket(NOW + Duration.ofMinutes(62).toMillis(), NOW);
 
         assertThat(Stream.of(inAYear, yesterday, inAnHour)
-                        .sorted(Wheel.byTime(NOW))
+                        .sorted(TimingWheel.byTime(NOW))
                         .toList())
                 .containsExactly(inAnHour, yesterday, inAYear);
     }

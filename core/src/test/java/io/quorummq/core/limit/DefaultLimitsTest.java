@@ -30,17 +30,18 @@ final class DefaultLimitsTest {
             TRANSACTION_BYTES,           transaction-bytes-max,           20000000
             BROKER_TRANSACTION_BYTES,    broker-transaction-bytes-max,    30000000
             """)
-    void smallHeapSupportsThousandClientsAndEveryLimitIsConfigurable(Limit limit, String key, long atLeast) {
+    void smallHeapSupportsThousandClientsAndEveryLimitIsConfigurable(ResourceLimit limit, String key, long atLeast) {
         assertThat(read(Map.of()).max(limit)).isBetween(atLeast, 2 * atLeast);
         assertThat(read(Map.of(key, "7")).max(limit)).isEqualTo(7);
     }
 
     @Test
     void perConnectionLimitIsDerivedFromBrokerLimit() {
-        assertThat(read(Map.of("links-max", "90")).max(Limit.CONNECTION_LINKS)).isEqualTo(30);
+        assertThat(read(Map.of("links-max", "90")).max(ResourceLimit.CONNECTION_LINKS))
+                .isEqualTo(30);
     }
 
     private static ResourceLimits read(Map<String, String> properties) {
-        return ResourceLimits.of(new PluginProperties(Limit.class, properties), BUDGET);
+        return ResourceLimits.of(new PluginProperties(ResourceLimit.class, properties), BUDGET);
     }
 }

@@ -26,21 +26,21 @@ final class AttributeChangesTest {
         MAX_MESSAGE_BYTES  | maxMsgSize          | 1024    | 1048576
         RETENTION          | msgRetentionSeconds | 30      | 1296000
         """)
-    void acceptsRangeBoundsAndRejectsValuesBeyond(Attribute attribute, String parameter, long min, long max) {
+    void acceptsRangeBoundsAndRejectsValuesBeyond(QueueAttribute attribute, String parameter, long min, long max) {
         assertThat(attribute.parameter()).isEqualTo(parameter);
         for (var value : new long[] {min, max}) {
             var changed =
                     AttributeChanges.none().with(attribute, value).applyTo(QueueAttributes.DEFAULT, Limits.DEFAULT);
             assertThat(attribute.of(changed)).isEqualTo(value);
         }
-        refuses(CmqError.OUT_OF_RANGE, () -> AttributeChanges.none().with(attribute, min - 1));
-        refuses(CmqError.OUT_OF_RANGE, () -> AttributeChanges.none().with(attribute, max + 1));
+        assertRejected(CmqError.OUT_OF_RANGE, () -> AttributeChanges.none().with(attribute, min - 1));
+        assertRejected(CmqError.OUT_OF_RANGE, () -> AttributeChanges.none().with(attribute, max + 1));
     }
 
     @Test
     void changesOnlyGivenAttributes() {
         var changed = AttributeChanges.none()
-                .with(Attribute.VISIBILITY_TIMEOUT, 5)
+                .with(QueueAttribute.VISIBILITY_TIMEOUT, 5)
                 .applyTo(QueueAttributes.DEFAULT, Limits.DEFAULT);
 
         assertThat(changed).isEqualTo(QueueAttributes.DEFAULT.withVisibilityTimeout(Duration.ofSeconds(5)));
@@ -48,48 +48,52 @@ final class AttributeChangesTest {
 
     @Test
     void rewindTimeCannotExceedRetentionWhicheverChanges() {
-        var rewind = AttributeChanges.none().with(Attribute.REWIND, 1000).with(Attribute.RETENTION, 1000);
+        var rewind = AttributeChanges.none().with(QueueAttribute.REWIND, 1000).with(QueueAttribute.RETENTION, 1000);
         var rewinding = rewind.applyTo(QueueAttributes.DEFAULT, Limits.DEFAULT);
 
-        refuses(
+        assertRejected(
                 CmqError.REWIND_OVER_RETENTION,
-                () -> AttributeChanges.none().with(Attribute.RETENTION, 999).applyTo(rewinding, Limits.DEFAULT));
-        refuses(
+                () -> AttributeChanges.none()
+                        .with(QueueAttribute.RETENTION, 999)
+                        .applyTo(rewinding, Limits.DEFAULT));
+        assertRejected(
                 CmqError.REWIND_OVER_RETENTION,
-                () -> AttributeChanges.none().with(Attribute.REWIND, 1001).applyTo(rewinding, Limits.DEFAULT));
-        refuses(CmqError.OUT_OF_RANGE, () -> AttributeChanges.none().with(Attribute.REWIND, -1));
+                () -> AttributeChanges.none().with(QueueAttribute.REWIND, 1001).applyTo(rewinding, Limits.DEFAULT));
+        assertRejected(CmqError.OUT_OF_RANGE, () -> AttributeChanges.none().with(QueueAttribute.REWIND, -1));
     }
 
     @Test
     void deadLetterValuesAreRangeCheckedAndAgeStaysBelowRetention() {
-        refuses(
+        assertRejected(
                 CmqError.DEAD_LETTER_PARAMETERS,
                 () -> AttributeChanges.none().with(new DeadLetterPolicy.ByReceiveCount(TARGET, 0)));
-        refuses(
+        assertRejected(
                 CmqError.DEAD_LETTER_PARAMETERS,
                 () -> AttributeChanges.none().with(new DeadLetterPolicy.ByReceiveCount(TARGET, 1001)));
-        refuses(
+        assertRejected(
                 CmqError.DEAD_LETTER_PARAMETERS,
                 () -> AttributeChanges.none().with(new DeadLetterPolicy.ByAge(TARGET, Duration.ofSeconds(43_201))));
         var byAge = AttributeChanges.none()
                 .with(new DeadLetterPolicy.ByAge(TARGET, Duration.ofMinutes(5)))
                 .applyTo(QueueAttributes.DEFAULT, Limits.DEFAULT);
-        refuses(
+        assertRejected(
                 CmqError.DEAD_LETTER_PARAMETERS,
-                () -> AttributeChanges.none().with(Attribute.RETENTION, 300).applyTo(byAge, Limits.DEFAULT));
+                () -> AttributeChanges.none()
+                        .with(QueueAttribute.RETENTION, 300)
+                        .applyTo(byAge, Limits.DEFAULT));
     }
 
     @Test
     void configuredMaxMessageSizeAppliesOnlyToNewValues() {
         var old = Limits.DEFAULT.withMessageBytes(32_768);
 
-        refuses(
+        assertRejected(
                 CmqError.OUT_OF_RANGE,
                 () -> AttributeChanges.none()
-                        .with(Attribute.MAX_MESSAGE_BYTES, 32_769)
+                        .with(QueueAttribute.MAX_MESSAGE_BYTES, 32_769)
                         .applyTo(QueueAttributes.DEFAULT, old));
         assertThat(AttributeChanges.none()
-                        .with(Attribute.POLLING_WAIT, 1)
+                        .with(QueueAttribute.POLLING_WAIT, 1)
                         .applyTo(QueueAttributes.DEFAULT, old)
                         .maxMessageBytes())
                 .isEqualTo(65_536);
@@ -98,26 +102,26 @@ final class AttributeChangesTest {
     @Test
     void unsettingAllAttributesYieldsUnsetAttributes() {
         var changes = AttributeChanges.none();
-        for (var attribute : Attribute.values()) {
+        for (var attribute : QueueAttribute.values()) {
             changes = changes.without(attribute);
         }
 
         assertThat(changes.applyTo(QueueAttributes.DEFAULT, Limits.DEFAULT)).isEqualTo(QueueAttributes.UNSET);
-        assertThat(Arrays.stream(Attribute.values()).filter(Attribute::isLimit))
+        assertThat(Arrays.stream(QueueAttribute.values()).filter(QueueAttribute::isLimit))
                 .containsExactly(
-                        Attribute.MAX_MESSAGES,
-                        Attribute.MAX_MESSAGE_BYTES,
-                        Attribute.RETENTION,
-                        Attribute.MAX_REQUESTS,
-                        Attribute.MAX_BYTES);
-        refuses(
+                        QueueAttribute.MAX_MESSAGES,
+                        QueueAttribute.MAX_MESSAGE_BYTES,
+                        QueueAttribute.RETENTION,
+                        QueueAttribute.MAX_REQUESTS,
+                        QueueAttribute.MAX_BYTES);
+        assertRejected(
                 CmqError.REWIND_OVER_RETENTION,
                 () -> AttributeChanges.none()
-                        .with(Attribute.REWIND, Attribute.RETENTION.max() + 1)
+                        .with(QueueAttribute.REWIND, QueueAttribute.RETENTION.max() + 1)
                         .applyTo(QueueAttributes.UNSET, Limits.DEFAULT));
     }
 
-    private static void refuses(CmqError error, ThrowingCallable call) {
+    private static void assertRejected(CmqError error, ThrowingCallable call) {
         assertThatThrownBy(call)
                 .isInstanceOfSatisfying(
                         CmqException.class, e -> assertThat(e.error()).isEqualTo(error));

@@ -21,8 +21,8 @@ final class SendRulesTest {
             assertThat(e.error()).isEqualTo(CmqError.MESSAGE_TOO_LARGE);
             assertThat(e.message()).startsWith("(10230)exceed maximum message size");
         });
-        assertThatCode(() -> rules.checkRoom(99_999_999, 1)).doesNotThrowAnyException();
-        assertThatThrownBy(() -> rules.checkRoom(99_999_999, 2))
+        assertThatCode(() -> rules.checkCapacity(99_999_999, 1)).doesNotThrowAnyException();
+        assertThatThrownBy(() -> rules.checkCapacity(99_999_999, 2))
                 .isInstanceOfSatisfying(
                         CmqException.class, e -> assertThat(e.error()).isEqualTo(CmqError.TOO_MANY_MESSAGES));
     }
@@ -32,7 +32,7 @@ final class SendRulesTest {
         var rules = SendRules.of(queue(false));
 
         assertThatCode(() -> rules.checkSize(Integer.MAX_VALUE)).doesNotThrowAnyException();
-        assertThatCode(() -> rules.checkRoom(Long.MAX_VALUE - 1, 1)).doesNotThrowAnyException();
+        assertThatCode(() -> rules.checkCapacity(Long.MAX_VALUE - 1, 1)).doesNotThrowAnyException();
     }
 
     @Test
@@ -40,7 +40,7 @@ final class SendRulesTest {
         var rules = SendRules.of(queue(true, QueueAttributes.UNSET));
 
         assertThatCode(() -> rules.checkSize(Long.MAX_VALUE)).doesNotThrowAnyException();
-        assertThatCode(() -> rules.checkRoom(Long.MAX_VALUE - 1, 1)).doesNotThrowAnyException();
+        assertThatCode(() -> rules.checkCapacity(Long.MAX_VALUE - 1, 1)).doesNotThrowAnyException();
     }
 
     private static QueueRecord queue(boolean governed) {

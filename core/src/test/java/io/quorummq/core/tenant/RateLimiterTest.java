@@ -16,23 +16,23 @@ class RateLimiterTest {
 
     @Test
     void admitsABurstOfOneSecondAndThenTheRate() {
-        assertThat(admitted(Traffic.SEND, 1)).isEqualTo(10);
+        assertThat(admitted(TrafficClass.SEND, 1)).isEqualTo(10);
         now += 500_000_000;
-        assertThat(admitted(Traffic.SEND, 1)).isEqualTo(5);
+        assertThat(admitted(TrafficClass.SEND, 1)).isEqualTo(5);
         now += 3_600_000_000_000L;
-        assertThat(admitted(Traffic.SEND, 1)).isEqualTo(10);
+        assertThat(admitted(TrafficClass.SEND, 1)).isEqualTo(10);
     }
 
     @Test
     void largeMessageIsAdmittedAndItsDebtDelaysOnlySends() {
-        assertThat(admitted(Traffic.SEND, 2999)).isEqualTo(1);
+        assertThat(admitted(TrafficClass.SEND, 2999)).isEqualTo(1);
         assertThat(limiter.nanosUntilFree()).isEqualTo(2_000_000_000L);
-        assertThat(admitted(Traffic.RECEIVE, 0)).isEqualTo(10);
+        assertThat(admitted(TrafficClass.RECEIVE, 0)).isEqualTo(10);
         tenant = tenant.with(Map.of(Quota.BYTES, 5L));
         assertThat(limiter.nanosUntilFree()).isZero();
     }
 
-    private int admitted(Traffic traffic, long bytes) {
+    private int admitted(TrafficClass traffic, long bytes) {
         var count = 0;
         while (count < 100 && catchThrowable(() -> limiter.admit(traffic, Duration.ZERO)) == null) {
             limiter.sent(() -> bytes);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class VisibilityTableTest {
-    private final HiddenTotals totals = new HiddenTotals();
+    private final HiddenMessageTotals totals = new HiddenMessageTotals();
     private final VisibilityTable<String> table = new VisibilityTable<>(totals);
 
     @Test
@@ -171,7 +171,7 @@ class VisibilityTableTest {
     void behavesLikeReferenceModel() {
         var seed = TestSeed.get();
         var random = new Random(seed);
-        var model = new Model();
+        var model = new ReferenceModel();
         var now = 0L;
         for (int step = 0; step < 300_000; step++) {
             now += random.nextInt(3);
@@ -209,7 +209,7 @@ class VisibilityTableTest {
                         continue;
                     }
                     var lease = new Lease(id, id, id % 2 == 0, Lease.NO_HANDLE, at, step, 0);
-                    table.remember(lease);
+                    table.updateLease(lease);
                     model.remember(id, lease);
                 }
                 case 7 -> {
@@ -233,15 +233,15 @@ class VisibilityTableTest {
     }
 
     /** A reference model with the same contract, which scans all entries for every operation. */
-    private static final class Model {
-        private static final class Known {
+    private static final class ReferenceModel {
+        private static final class ModelMessage {
             private @Nullable Lease lease;
             private boolean hidden;
             private boolean owned;
             private long until;
         }
 
-        private final Map<Integer, Known> messages = new TreeMap<>();
+        private final Map<Integer, ModelMessage> messages = new TreeMap<>();
         private final Map<Integer, Integer> lastHandles = new HashMap<>();
 
         boolean isHidden(int id) {
@@ -254,7 +254,7 @@ class VisibilityTableTest {
         }
 
         void lease(int id, Lease lease) {
-            var known = messages.computeIfAbsent(id, i -> new Known());
+            var known = messages.computeIfAbsent(id, i -> new ModelMessage());
             known.lease = lease;
             known.hidden = true;
             known.owned = lease.handle() != Lease.NO_HANDLE;
@@ -268,7 +268,7 @@ class VisibilityTableTest {
             if (until <= now) {
                 return false;
             }
-            var known = messages.computeIfAbsent(id, i -> new Known());
+            var known = messages.computeIfAbsent(id, i -> new ModelMessage());
             known.hidden = true;
             known.owned = lease != null && lease.handle() != Lease.NO_HANDLE && lease.visibleAt() > now;
             known.until = until;
@@ -276,7 +276,7 @@ class VisibilityTableTest {
         }
 
         void remember(int id, Lease lease) {
-            messages.computeIfAbsent(id, i -> new Known()).lease = lease;
+            messages.computeIfAbsent(id, i -> new ModelMessage()).lease = lease;
         }
 
         Optional<Lease> leaseOf(int id) {
@@ -308,10 +308,10 @@ class VisibilityTableTest {
                     .toList());
         }
 
-        private List<Integer> ids(java.util.function.Predicate<Known> fits) {
+        private List<Integer> ids(java.util.function.Predicate<ModelMessage> fits) {
             return messages.entrySet().stream()
                     .filter(entry -> entry.getValue().hidden && fits.test(entry.getValue()))
-                    .sorted(Comparator.comparing((Map.Entry<Integer, Known> entry) -> entry.getValue().until)
+                    .sorted(Comparator.comparing((Map.Entry<Integer, ModelMessage> entry) -> entry.getValue().until)
                             .thenComparing(Map.Entry::getKey))
                     .map(Map.Entry::getKey)
                     .toList();

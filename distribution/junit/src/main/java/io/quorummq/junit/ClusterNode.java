@@ -41,7 +41,7 @@ public final class ClusterNode {
 
     /** Returns everything that the node has printed and logged. */
     public String log() {
-        return process.said();
+        return process.output();
     }
 
     LocalNode process() {

@@ -1,18 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.junit;
 
-import io.quorummq.config.ClusterMaker;
+import io.quorummq.config.ClusterInitializer;
 import io.quorummq.config.ClusterPlan;
-import io.quorummq.config.FirstCredential;
-import io.quorummq.config.Home;
-import io.quorummq.config.Installation;
+import io.quorummq.config.InitialCredentialProvider;
+import io.quorummq.config.InstallationDirectory;
+import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.Port;
-import io.quorummq.config.Ports;
+import io.quorummq.config.PortSettings;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.thread.OffsetClock;
 import io.quorummq.node.Node;
-import io.quorummq.torture.cluster.BrokerXml;
-import io.quorummq.torture.cluster.FreePorts;
+import io.quorummq.torture.cluster.BrokerXmlEditor;
+import io.quorummq.torture.cluster.FreePortFinder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,36 +30,36 @@ final class EmbeddedNode {
     private final Credential credential = Credential.generate(random);
     private final OffsetClock clock = new OffsetClock(InstantSource.system());
     private final int portOffset;
-    private final Home home;
+    private final InstanceDirectory home;
     private @Nullable Node node;
 
-    private EmbeddedNode(Installation installation) throws IOException {
-        portOffset = FreePorts.offset(1, random);
-        var first = new FirstCredential(
+    private EmbeddedNode(InstallationDirectory installation) throws IOException {
+        portOffset = FreePortFinder.offset(1, random);
+        var first = new InitialCredentialProvider(
                 Map.of("QUORUMMQ_SECRET_ID", credential.secretId(), "QUORUMMQ_SECRET_KEY", credential.secretKey()),
                 random);
-        home = new ClusterMaker(installation, first, clock)
-                .createOne(
+        home = new ClusterInitializer(installation, first, clock)
+                .createSingleNode(
                         Files.createTempDirectory(installation.directory(), "home-"),
-                        ClusterPlan.ofOne(Ports.movedBy(portOffset), false));
+                        ClusterPlan.singleNode(PortSettings.withOffset(portOffset), false));
     }
 
     /**
      * Creates and starts a node. If another process takes one of the ports first, as can happen with parallel tests, it
      * retries with different ports.
      */
-    static EmbeddedNode start(Installation installation, TestConfiguration configuration) throws IOException {
+    static EmbeddedNode start(InstallationDirectory installation, TestConfiguration configuration) throws IOException {
         for (var attempt = 1; ; attempt++) {
             var made = new EmbeddedNode(installation);
             // Replace the placeholders with their defaults, because system properties are shared by all brokers in this
             // process and by the code under test.
-            new BrokerXml(made.home()).replace("\\$\\{quorummq\\.[^:}]+:([^}]*)}", "$1");
+            new BrokerXmlEditor(made.home()).replace("\\$\\{quorummq\\.[^:}]+:([^}]*)}", "$1");
             configuration.applyTo(made.home());
             try {
                 made.restart();
                 return made;
             } catch (RuntimeException e) {
-                if (attempt == ATTEMPTS_MAX || FreePorts.areFree(made.portOffset, 1)) {
+                if (attempt == ATTEMPTS_MAX || FreePortFinder.areFree(made.portOffset, 1)) {
                     throw e;
                 }
             }
@@ -111,6 +111,6 @@ final class EmbeddedNode {
     }
 
     String at(Port port) {
-        return "127.0.0.1:" + (port.usual() + portOffset);
+        return "127.0.0.1:" + (port.defaultNumber() + portOffset);
     }
 }

@@ -2,7 +2,7 @@
 package io.quorummq.junit;
 
 import io.quorummq.config.Port;
-import io.quorummq.endpoints.Access;
+import io.quorummq.endpoints.ClusterEndpoints;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -92,8 +92,8 @@ public final class QuorumMqBroker extends QuorumMqExtension {
     }
 
     @Override
-    Access access() {
-        return new Access(
+    ClusterEndpoints access() {
+        return new ClusterEndpoints(
                 List.of(cmqUrl()),
                 List.of(leaderAt(Port.CORE)),
                 List.of(leaderAt(Port.AMQP)),

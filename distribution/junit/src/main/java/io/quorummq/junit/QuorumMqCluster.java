@@ -2,7 +2,7 @@
 package io.quorummq.junit;
 
 import io.quorummq.config.Port;
-import io.quorummq.endpoints.Access;
+import io.quorummq.endpoints.ClusterEndpoints;
 import io.quorummq.torture.cluster.ClusterSettings;
 import io.quorummq.torture.cluster.LocalCluster;
 import io.quorummq.torture.cluster.LocalNode;
@@ -103,7 +103,7 @@ public final class QuorumMqCluster extends QuorumMqExtension {
         nodes = unchecked(() -> {
             var made = LocalCluster.create(settings, new SecureRandom(), System::nanoTime);
             cluster = made;
-            made.rehearse(0);
+            made.setWarmUps(0);
             for (var node : made.nodes()) {
                 configuration.applyTo(node.home());
             }
@@ -124,7 +124,7 @@ public final class QuorumMqCluster extends QuorumMqExtension {
     }
 
     @Override
-    Access access() {
+    ClusterEndpoints access() {
         return opened(cluster).access();
     }
 

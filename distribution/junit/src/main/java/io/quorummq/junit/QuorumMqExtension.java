@@ -4,7 +4,7 @@ package io.quorummq.junit;
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqClientSettings;
 import io.quorummq.config.Port;
-import io.quorummq.endpoints.Access;
+import io.quorummq.endpoints.ClusterEndpoints;
 import io.quorummq.jms.QuorumMqConnectionFactory;
 import jakarta.jms.ConnectionFactory;
 import java.io.IOException;
@@ -187,7 +187,7 @@ public abstract sealed class QuorumMqExtension
     /** Stops the broker or cluster. This is also called after a failed {@link #open}. */
     abstract void close();
 
-    abstract Access access();
+    abstract ClusterEndpoints access();
 
     /** Returns the leader's host and port number for the given port. */
     abstract String leaderAt(Port port);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.junit;
 
-import io.quorummq.config.Installation;
-import io.quorummq.config.ShellWord;
+import io.quorummq.config.InstallationDirectory;
+import io.quorummq.config.ShellQuoter;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -32,14 +32,14 @@ final class TemporaryInstallation implements AutoCloseable {
     }
 
     /** Returns an installation with the templates needed to create instance directories. */
-    Installation withTemplates() throws IOException {
+    InstallationDirectory withTemplates() throws IOException {
         unpack("etc/broker.xml");
         unpack("etc/log4j2.properties");
-        return new Installation(directory);
+        return new InstallationDirectory(directory);
     }
 
     /** Returns an installation that can also run nodes, using the JVM and class path of this process. */
-    Installation withLauncher() throws IOException {
+    InstallationDirectory withLauncher() throws IOException {
         // Use an argument file, because the class path may exceed the maximum length of a command line.
         var arguments = Files.write(
                 directory.resolve("java-arguments"),
@@ -63,7 +63,7 @@ final class TemporaryInstallation implements AutoCloseable {
                 # Nodes ask for an archive, which these would not live to use.
                 [ "$*" != class-archive ] || exit 0
                 exec %s @%s "$@"
-                """.formatted(ShellWord.of(java), ShellWord.of(arguments)));
+                """.formatted(ShellQuoter.of(java), ShellQuoter.of(arguments)));
         Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
         return withTemplates();
     }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.junit;
 
-import io.quorummq.config.Home;
-import io.quorummq.torture.cluster.BrokerXml;
+import io.quorummq.config.InstanceDirectory;
+import io.quorummq.torture.cluster.BrokerXmlEditor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,12 +23,12 @@ record TestConfiguration(List<UnaryOperator<String>> edits) {
     }
 
     void applyTo(Path home) throws IOException {
-        var xml = new BrokerXml(home);
+        var xml = new BrokerXmlEditor(home);
         xml.replace("protocols=CORE,[A-Z,]+;", "protocols=CORE,AMQP,OPENWIRE,STOMP,MQTT;");
         xml.replace("(key=\"push-allowed-networks\" value=\")[^\"]*", "$1127.0.0.0/8, ::1");
         // A quarter of this amount is written as a reserve file at the first start.
         xml.replace("<min-disk-free>\\w+", "<min-disk-free>32M");
-        var file = Home.at(home).brokerXml();
+        var file = InstanceDirectory.at(home).brokerXml();
         for (var edit : edits) {
             var text = Files.readString(file);
             var edited = edit.apply(text);

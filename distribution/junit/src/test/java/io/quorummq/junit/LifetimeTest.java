@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.config.Port;
-import io.quorummq.torture.cluster.FreePorts;
+import io.quorummq.torture.cluster.FreePortFinder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -106,7 +106,7 @@ final class LifetimeTest {
     private static void use(QuorumMqBroker broker) throws Exception {
         broker.acquire("test");
         var home = broker.home();
-        var portOffset = broker.cmqUrl().getPort() - Port.CMQ.usual();
+        var portOffset = broker.cmqUrl().getPort() - Port.CMQ.defaultNumber();
         try {
             JmsLibrary.ADAPTER.send(broker, "used", "hello", Duration.ZERO);
             assertThat(broker.cmq().receiveMessage("used", Duration.ZERO).join())
@@ -115,6 +115,6 @@ final class LifetimeTest {
             broker.release("test");
         }
         assertThat(home.getParent()).doesNotExist();
-        assertThat(FreePorts.areFree(portOffset, 1)).isTrue();
+        assertThat(FreePortFinder.areFree(portOffset, 1)).isTrue();
     }
 }

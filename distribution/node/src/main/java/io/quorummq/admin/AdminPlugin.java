@@ -7,7 +7,7 @@ import java.util.Map;
 /** The broker plugin through which {@link AdminSettings} are configured in {@code broker.xml}. */
 public final class AdminPlugin extends PluginSettings {
     @Override
-    protected Map<String, String> usual() {
+    protected Map<String, String> defaults() {
         return Map.of(
                 "host",
                 "${quorummq.admin.host:127.0.0.1}",

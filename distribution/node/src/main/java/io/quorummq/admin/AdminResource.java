@@ -59,8 +59,8 @@ public final class AdminResource {
     @Path("metrics")
     public Response metrics() {
         return publicMetrics
-                .map(metrics -> answer(Status.OK, PROMETHEUS, metrics.get()))
-                .orElseGet(() -> answer(
+                .map(metrics -> response(Status.OK, PROMETHEUS, metrics.get()))
+                .orElseGet(() -> response(
                         Status.FORBIDDEN,
                         TEXT,
                         "'public-metrics' is false on this node. Request /metrics/private with"
@@ -72,11 +72,11 @@ public final class AdminResource {
     @Path("metrics/private")
     public Response privateMetrics(ContainerRequestContext context) {
         try {
-            return answer(Status.OK, PROMETHEUS, privateMetrics.apply((Request)
+            return response(Status.OK, PROMETHEUS, privateMetrics.apply((Request)
                     context.getProperty(Request.class.getName())));
         } catch (ConsoleException refusal) {
             return Response.fromResponse(
-                            answer(Status.fromStatusCode(refusal.status()), TEXT, refusal.getMessage() + "\n"))
+                            response(Status.fromStatusCode(refusal.status()), TEXT, refusal.getMessage() + "\n"))
                     .header("WWW-Authenticate", "Basic realm=\"QuorumMQ\", charset=\"UTF-8\"")
                     .build();
         }
@@ -86,7 +86,7 @@ public final class AdminResource {
     @GET
     @Path("{other: .*}")
     public Response other() {
-        return answer(
+        return response(
                 Status.NOT_FOUND,
                 JSON,
                 "{\"error\":\"no such page\",\"pages\":"
@@ -94,10 +94,10 @@ public final class AdminResource {
     }
 
     private static Response health(String name, boolean isSo) {
-        return answer(isSo ? Status.OK : Status.SERVICE_UNAVAILABLE, JSON, "{\"" + name + "\":" + isSo + "}");
+        return response(isSo ? Status.OK : Status.SERVICE_UNAVAILABLE, JSON, "{\"" + name + "\":" + isSo + "}");
     }
 
-    private static Response answer(Status status, String type, String text) {
+    private static Response response(Status status, String type, String text) {
         return Response.status(status)
                 .header("Content-Type", type)
                 .header("Cache-Control", "no-store")

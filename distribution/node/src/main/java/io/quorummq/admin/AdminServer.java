@@ -3,8 +3,8 @@ package io.quorummq.admin;
 
 import io.quorummq.admin.console.Console;
 import io.quorummq.core.ConfigurationException;
-import io.quorummq.rest.http.JerseyResources;
-import io.quorummq.rest.transport.Endpoint;
+import io.quorummq.rest.http.JerseyDispatcher;
+import io.quorummq.rest.transport.ListenEndpoint;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -69,7 +69,7 @@ public final class AdminServer implements AutoCloseable {
             Function<Request, String> privateMetrics,
             Request.Handler console) {
         this.settings = settings;
-        var resources = new JerseyResources(new AdminResource(settings, health, metrics, privateMetrics));
+        var resources = new JerseyDispatcher(new AdminResource(settings, health, metrics, privateMetrics));
         plain = connector(new Routes(console, resources), settings.port(), null);
         secure = settings.https()
                 .map(https -> connector(
@@ -98,7 +98,7 @@ public final class AdminServer implements AutoCloseable {
         connector.setIdleTimeout(IDLE_MILLIS_MAX);
         connector.setAcceptQueueSize(WAITING_CONNECTIONS_MAX);
         server.addConnector(connector);
-        connector.addEventListener(new ConnectionEviction(KEPT_CONNECTIONS_MAX));
+        connector.addEventListener(new ConnectionEvictor(KEPT_CONNECTIONS_MAX));
         server.addBean(new NetworkConnectionLimit(CONNECTIONS_MAX, server));
         return connector;
     }
@@ -139,7 +139,7 @@ public final class AdminServer implements AutoCloseable {
 
     private URI uri(ServerConnector connector, boolean isTls) {
         var port = connector.getLocalPort() > 0 ? connector.getLocalPort() : connector.getPort();
-        return new Endpoint(isTls, settings.host(), port).uri(port);
+        return new ListenEndpoint(isTls, settings.host(), port).uri(port);
     }
 
     @Override
@@ -159,9 +159,9 @@ public final class AdminServer implements AutoCloseable {
         private static final byte[] NO_BODY = {};
 
         private final Request.Handler console;
-        private final JerseyResources resources;
+        private final JerseyDispatcher resources;
 
-        Routes(Request.Handler console, JerseyResources resources) {
+        Routes(Request.Handler console, JerseyDispatcher resources) {
             this.console = console;
             this.resources = resources;
         }
@@ -172,7 +172,7 @@ public final class AdminServer implements AutoCloseable {
                 return true;
             }
             if (HttpMethod.GET.is(request.getMethod()) || HttpMethod.HEAD.is(request.getMethod())) {
-                resources.answer(request, NO_BODY, response, callback);
+                resources.dispatch(request, NO_BODY, response, callback);
                 return true;
             }
             response.setStatus(HttpStatus.METHOD_NOT_ALLOWED_405);

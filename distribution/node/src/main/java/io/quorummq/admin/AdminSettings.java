@@ -4,7 +4,7 @@ package io.quorummq.admin;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.PluginProperties;
 import io.quorummq.rest.http.CmqHttpServer;
-import io.quorummq.rest.transport.Endpoint;
+import io.quorummq.rest.transport.ListenEndpoint;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -44,7 +44,7 @@ public record AdminSettings(String host, int port, Optional<Https> https, Durati
                         60,
                         Duration.ofDays(30).toSeconds()),
                 read.isTrue("public-metrics", true));
-        read.refuseUnknown();
+        read.rejectUnknownKeys();
         return settings;
     }
 
@@ -58,12 +58,12 @@ public record AdminSettings(String host, int port, Optional<Https> https, Durati
             throw new ConfigurationException(
                     "'https-port' needs 'key-store' and 'key-store-password' of " + AdminPlugin.class.getName());
         }
-        var endpoint = new Endpoint(true, host, read.integer("https-port", 0, 0, 65_535));
+        var endpoint = new ListenEndpoint(true, host, read.integer("https-port", 0, 0, 65_535));
         return Optional.of(new Https(endpoint, Path.of(keyStore.get()), password.get()));
     }
 
     /** A TLS port and the PKCS12 key store with its certificate. */
-    public record Https(Endpoint endpoint, Path keyStore, String password) {
+    public record Https(ListenEndpoint endpoint, Path keyStore, String password) {
         /** Loads the key store. Throws {@link io.quorummq.rest.transport.EndpointException} if it cannot be used. */
         public SslContextFactory.Server tls() {
             return CmqHttpServer.tls(endpoint, keyStore, password);

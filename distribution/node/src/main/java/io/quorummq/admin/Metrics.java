@@ -31,7 +31,7 @@ public final class Metrics implements AutoCloseable {
 
     private final QueueMetrics ofDefault = new QueueMetrics();
     private final QueueMetrics ofAll = new QueueMetrics();
-    private final TimeMeters times = new TimeMeters(registry);
+    private final DelayAndLeaseMeters times = new DelayAndLeaseMeters(registry);
     private final LimitMeters limits = new LimitMeters(registry);
     private @Nullable JvmGcMetrics collections;
 
@@ -57,7 +57,7 @@ public final class Metrics implements AutoCloseable {
     /** Returns the current metrics of the node and of the default tenant's queues. */
     public synchronized String scrape() {
         var broker = active.get();
-        return ofNode(broker) + ofDefault.of(TenantName.DEFAULT, "", broker);
+        return scrapeNode(broker) + ofDefault.of(TenantName.DEFAULT, "", broker);
     }
 
     /**
@@ -69,18 +69,19 @@ public final class Metrics implements AutoCloseable {
         if (broker.flatMap(Broker::tenants)
                 .filter(tenants -> tenants.isOperator(user.secretId()))
                 .isPresent()) {
-            return ofEverything(broker);
+            return scrapeEverything(broker);
         }
         try (var own = new QueueMetrics()) {
-            return (user.tenant().isDefault() ? ofNode(broker) : "") + own.of(user.tenant(), user.secretId(), broker);
+            return (user.tenant().isDefault() ? scrapeNode(broker) : "")
+                    + own.of(user.tenant(), user.secretId(), broker);
         }
     }
 
-    private synchronized String ofEverything(Optional<Broker> broker) {
-        return ofNode(broker) + ofAll.ofAll(broker);
+    private synchronized String scrapeEverything(Optional<Broker> broker) {
+        return scrapeNode(broker) + ofAll.scrapeAllTenants(broker);
     }
 
-    private synchronized String ofNode(Optional<Broker> broker) {
+    private synchronized String scrapeNode(Optional<Broker> broker) {
         if (collections == null) {
             collections = new JvmGcMetrics();
             bindProcess(collections);

@@ -7,8 +7,8 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
-import io.quorummq.core.management.Counts;
-import io.quorummq.core.management.Inventory.QueueFigures;
+import io.quorummq.core.management.Inventory.QueueSummary;
+import io.quorummq.core.management.QueueStatistics;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -28,7 +28,7 @@ final class QueueMeters {
     private static final int QUEUES_MAX = 2_000;
 
     private final MeterRegistry registry;
-    private final Map<String, Shown> shown = new HashMap<>();
+    private final Map<String, ReportedQueue> shown = new HashMap<>();
     private final MultiGauge queues;
     private final MultiGauge omitted;
     private final MultiGauge connections;
@@ -48,10 +48,10 @@ final class QueueMeters {
     }
 
     /** Updates the meters from the given statistics and removes the meters of queues that are no longer included. */
-    void refresh(long time, List<QueueFigures> figures, int connected) {
+    void refresh(long time, List<QueueSummary> figures, int connected) {
         now = time;
-        var all = figures.stream().filter(QueueFigures::isDurable).toList();
-        var chosen = new HashMap<String, Counts>();
+        var all = figures.stream().filter(QueueSummary::isDurable).toList();
+        var chosen = new HashMap<String, QueueStatistics>();
         all.stream()
                 .filter(queue -> !queue.id().isEmpty())
                 .limit(QUEUES_MAX)
@@ -62,7 +62,7 @@ final class QueueMeters {
                 .limit(QUEUES_MAX)
                 .toList()
                 .forEach(queue -> chosen.put(queue.name(), queue.counts()));
-        show(chosen);
+        updateReportedQueues(chosen);
         set(queues, all.size());
         set(omitted, all.size() - chosen.size());
         set(connections, connected);
@@ -70,7 +70,7 @@ final class QueueMeters {
 
     /** Removes all queue metrics, which only the leader reports. */
     void clear() {
-        show(Map.of());
+        updateReportedQueues(Map.of());
         List.of(queues, omitted, connections).forEach(gauge -> gauge.register(List.of(), true));
     }
 
@@ -78,18 +78,18 @@ final class QueueMeters {
         gauge.register(List.of(MultiGauge.Row.of(Tags.empty(), value)), true);
     }
 
-    private void show(Map<String, Counts> chosen) {
+    private void updateReportedQueues(Map<String, QueueStatistics> chosen) {
         shown.forEach((name, queue) -> {
             if (!chosen.containsKey(name)) {
                 queue.meters.forEach(registry::remove);
             }
         });
         shown.keySet().retainAll(chosen.keySet());
-        chosen.forEach((name, counts) -> shown.computeIfAbsent(name, Shown::new).counts = counts);
+        chosen.forEach((name, counts) -> shown.computeIfAbsent(name, ReportedQueue::new).counts = counts);
     }
 
     /** The meters of one reported queue. */
-    private final class Shown {
+    private final class ReportedQueue {
         private static final String DEPTH =
                 "Messages in a queue by state (visible, leased, delayed); the state paged counts how"
                         + " many of these are in page files";
@@ -99,18 +99,18 @@ final class QueueMeters {
 
         private final String queue;
         private final List<Meter> meters = new ArrayList<>();
-        private Counts counts = Counts.NONE;
+        private QueueStatistics counts = QueueStatistics.NONE;
 
-        Shown(String queue) {
+        ReportedQueue(String queue) {
             this.queue = queue;
-            gauge("quorummq.queue.messages", DEPTH, Counts::visible, "state", "visible");
-            gauge("quorummq.queue.messages", DEPTH, Counts::leased, "state", "leased");
-            gauge("quorummq.queue.messages", DEPTH, Counts::delayed, "state", "delayed");
-            gauge("quorummq.queue.messages", DEPTH, Counts::paged, "state", "paged");
+            gauge("quorummq.queue.messages", DEPTH, QueueStatistics::visible, "state", "visible");
+            gauge("quorummq.queue.messages", DEPTH, QueueStatistics::leased, "state", "leased");
+            gauge("quorummq.queue.messages", DEPTH, QueueStatistics::delayed, "state", "delayed");
+            gauge("quorummq.queue.messages", DEPTH, QueueStatistics::paged, "state", "paged");
             gauge(
                     "quorummq.queue.consumers",
                     "Consumers of a queue; all waiting CMQ callers count as one consumer",
-                    Counts::consumers);
+                    QueueStatistics::consumers);
             gauge(
                     "quorummq.queue.oldest.message.age.seconds",
                     "Time that the first visible message has been waiting in the queue",
@@ -118,25 +118,25 @@ final class QueueMeters {
             counter(
                     "quorummq.queue.added",
                     "Messages added to a queue since this node became the leader",
-                    Counts::added);
+                    QueueStatistics::added);
             counter(
                     "quorummq.queue.acknowledged",
                     "Messages acknowledged by consumers since this node became the leader",
-                    Counts::acknowledged);
+                    QueueStatistics::acknowledged);
             counter(
                     "quorummq.queue.expired",
                     "Messages that expired since this node became the leader",
-                    Counts::expired);
+                    QueueStatistics::expired);
             counter(
                     "quorummq.queue.dead.lettered",
                     "Messages dead-lettered or discarded by a queue since this node became the leader",
-                    Counts::deadLettered);
+                    QueueStatistics::deadLettered);
             // For compatibility with the first release, which exposes two of these counters as gauges.
-            gauge("quorummq.queue.moved", MOVED, Counts::added, "state", "added");
-            gauge("quorummq.queue.moved", MOVED, Counts::acknowledged, "state", "acknowledged");
+            gauge("quorummq.queue.moved", MOVED, QueueStatistics::added, "state", "added");
+            gauge("quorummq.queue.moved", MOVED, QueueStatistics::acknowledged, "state", "acknowledged");
         }
 
-        private void gauge(String name, String about, ToDoubleFunction<Counts> figure, String... tags) {
+        private void gauge(String name, String about, ToDoubleFunction<QueueStatistics> figure, String... tags) {
             meters.add(Gauge.builder(name, this, one -> figure.applyAsDouble(one.counts))
                     .description(about)
                     .tag("queue", queue)
@@ -144,7 +144,7 @@ final class QueueMeters {
                     .register(registry));
         }
 
-        private void counter(String name, String about, ToDoubleFunction<Counts> figure) {
+        private void counter(String name, String about, ToDoubleFunction<QueueStatistics> figure) {
             meters.add(FunctionCounter.builder(name, this, one -> figure.applyAsDouble(one.counts))
                     .description(about)
                     .tag("queue", queue)

@@ -6,7 +6,7 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorummq.core.management.Inventory;
-import io.quorummq.core.management.Inventory.QueueFigures;
+import io.quorummq.core.management.Inventory.QueueSummary;
 import io.quorummq.core.queue.Broker;
 import io.quorummq.core.tenant.TenantName;
 import java.util.List;
@@ -30,7 +30,7 @@ final class QueueMetrics implements AutoCloseable {
      * Returns the metrics of all tenants. As with every scrape of this class, the result is empty unless this node is
      * the leader.
      */
-    String ofAll(Optional<Broker> leading) {
+    String scrapeAllTenants(Optional<Broker> leading) {
         return scrape(leading, broker -> broker.inventory(""), any -> true);
     }
 
@@ -61,8 +61,8 @@ final class QueueMetrics implements AutoCloseable {
         others.register(List.of(), true);
     }
 
-    private static List<MultiGauge.Row<?>> countOthers(Broker broker, List<QueueFigures> seen) {
-        var names = seen.stream().map(QueueFigures::name).collect(Collectors.toSet());
+    private static List<MultiGauge.Row<?>> countOthers(Broker broker, List<QueueSummary> seen) {
+        var names = seen.stream().map(QueueSummary::name).collect(Collectors.toSet());
         return broker.otherQueues().stream()
                 .filter(queue -> names.contains(queue.name()))
                 .limit(OTHERS_MAX)

@@ -20,7 +20,7 @@ final class TenantMeters {
     private final List<Meter> shown = new ArrayList<>();
 
     /** Keeps the measured objects reachable, because meters hold only weak references to them. */
-    private List<Tenants.Figures> tenants = List.of();
+    private List<Tenants.TenantStatistics> tenants = List.of();
 
     TenantMeters(MeterRegistry registry) {
         this.registry = registry;
@@ -30,8 +30,9 @@ final class TenantMeters {
     void refresh(Optional<Broker> leading, Predicate<TenantName> wanted) {
         shown.forEach(registry::remove);
         shown.clear();
-        tenants =
-                leading.flatMap(Broker::tenants).map(all -> all.figures(wanted)).orElse(List.of());
+        tenants = leading.flatMap(Broker::tenants)
+                .map(all -> all.statistics(wanted))
+                .orElse(List.of());
         for (var figures : tenants) {
             var tags = Tags.of("tenant", figures.tenant().name().value());
             gauge("quorummq.tenant.messages", "Messages in all queues of a tenant", tags, figures.messages());
@@ -48,7 +49,7 @@ final class TenantMeters {
                             "Quota of a tenant for a resource; for rate limits, per second",
                             tags.and("resource", quota.noun()),
                             limit));
-            shown.add(FunctionCounter.builder("quorummq.tenant.throttled", figures, Tenants.Figures::throttled)
+            shown.add(FunctionCounter.builder("quorummq.tenant.throttled", figures, Tenants.TenantStatistics::throttled)
                     .description("Requests and messages rejected by a tenant's rate limits since this node became"
                             + " the leader")
                     .tags(tags)

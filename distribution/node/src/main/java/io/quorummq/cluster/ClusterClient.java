@@ -5,8 +5,8 @@ import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.NotSentException;
-import io.quorummq.replication.peer.PeerRefusal;
-import io.quorummq.replication.peer.Peers;
+import io.quorummq.replication.peer.PeerClient;
+import io.quorummq.replication.peer.PeerRejectedException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterClient {
     private final Map<String, NodeAddress> nodes = new LinkedHashMap<>();
-    private final Peers peers;
+    private final PeerClient peers;
     private final @Nullable String user;
 
-    private ClusterClient(Map<String, NodeAddress> nodes, Peers peers, @Nullable String user) {
+    private ClusterClient(Map<String, NodeAddress> nodes, PeerClient peers, @Nullable String user) {
         this.nodes.putAll(nodes);
         this.user = user;
         this.peers = peers;
@@ -34,7 +34,7 @@ public final class ClusterClient {
      *
      * @param own the endpoint on which the local node currently listens
      */
-    public ClusterClient(ClusterConfiguration cluster, NodeAddress own, Peers peers) {
+    public ClusterClient(ClusterConfiguration cluster, NodeAddress own, PeerClient peers) {
         nodes.put(cluster.self(), own);
         nodes.putAll(cluster.others());
         this.peers = peers;
@@ -42,7 +42,7 @@ public final class ClusterClient {
     }
 
     /** Returns a copy of this client that identifies the given user in its requests. */
-    ClusterClient by(String name) {
+    ClusterClient withUser(String name) {
         return new ClusterClient(nodes, peers, name);
     }
 
@@ -51,7 +51,7 @@ public final class ClusterClient {
      *
      * @throws ClusterException if the node does not respond or rejects the request
      */
-    public <T> T callOwn(ClusterRequest request, Duration limit, Function<byte[], T> reader) {
+    public <T> T callLocalNode(ClusterRequest request, Duration limit, Function<byte[], T> reader) {
         var own = nodes.entrySet().iterator().next();
         return new ClusterClient(Map.ofEntries(own), peers, user).call(request, limit, reader);
     }
@@ -74,9 +74,9 @@ public final class ClusterClient {
                 return read(name, answer, reader);
             } catch (ExecutionException e) {
                 var cause = FutureFailure.cause(e);
-                if (cause instanceof PeerRefusal) {
+                if (cause instanceof PeerRejectedException) {
                     refusal = first(refusal, new ClusterException(String.valueOf(cause.getMessage()), true, cause));
-                } else if (cause instanceof NotSentException || request.isQuestion()) {
+                } else if (cause instanceof NotSentException || request.isReadOnly()) {
                     absent.add(name + ": " + cause.getMessage());
                 } else {
                     throw new ClusterException(

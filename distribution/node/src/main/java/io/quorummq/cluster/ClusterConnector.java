@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cluster;
 
-import io.quorummq.config.Home;
+import io.quorummq.config.InstanceDirectory;
 import io.quorummq.replication.identity.ClusterConfiguration;
 
 /** Connects a CLI command to the running cluster that its instance belongs to. */
 @FunctionalInterface
 public interface ClusterConnector {
     /** Opens a session. Connections are established on demand and use the instance's certificate if it has one. */
-    Session open(Home home);
+    Session open(InstanceDirectory home);
 
     /** The connection of one CLI command to the cluster. */
     interface Session extends AutoCloseable {

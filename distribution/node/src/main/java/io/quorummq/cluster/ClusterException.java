@@ -16,7 +16,7 @@ public final class ClusterException extends RuntimeException {
     }
 
     /** Returns whether a node rejected the request, in which case it certainly had no effect. */
-    public boolean isRefusal() {
+    public boolean isRejection() {
         return isRefusal;
     }
 }

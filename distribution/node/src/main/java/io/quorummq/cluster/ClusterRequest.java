@@ -15,11 +15,11 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
 
     /** Requests a {@link ClusterStatus}. A node that knows no leader responds with its local view. */
     public static final String STATUS = "status";
-    /** Adds a node. Takes {@value #NODE} and {@value #ADDRESS}; the response is an {@link Admitted}. */
+    /** Adds a node. Takes {@value #NODE} and {@value #ADDRESS}; the response is an {@link AdmissionResponse}. */
     public static final String ADD = "add";
     /**
      * Replaces a node. Takes {@value #NODE}, and {@value #ADDRESS} if the endpoint changes; the response is an
-     * {@link Admitted}.
+     * {@link AdmissionResponse}.
      */
     public static final String REPLACE = "replace";
     /**
@@ -28,7 +28,7 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
      */
     public static final String REMOVE = "remove";
     /**
-     * Transfers leadership. Takes {@value #NODE}; the response is a {@link Transferred}, sent once that node has been
+     * Transfers leadership. Takes {@value #NODE}; the response is a {@link LeadershipTransferResponse}, sent once that node has been
      * elected and has either started serving or failed to.
      */
     public static final String TRANSFER = "transfer";
@@ -36,7 +36,7 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
     public static final String VERIFY = "verify";
     /**
      * Writes a backup. Takes {@value #DIRECTORY}, a path on the machine of the receiving node; the response is a
-     * {@link BackupMade}.
+     * {@link BackupResponse}.
      */
     public static final String BACKUP = "backup";
     /**
@@ -70,7 +70,7 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
 
     /**
      * Renews a node's certificate in two steps. Given {@value #NODE}, that node responds with a new public key in a
-     * {@link CertificateAnswer}. Given also a {@value #CERTIFICATE} for that key and the {@value #AUTHORITY}, both in
+     * {@link CertificateRenewalResponse}. Given also a {@value #CERTIFICATE} for that key and the {@value #AUTHORITY}, both in
      * PEM format, the node installs them.
      */
     public static final String RENEW = "renew";
@@ -105,7 +105,7 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
     }
 
     /** Creates a request to add the credential, using the oldest command that can express all of its properties. */
-    public static ClusterRequest adding(Credential added) {
+    public static ClusterRequest addCredential(Credential added) {
         var roles = added.roles();
         var request = added.tenant().isDefault()
                 ? of(roles == null ? CREDENTIAL_ADD : CREDENTIAL_ADD_WITH_ROLES)
@@ -135,7 +135,7 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
      * Returns whether the request is read-only, so that it can safely be retried on another node if one does not
      * respond.
      */
-    boolean isQuestion() {
+    boolean isReadOnly() {
         return command.equals(STATUS) || command.equals(CREDENTIAL_LIST) || command.equals(VERIFY);
     }
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cluster;
 
-import io.quorummq.config.LastLeader;
+import io.quorummq.config.LastLeaderRecord;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * The status of the cluster as seen by one node. The leader has more information about the other replicas than a
  * follower does.
  *
- * @param level the cluster's current feature level; see {@link Levels}
+ * @param level the cluster's current feature level; see {@link ClusterFeatureLevels}
  */
 public record ClusterStatus(String cluster, List<ShardStatus> shards, List<String> warnings, int level) {
     /** The value of an index or a lag that is not known. */
@@ -60,7 +60,7 @@ public record ClusterStatus(String cluster, List<ShardStatus> shards, List<Strin
      * @param lagBytes the approximate size of those entries
      * @param clockAheadSeconds how far the node's wall clock is ahead of the cluster time; null if unknown
      * @param state {@value #OK}, or a description of a problem or of pending work
-     * @param level the highest feature level that the node supports, or {@link Levels#UNKNOWN}
+     * @param level the highest feature level that the node supports, or {@link ClusterFeatureLevels#UNKNOWN}
      */
     public record ReplicaStatus(
             String id,
@@ -74,7 +74,7 @@ public record ClusterStatus(String cluster, List<ShardStatus> shards, List<Strin
             @Nullable Double clockAheadSeconds,
             String state,
             int level,
-            @Nullable Machine machine) {
+            @Nullable MachineInfo machine) {
         public static final String LEADER = "leader";
         public static final String FOLLOWER = "follower";
         /** The role of a node that has been admitted but is not yet a voting member. */
@@ -172,10 +172,10 @@ public record ClusterStatus(String cluster, List<ShardStatus> shards, List<Strin
                     json.number("fsynced"),
                     json.number("lagEntries"),
                     json.number("lagBytes"),
-                    json.fractionOrNull("clockAheadSeconds"),
+                    json.doubleOrNull("clockAheadSeconds"),
                     json.text("state"),
                     levelOf(json),
-                    Machine.of(json));
+                    MachineInfo.of(json));
         }
     }
 
@@ -186,19 +186,19 @@ public record ClusterStatus(String cluster, List<ShardStatus> shards, List<Strin
     }
 
     /** Returns the current feature level and the levels that the nodes support. */
-    public Levels levels() {
-        return Levels.of(
+    public ClusterFeatureLevels levels() {
+        return ClusterFeatureLevels.of(
                 level,
                 shards.stream().flatMap(shard -> shard.replicas().stream()).toList());
     }
 
     /** Reads the feature level. Nodes of the first release do not report one. */
     private static int levelOf(Json json) {
-        return Math.toIntExact(json.number("level", LastLeader.FIRST_LEVEL));
+        return Math.toIntExact(json.number("level", LastLeaderRecord.FIRST_LEVEL));
     }
 
     /** Returns whether every shard has a leader. */
-    public boolean isLed() {
+    public boolean hasLeader() {
         return shards.stream().allMatch(shard -> shard.leader() != null);
     }
 

@@ -36,7 +36,7 @@ public record CredentialListing(List<Credential> credentials) {
                         one.text("secretKey"),
                         one.textOrNull("olderKey"),
                         roles == null ? null : Set.copyOf(roles))
-                .in(Objects.requireNonNullElse(one.textOrNull("tenant"), TenantName.DEFAULT.value()));
+                .withTenant(Objects.requireNonNullElse(one.textOrNull("tenant"), TenantName.DEFAULT.value()));
     }
 
     public byte[] bytes() {

@@ -85,11 +85,11 @@ public final class Json {
     }
 
     @Nullable
-    Double fractionOrNull(String name) {
+    Double doubleOrNull(String name) {
         return members.get(name) instanceof Number number ? number.doubleValue() : null;
     }
 
-    boolean truth(String name) {
+    boolean bool(String name) {
         if (members.get(name) instanceof Boolean truth) {
             return truth;
         }

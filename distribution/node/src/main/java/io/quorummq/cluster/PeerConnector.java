@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cluster;
 
-import io.quorummq.config.Home;
+import io.quorummq.config.InstanceDirectory;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.replication.identity.ClusterConfiguration;
+import io.quorummq.replication.peer.GrpcPeerClient;
 import io.quorummq.replication.peer.NodeAddress;
-import io.quorummq.replication.peer.PeerCalls;
 import io.quorummq.replication.peer.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,17 +17,18 @@ import java.nio.file.NoSuchFileException;
  */
 public final class PeerConnector implements ClusterConnector {
     @Override
-    public Session open(Home home) {
+    public Session open(InstanceDirectory home) {
         if (!Files.exists(home.cluster())) {
             throw new ConfigurationException("no instance directory at " + home.directory()
                     + ": specify one with --home or QUORUMMQ_HOME, or create one with 'quorummq create'");
         }
         var cluster = ClusterConfiguration.read(home.cluster());
         try {
-            var calls = PeerCalls.ofCommand(
+            var calls = GrpcPeerClient.forCommandLine(
                     cluster.clusterId(), TlsFiles.in(home.tls()).orElse(null));
             var user = System.getProperty("user.name") + " (command line of " + cluster.self() + ")";
-            return new PeerSession(new ClusterClient(cluster, own(home, cluster), calls).by(user), cluster, calls);
+            return new PeerSession(
+                    new ClusterClient(cluster, localEndpoint(home, cluster), calls).withUser(user), cluster, calls);
         } catch (IOException e) {
             throw new ConfigurationException("cannot set up TLS for the peer port: " + e.getMessage(), e);
         }
@@ -37,7 +38,7 @@ public final class PeerConnector implements ClusterConnector {
      * Returns the endpoint that the running node published, because it may have been started on a different port than
      * the configured one. Falls back to the configured endpoint.
      */
-    private static NodeAddress own(Home home, ClusterConfiguration cluster) throws IOException {
+    private static NodeAddress localEndpoint(InstanceDirectory home, ClusterConfiguration cluster) throws IOException {
         try {
             return NodeAddress.of(Files.readString(home.peerEndpoint()).strip());
         } catch (NoSuchFileException notRunning) {
@@ -47,7 +48,8 @@ public final class PeerConnector implements ClusterConnector {
         }
     }
 
-    private record PeerSession(ClusterClient client, ClusterConfiguration cluster, PeerCalls calls) implements Session {
+    private record PeerSession(ClusterClient client, ClusterConfiguration cluster, GrpcPeerClient calls)
+            implements Session {
         @Override
         public void close() {
             calls.close();

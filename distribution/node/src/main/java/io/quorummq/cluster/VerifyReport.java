@@ -63,7 +63,7 @@ public record VerifyReport(boolean isAgreed, List<ShardReport> shards) {
     public static VerifyReport parse(byte[] bytes) {
         var json = Json.of(Json.parse(bytes));
         return new VerifyReport(
-                json.truth("agreed"),
+                json.bool("agreed"),
                 json.objects("shards").stream()
                         .map(shard -> new ShardReport(
                                 shard.text("shard"),

@@ -3,11 +3,11 @@ package io.quorummq.config;
 
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.configuration.BrokerProperties;
-import io.quorummq.core.artemis.configuration.Finding;
+import io.quorummq.core.artemis.configuration.ConfigFinding;
 import io.quorummq.core.artemis.configuration.ReferencedFiles;
 import io.quorummq.core.file.DurableFile;
 import io.quorummq.core.file.FileFailure;
-import io.quorummq.core.file.OwnerOnly;
+import io.quorummq.core.file.OwnerOnlyFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitOption;
@@ -36,13 +36,13 @@ public record ArtemisInstance(Path directory) {
      * Copies the files in {@code etc/}, the files that they refer to, and the JAR files in {@code lib/} to a new
      * instance directory, replacing its own files.
      */
-    public void copyTo(Home home) {
-        var old = Home.at(directory);
-        copyBesides(old, home);
+    public void copyTo(InstanceDirectory home) {
+        var old = InstanceDirectory.at(directory);
+        copySupportingFiles(old, home);
         copy(old.brokerXml(), home.brokerXml());
         // Otherwise, deleting login.config from the new instance would activate these users.
-        if (new LoginModules(old).isDormant(UserFiles.usualIn(old).users())) {
-            new DurableFile(UserFiles.usualIn(home).users()).delete();
+        if (new LoginModules(old).isInactive(UserFiles.defaultsIn(old).users())) {
+            new DurableFile(UserFiles.defaultsIn(home).users()).delete();
         }
         if (!Files.exists(old.cluster())) {
             new DurableFile(home.etc().resolve(BrokerProperties.OPT_IN))
@@ -51,24 +51,24 @@ public record ArtemisInstance(Path directory) {
     }
 
     /** Returns a warning for each file outside the new instance directory that its configuration still refers to. */
-    public static List<Finding> filesOutside(Home home) {
+    public static List<ConfigFinding> filesOutside(InstanceDirectory home) {
         return referencedFiles(home).stream()
                 .filter(file -> !file.startsWith(home.directory()) && Files.exists(file))
-                .map(file -> Finding.warning(
+                .map(file -> ConfigFinding.warning(
                         file + " is outside the new instance directory and was not copied: it must exist at this path"
                                 + " on the machine of every node"))
                 .toList();
     }
 
     /** Returns the included files, key stores and user files that the configuration refers to. */
-    static Set<Path> referencedFiles(Home instance) {
+    static Set<Path> referencedFiles(InstanceDirectory instance) {
         var files = new TreeSet<>(ReferencedFiles.of(instance.brokerXml(), instance.directory()));
-        files.addAll(new LoginModules(instance).named());
+        files.addAll(new LoginModules(instance).referencedFiles());
         return files;
     }
 
     /** Copies the operator's files other than {@code broker.xml} from an instance of Artemis or QuorumMQ. */
-    static void copyBesides(Home instance, Home home) {
+    static void copySupportingFiles(InstanceDirectory instance, InstanceDirectory home) {
         copy(instance.etc(), home.etc());
         if (Files.isDirectory(instance.lib())) {
             copy(instance.lib(), home.lib());
@@ -94,22 +94,22 @@ public record ArtemisInstance(Path directory) {
                 }
                 var place = to.resolve(name.toString());
                 if (Files.isDirectory(file)) {
-                    OwnerOnly.makeDirectory(place);
+                    OwnerOnlyFiles.createDirectory(place);
                 } else {
-                    OwnerOnly.makeDirectory(Objects.requireNonNull(place.getParent()));
+                    OwnerOnlyFiles.createDirectory(Objects.requireNonNull(place.getParent()));
                     Files.deleteIfExists(place);
-                    OwnerOnly.makeFile(place);
+                    OwnerOnlyFiles.createFile(place);
                     Files.write(place, Files.readAllBytes(file));
                 }
             }
         } catch (UncheckedIOException e) {
-            throw refusal(from, Objects.requireNonNull(e.getCause()));
+            throw copyFailure(from, Objects.requireNonNull(e.getCause()));
         } catch (IOException e) {
-            throw refusal(from, e);
+            throw copyFailure(from, e);
         }
     }
 
-    private static ConfigurationException refusal(Path from, IOException e) {
+    private static ConfigurationException copyFailure(Path from, IOException e) {
         return new ConfigurationException("cannot copy " + from + ": " + FileFailure.text(e), e);
     }
 }

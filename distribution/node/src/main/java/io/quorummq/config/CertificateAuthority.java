@@ -82,12 +82,12 @@ public final class CertificateAuthority {
     /** Creates a new CA that is valid for ten years. */
     static CertificateAuthority create(UUID clusterId, InstantSource clock, SecureRandom random) {
         var pair = newPair(random);
-        var certificate =
-                self(name("QuorumMQ cluster " + clusterId), pair.getPublic(), pair.getPrivate(), clock, random);
+        var certificate = selfSignedCertificate(
+                name("QuorumMQ cluster " + clusterId), pair.getPublic(), pair.getPrivate(), clock, random);
         return new CertificateAuthority(certificate, pem(certificate), pair.getPrivate(), clock, random);
     }
 
-    private static X509CertificateHolder self(
+    private static X509CertificateHolder selfSignedCertificate(
             X500Name name, PublicKey key, PrivateKey signing, InstantSource clock, SecureRandom random) {
         try {
             var builder = builder(name, name, key, AUTHORITY_LIFE, clock, random)
@@ -105,12 +105,12 @@ public final class CertificateAuthority {
 
     /** Loads the CA from a directory. Fails if the directory does not contain the CA's private key. */
     public static CertificateAuthority read(Path directory, InstantSource clock, SecureRandom random) {
-        var certificate = parsed(directory.resolve(CERTIFICATE), X509CertificateHolder.class);
-        var keyInfo = parsed(directory.resolve(KEY), PrivateKeyInfo.class);
+        var certificate = readPem(directory.resolve(CERTIFICATE), X509CertificateHolder.class);
+        var keyInfo = readPem(directory.resolve(KEY), PrivateKeyInfo.class);
         try {
             var signing = new JcaPEMKeyConverter().getPrivateKey(keyInfo);
             var trusted = new DurableFile(directory.resolve(CERTIFICATE)).read().orElseThrow();
-            return new CertificateAuthority(certificate, trusted, signing, clock, random).lasting();
+            return new CertificateAuthority(certificate, trusted, signing, clock, random).renewIfExpiring();
         } catch (IOException e) {
             throw new ConfigurationException(directory.resolve(KEY) + " cannot be used as a private key: " + e, e);
         }
@@ -125,13 +125,13 @@ public final class CertificateAuthority {
      * Returns this CA, with a new certificate for the same key if the current one would expire before a newly issued
      * node certificate. Both CA certificates are then trusted.
      */
-    private CertificateAuthority lasting() throws IOException {
+    private CertificateAuthority renewIfExpiring() throws IOException {
         var end = certificate.getNotAfter().toInstant();
         if (end.isAfter(clock.instant().plus(NODE_LIFE))) {
             return this;
         }
         var known = new JcaPEMKeyConverter().getPublicKey(certificate.getSubjectPublicKeyInfo());
-        var next = self(certificate.getSubject(), known, key, clock, random);
+        var next = selfSignedCertificate(certificate.getSubject(), known, key, clock, random);
         return new CertificateAuthority(next, pem(next) + pem(certificate), key, clock, random);
     }
 
@@ -169,7 +169,7 @@ public final class CertificateAuthority {
     }
 
     /** Returns the CA certificates that nodes trust, in PEM format. */
-    public String trusted() {
+    public String trustedCertificates() {
         return trusted;
     }
 
@@ -235,7 +235,7 @@ public final class CertificateAuthority {
         return text.toString();
     }
 
-    private static <T> T parsed(Path file, Class<T> type) {
+    private static <T> T readPem(Path file, Class<T> type) {
         var text = new DurableFile(file)
                 .read()
                 .orElseThrow(() -> new ConfigurationException(

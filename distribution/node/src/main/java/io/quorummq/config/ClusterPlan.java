@@ -18,7 +18,7 @@ public record ClusterPlan(Map<String, PlannedNode> nodes, boolean isTls) {
     private static final String LOOPBACK = "127.0.0.1";
 
     /** The peer endpoint and the other ports of a planned node. */
-    public record PlannedNode(NodeAddress address, Ports ports) {}
+    public record PlannedNode(NodeAddress address, PortSettings ports) {}
 
     /**
      * Copies the map and rejects nodes that could not reach each other. TLS is always enabled if the nodes are not on
@@ -39,7 +39,7 @@ public record ClusterPlan(Map<String, PlannedNode> nodes, boolean isTls) {
     }
 
     /** Plans a single node on this machine. */
-    public static ClusterPlan ofOne(Ports ports, boolean isTls) {
+    public static ClusterPlan singleNode(PortSettings ports, boolean isTls) {
         return onThisMachine(1, ports, isTls);
     }
 
@@ -47,7 +47,7 @@ public record ClusterPlan(Map<String, PlannedNode> nodes, boolean isTls) {
      * Plans the nodes n1, n2 and so on, all on this machine. The port numbers increase by one from each node to the
      * next.
      */
-    public static ClusterPlan onThisMachine(int count, Ports ports, boolean isTls) {
+    public static ClusterPlan onThisMachine(int count, PortSettings ports, boolean isTls) {
         if (count < 1 || count > ClusterConfiguration.NODES_MAX) {
             throw new ConfigurationException("--nodes " + count + "; allowed: 1 to " + ClusterConfiguration.NODES_MAX);
         }
@@ -64,7 +64,7 @@ public record ClusterPlan(Map<String, PlannedNode> nodes, boolean isTls) {
      *
      * @param texts one {@code ID=HOST} or {@code ID=HOST:PORT} per node
      */
-    public static ClusterPlan onMachines(List<String> texts, Ports ports, boolean isTls) {
+    public static ClusterPlan onMachines(List<String> texts, PortSettings ports, boolean isTls) {
         if (texts.size() > ClusterConfiguration.NODES_MAX) {
             throw new ConfigurationException(
                     "--node was given " + texts.size() + " times; allowed: 1 to " + ClusterConfiguration.NODES_MAX);
@@ -80,8 +80,8 @@ public record ClusterPlan(Map<String, PlannedNode> nodes, boolean isTls) {
     }
 
     /** Returns the Raft port. It must be known in advance, because it is written to the configuration of every node. */
-    private static int raftPort(Ports ports) {
-        var port = ports.number(Port.RAFT, Port.RAFT.usual());
+    private static int raftPort(PortSettings ports) {
+        var port = ports.number(Port.RAFT, Port.RAFT.defaultNumber());
         if (port == 0) {
             throw new ConfigurationException(
                     "--raft-port 0: the nodes need a fixed port in etc/cluster.properties to find each"

@@ -48,7 +48,7 @@ final class LoginConfig {
      *
      * @throws ConfigurationException if the file cannot be read or parsed
      */
-    static List<Declaration> read(Home home) {
+    static List<Declaration> read(InstanceDirectory home) {
         var file = home.etc().resolve(FILE);
         try {
             var text = new Placeholders(home.directory()).fill(text(file).replace("${/}", "/"));

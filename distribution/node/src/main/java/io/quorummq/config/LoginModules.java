@@ -9,7 +9,7 @@ import io.quorummq.config.LoginConfig.Declaration;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.configuration.BootstrapXml;
 import io.quorummq.core.artemis.configuration.BrokerProperties;
-import io.quorummq.core.artemis.configuration.Finding;
+import io.quorummq.core.artemis.configuration.ConfigFinding;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -32,10 +32,10 @@ final class LoginModules {
     /** Modules that neither accept nor reject a user. */
     private static final Set<String> NEUTRAL = Set.of("AuditLoginModule", "PrincipalConversionLoginModule");
 
-    private final Home home;
+    private final InstanceDirectory home;
     private final List<UserFiles> active = new ArrayList<>();
     private final Set<Path> named = new LinkedHashSet<>();
-    private final List<Finding> findings = new ArrayList<>();
+    private final List<ConfigFinding> findings = new ArrayList<>();
     private State state = State.KNOWN;
 
     /** Indicates whether the active users can be determined from the login configuration. */
@@ -47,7 +47,7 @@ final class LoginModules {
     }
 
     /** Reads the files in {@code etc/} of an instance of Artemis or QuorumMQ. */
-    LoginModules(Home home) {
+    LoginModules(InstanceDirectory home) {
         this.home = home;
         try {
             var bootstrap = BootstrapXml.beside(home.brokerXml(), home.directory());
@@ -56,7 +56,7 @@ final class LoginModules {
         } catch (ConfigurationException | InvalidPathException e) {
             state = State.UNREADABLE;
             active.clear();
-            findings.add(Finding.mistake(e.getMessage() + "; no users are imported until this is fixed"));
+            findings.add(ConfigFinding.mistake(e.getMessage() + "; no users are imported until this is fixed"));
         }
     }
 
@@ -70,17 +70,17 @@ final class LoginModules {
     }
 
     /** Returns the user and role files that the active domain refers to, even if their users are not imported. */
-    Set<Path> named() {
+    Set<Path> referencedFiles() {
         return Set.copyOf(named);
     }
 
     /** Returns whether it is certain that Artemis accepted no logins from this file. */
-    boolean isDormant(Path users) {
+    boolean isInactive(Path users) {
         return state == State.KNOWN && !named.contains(users);
     }
 
     /** Returns the findings about modules and settings that have no effect. */
-    List<Finding> findings() {
+    List<ConfigFinding> findings() {
         return List.copyOf(findings);
     }
 
@@ -92,7 +92,7 @@ final class LoginModules {
                 .toList();
         if (overriding.isEmpty() && !Files.exists(file)) {
             state = State.ABSENT;
-            active.add(UserFiles.usualIn(home));
+            active.add(UserFiles.defaultsIn(home));
             named.addAll(List.of(active.get(0).users(), active.get(0).roles()));
             return;
         }
@@ -101,12 +101,12 @@ final class LoginModules {
             if (overriding.isEmpty() && module.domain().equals(domain)) {
                 modules.add(module);
             } else if (!NEUTRAL.contains(module.name())) {
-                findings.add(Finding.ignored(module.describe("its users are not imported, because domain '"
+                findings.add(ConfigFinding.ignored(module.describe("its users are not imported, because domain '"
                         + module.domain() + "' is not the domain used for password authentication")));
             }
         }
         if (modules.isEmpty()) {
-            findings.add(Finding.warning(file + " has no login module in the active domain '" + domain
+            findings.add(ConfigFinding.warning(file + " has no login module in the active domain '" + domain
                     + "', so no users are imported; bootstrap.xml names the domain"));
         }
         IntStream.range(0, modules.size()).forEach(index -> readModule(modules, index));
@@ -116,7 +116,7 @@ final class LoginModules {
         var module = modules.get(index);
         if (!module.name().equals(OF_FILES)) {
             if (!NEUTRAL.contains(module.name())) {
-                findings.add(Finding.ignored(
+                findings.add(ConfigFinding.ignored(
                         module.describe("its users are not imported: create them with 'quorummq credential add'")));
             }
             return;
@@ -125,15 +125,16 @@ final class LoginModules {
         named.addAll(List.of(files.users(), files.roles()));
         var other = alsoRequired(modules, index);
         if (other.isPresent()) {
-            findings.add(Finding.warning(module.describe("the users of " + files.users() + " are not imported, because"
-                    + " they also had to pass " + other.get().name() + ". To import them anyway, remove that module")));
+            findings.add(ConfigFinding.warning(module.describe(
+                    "the users of " + files.users() + " are not imported, because" + " they also had to pass "
+                            + other.get().name() + ". To import them anyway, remove that module")));
             return;
         }
         active.add(files);
         for (var file : List.of(files.users(), files.roles())) {
             if (!Files.exists(file)) {
-                findings.add(
-                        Finding.warning(module.describe(file + " does not exist, so nothing is imported from it")));
+                findings.add(ConfigFinding.warning(
+                        module.describe(file + " does not exist, so nothing is imported from it")));
             }
         }
     }

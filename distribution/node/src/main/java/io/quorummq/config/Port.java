@@ -43,7 +43,7 @@ public enum Port {
     }
 
     /** Returns the default port number. */
-    public int usual() {
+    public int defaultNumber() {
         return usual;
     }
 }

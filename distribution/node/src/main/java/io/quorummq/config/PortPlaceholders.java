@@ -30,7 +30,7 @@ final class PortPlaceholders {
     }
 
     /** Reads the placeholders from an instance's configuration file. */
-    static PortPlaceholders of(Home home) {
+    static PortPlaceholders of(InstanceDirectory home) {
         try {
             return of(XmlFile.read(home.brokerXml()));
         } catch (IOException e) {
@@ -46,7 +46,7 @@ final class PortPlaceholders {
             if (found.find()) {
                 defaults.put(port, number(port, found.toMatchResult()));
             } else if (!ACCEPTORS.contains(port)) {
-                defaults.put(port, port.usual());
+                defaults.put(port, port.defaultNumber());
             }
         }
         return defaults;
@@ -59,7 +59,7 @@ final class PortPlaceholders {
     }
 
     /** Returns the configuration text with the given ports as the placeholder defaults. */
-    String with(Ports ports) {
+    String with(PortSettings ports) {
         var moved = text;
         for (var port : Port.values()) {
             moved = placeholder(port)
@@ -71,7 +71,7 @@ final class PortPlaceholders {
     }
 
     private static int number(Port port, MatchResult found) {
-        return Ports.checked(port, Long.parseLong(found.group(1)), "${" + port.property() + "} in broker.xml");
+        return PortSettings.checked(port, Long.parseLong(found.group(1)), "${" + port.property() + "} in broker.xml");
     }
 
     private static Pattern placeholder(Port port) {

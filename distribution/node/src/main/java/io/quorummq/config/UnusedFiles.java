@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.configuration.BootstrapXml;
 import io.quorummq.core.artemis.configuration.BrokerProperties;
-import io.quorummq.core.artemis.configuration.Finding;
+import io.quorummq.core.artemis.configuration.ConfigFinding;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitOption;
@@ -50,46 +50,46 @@ public final class UnusedFiles {
      * Returns one finding for each unused file, and an error for each setting that points Artemis to a configuration
      * that is not migrated.
      */
-    public static List<Finding> in(Home instance) {
+    public static List<ConfigFinding> in(InstanceDirectory instance) {
         var used = new HashSet<>(ArtemisInstance.referencedFiles(instance));
         Stream.of("broker.xml", BrokerProperties.FILE, BootstrapXml.FILE, LoginConfig.FILE)
                 .forEach(name -> used.add(instance.etc().resolve(name)));
         // This file is reported separately if it is inactive.
-        used.add(UserFiles.usualIn(instance).users());
-        var findings = new ArrayList<Finding>();
+        used.add(UserFiles.defaultsIn(instance).users());
+        var findings = new ArrayList<ConfigFinding>();
         try (var files = Files.walk(instance.etc(), FileVisitOption.FOLLOW_LINKS)) {
             files.filter(Files::isRegularFile).sorted().forEach(file -> {
                 var reason = NOT_COPIED.get(
                         instance.etc().relativize(file).getName(0).toString());
                 if (reason != null) {
-                    findings.add(Finding.ignored(file + ": " + reason));
+                    findings.add(ConfigFinding.ignored(file + ": " + reason));
                 } else if (!used.contains(file)) {
-                    findings.add(Finding.ignored(
+                    findings.add(ConfigFinding.ignored(
                             file + ": no effect unless a plugin reads it; the configuration does not refer to it"));
                 }
             });
             findings.addAll(brokerOptions(instance.etc().resolve("artemis.profile")));
         } catch (IOException | UncheckedIOException e) {
-            findings.add(Finding.warning("cannot list the files in " + instance.etc() + ": " + e.getMessage()));
+            findings.add(ConfigFinding.warning("cannot list the files in " + instance.etc() + ": " + e.getMessage()));
         }
         otherConfiguration(instance).ifPresent(findings::add);
         return findings;
     }
 
-    private static List<Finding> brokerOptions(Path profile) throws IOException {
-        var findings = new ArrayList<Finding>();
+    private static List<ConfigFinding> brokerOptions(Path profile) throws IOException {
+        var findings = new ArrayList<ConfigFinding>();
         var lines = Files.exists(profile) ? Files.readAllLines(profile, ISO_8859_1) : List.<String>of();
         for (var i = 0; i < lines.size(); i++) {
             var option = BROKER_OPTION.matcher(lines.get(i));
             if (option.find()) {
-                findings.add(Finding.mistake(profile + " line " + (i + 1) + ": the settings of " + option.group(1)
+                findings.add(ConfigFinding.mistake(profile + " line " + (i + 1) + ": the settings of " + option.group(1)
                         + " are not migrated: move them to etc/broker.properties or etc/login.config"));
             }
         }
         return findings;
     }
 
-    private static Optional<Finding> otherConfiguration(Home instance) {
+    private static Optional<ConfigFinding> otherConfiguration(InstanceDirectory instance) {
         try {
             return BootstrapXml.beside(instance.brokerXml(), instance.directory())
                     .otherConfiguration();

@@ -2,7 +2,7 @@
 package io.quorummq.config;
 
 import io.quorummq.core.ConfigurationException;
-import io.quorummq.core.artemis.configuration.Finding;
+import io.quorummq.core.artemis.configuration.ConfigFinding;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.core.credential.HashedKey;
@@ -29,7 +29,7 @@ record UserFiles(Path users, Path roles) {
     private static final Pattern CLEAR = Pattern.compile("[\\x21-\\x7e]{1,256}");
 
     /** Returns the default files, which {@code artemis create} writes. */
-    static UserFiles usualIn(Home home) {
+    static UserFiles defaultsIn(InstanceDirectory home) {
         return new UserFiles(home.etc().resolve(USUAL_USERS), home.etc().resolve(USUAL_ROLES));
     }
 
@@ -42,14 +42,14 @@ record UserFiles(Path users, Path roles) {
     }
 
     /** Returns the effective lines of the role file. If a role is defined more than once, the last definition wins. */
-    List<Entry> roleLines(Consumer<Finding> findings) {
+    List<Entry> roleLines(Consumer<ConfigFinding> findings) {
         var lines = new LinkedHashMap<String, Entry>();
         forEachLine(roles, findings, line -> {
             // This throws if the role name is invalid.
             var unused = new Credential("any", "key").withRoles(List.of(line.name()));
             var earlier = lines.put(line.name(), line);
             if (earlier != null) {
-                findings.accept(Finding.warning(earlier.place() + ": has no effect, because line " + line.line()
+                findings.accept(ConfigFinding.warning(earlier.place() + ": has no effect, because line " + line.line()
                         + " defines role " + line.name() + " again"));
             }
         });
@@ -61,7 +61,7 @@ record UserFiles(Path users, Path roles) {
      *
      * @param random generates salts for passwords that can be stored only as a hash
      */
-    Map<String, Credential> credentials(List<Entry> roleLines, SecureRandom random, Consumer<Finding> findings) {
+    Map<String, Credential> credentials(List<Entry> roleLines, SecureRandom random, Consumer<ConfigFinding> findings) {
         var rolesOfUser = new HashMap<String, Set<String>>();
         for (var role : roleLines) {
             members(role)
@@ -91,10 +91,10 @@ record UserFiles(Path users, Path roles) {
                     "expected a hash of the form ENC(iterations:salt:hash) with hexadecimal salt and"
                             + " hash, as written by 'artemis user add'");
         }
-        return CLEAR.matcher(password).matches() ? password : HashedKey.make(password, random);
+        return CLEAR.matcher(password).matches() ? password : HashedKey.hashPassword(password, random);
     }
 
-    private static void forEachLine(Path file, Consumer<Finding> findings, Consumer<Entry> action) {
+    private static void forEachLine(Path file, Consumer<ConfigFinding> findings, Consumer<Entry> action) {
         List<Entry> lines = List.of();
         try {
             lines = PropertiesFile.read(file);
@@ -114,10 +114,10 @@ record UserFiles(Path users, Path roles) {
      * Reports an error in a file. An error in a file with a default name prevents startup. An error in any other file
      * must not, because earlier versions start without reading that file.
      */
-    private static void reject(Path file, ConfigurationException fault, Consumer<Finding> findings) {
+    private static void reject(Path file, ConfigurationException fault, Consumer<ConfigFinding> findings) {
         if (file.endsWith(USUAL_USERS) || file.endsWith(USUAL_ROLES)) {
             throw fault;
         }
-        findings.accept(Finding.mistake(fault.getMessage() + "; it is not imported"));
+        findings.accept(ConfigFinding.mistake(fault.getMessage() + "; it is not imported"));
     }
 }

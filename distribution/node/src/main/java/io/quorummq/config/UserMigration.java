@@ -2,9 +2,9 @@
 package io.quorummq.config;
 
 import io.quorummq.core.ConfigurationException;
-import io.quorummq.core.artemis.configuration.Finding;
+import io.quorummq.core.artemis.configuration.ConfigFinding;
+import io.quorummq.core.credential.ClusterCredentialStore;
 import io.quorummq.core.credential.Credential;
-import io.quorummq.core.credential.CredentialBook;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.core.credential.HashedKey;
 import io.quorummq.core.file.DurableFile;
@@ -30,11 +30,11 @@ import java.util.stream.Stream;
 public final class UserMigration {
     private static final int NAMES_MAX = 20;
 
-    private final Home home;
+    private final InstanceDirectory home;
     private final LoginModules modules;
     private final Map<String, Credential> users = new LinkedHashMap<>();
     private final Set<Entry> roleLines = new LinkedHashSet<>();
-    private final Set<Finding> ofFiles = new LinkedHashSet<>();
+    private final Set<ConfigFinding> ofFiles = new LinkedHashSet<>();
 
     /**
      * Reads the current user files. If there are none, there are no users.
@@ -43,7 +43,7 @@ public final class UserMigration {
      * @throws ConfigurationException if an active {@code artemis-users.properties} or
      *     {@code artemis-roles.properties} has an invalid line
      */
-    public UserMigration(Home home, SecureRandom random) {
+    public UserMigration(InstanceDirectory home, SecureRandom random) {
         this.home = home;
         this.modules = new LoginModules(home);
         for (var files : modules.active()) {
@@ -51,7 +51,7 @@ public final class UserMigration {
             roleLines.addAll(lines);
             files.credentials(lines, random, ofFiles::add).forEach((name, user) -> {
                 if (users.putIfAbsent(name, user) != null) {
-                    ofFiles.add(Finding.warning(files.users() + ": user " + name
+                    ofFiles.add(ConfigFinding.warning(files.users() + ": user " + name
                             + " is not imported from this file, because an earlier login module also defines it"));
                 }
             });
@@ -67,17 +67,18 @@ public final class UserMigration {
      *
      * @param hasPermissions whether the broker configuration has security settings
      */
-    public List<Finding> findings(boolean hasPermissions) {
+    public List<ConfigFinding> findings(boolean hasPermissions) {
         var findings = new ArrayList<>(modules.findings());
         findings.addAll(ofFiles);
         roleLines.forEach(line -> findings.addAll(reviewMembers(line)));
-        var usual = UserFiles.usualIn(home);
-        if (modules.isDormant(usual.users()) && Files.exists(usual.users())) {
-            findings.add(Finding.ignored(
+        var usual = UserFiles.defaultsIn(home);
+        if (modules.isInactive(usual.users()) && Files.exists(usual.users())) {
+            findings.add(ConfigFinding.ignored(
                     usual.users() + ": its users are not imported, because no active login module names this file"));
         }
         if (modules.state() == LoginModules.State.ABSENT && !users.isEmpty()) {
-            findings.add(Finding.warning(usual.users() + ": there is no login.config to verify that Artemis accepted"
+            findings.add(ConfigFinding.warning(usual.users()
+                    + ": there is no login.config to verify that Artemis accepted"
                     + " these users: " + names(users.keySet()) + ". Copy login.config and bootstrap.xml of the Artemis"
                     + " instance to " + home.etc() + " and run 'quorummq check'"));
         }
@@ -85,19 +86,19 @@ public final class UserMigration {
             findings.addAll(importedWrongly(usual));
         }
         if (!hasPermissions && !users.isEmpty()) {
-            findings.add(Finding.warning(home.brokerXml()
+            findings.add(ConfigFinding.warning(home.brokerXml()
                     + ": there are no security settings, so roles have no effect and the imported users have"
                     + " unrestricted access: " + names(users.keySet())));
         }
         return findings;
     }
 
-    private List<Finding> reviewMembers(Entry role) {
-        var findings = new ArrayList<Finding>();
+    private List<ConfigFinding> reviewMembers(Entry role) {
+        var findings = new ArrayList<ConfigFinding>();
         var members = UserFiles.members(role);
         var unknown = members.stream().filter(name -> !users.containsKey(name)).toList();
         if (!unknown.isEmpty()) {
-            findings.add(Finding.warning(
+            findings.add(ConfigFinding.warning(
                     role.place() + ": role " + role.name() + " lists members that are not users: " + names(unknown)));
         }
         var verbatim = List.of(role.value().split(",", -1));
@@ -105,8 +106,9 @@ public final class UserMigration {
                 .filter(name -> users.containsKey(name) && !verbatim.contains(name))
                 .toList();
         if (!padded.isEmpty()) {
-            findings.add(Finding.warning(role.place() + ": role " + role.name() + " is granted to members that Artemis"
-                    + " did not recognize, because of a space beside the name: " + names(padded)));
+            findings.add(
+                    ConfigFinding.warning(role.place() + ": role " + role.name() + " is granted to members that Artemis"
+                            + " did not recognize, because of a space beside the name: " + names(padded)));
         }
         return findings;
     }
@@ -115,14 +117,14 @@ public final class UserMigration {
      * Finds users and roles that were imported by mistake. Earlier versions imported the default files even if they
      * were inactive.
      */
-    private List<Finding> importedWrongly(UserFiles usual) {
-        var findings = new ArrayList<Finding>();
+    private List<ConfigFinding> importedWrongly(UserFiles usual) {
+        var findings = new ArrayList<ConfigFinding>();
         try {
             var lines = PropertiesFile.read(usual.users());
             var text = lines.isEmpty()
                     ? ""
                     : new DurableFile(home.credentials()).read().orElse("");
-            var credentials = new CredentialBook(home.credentials().toString(), text);
+            var credentials = new ClusterCredentialStore(home.credentials().toString(), text);
             var roles = PropertiesFile.read(usual.roles());
             for (var line : lines) {
                 credentials
@@ -137,19 +139,21 @@ public final class UserMigration {
         }
     }
 
-    private Stream<Finding> compare(Credential credential, Entry line, List<Entry> usualRoles) {
+    private Stream<ConfigFinding> compare(Credential credential, Entry line, List<Entry> usualRoles) {
         var name = line.name();
         var active = users.get(name);
         if (active == null || !accepts(active, line.value())) {
-            return Stream.of(Finding.mistake(line.place() + ": user " + name + " was imported and can log in, although"
-                    + " Artemis did not accept this login. Run 'quorummq credential remove " + name + "'"));
+            return Stream.of(
+                    ConfigFinding.mistake(line.place() + ": user " + name + " was imported and can log in, although"
+                            + " Artemis did not accept this login. Run 'quorummq credential remove " + name + "'"));
         }
         return usualRoles.stream()
                 .filter(role -> UserFiles.members(role).contains(name))
                 .filter(role -> hasRole(credential, role.name()) && !hasRole(active, role.name()))
-                .map(role -> Finding.mistake(role.place() + ": user " + name + " was imported with role " + role.name()
-                        + ", which Artemis did not grant. Change it with 'quorummq credential set " + name
-                        + " --role ROLE'"));
+                .map(role ->
+                        ConfigFinding.mistake(role.place() + ": user " + name + " was imported with role " + role.name()
+                                + ", which Artemis did not grant. Change it with 'quorummq credential set " + name
+                                + " --role ROLE'"));
     }
 
     private static boolean hasRole(Credential credential, String role) {
@@ -159,7 +163,9 @@ public final class UserMigration {
     private static boolean accepts(Credential credential, String password) {
         return credential.keys().stream()
                 .anyMatch(key -> key.equals(password)
-                        || HashedKey.of(key).filter(hash -> hash.isOf(password)).isPresent());
+                        || HashedKey.of(key)
+                                .filter(hash -> hash.matches(password))
+                                .isPresent());
     }
 
     private static String names(Collection<String> names) {

@@ -3,10 +3,10 @@ package io.quorummq.node;
 
 import io.quorummq.admin.Metrics;
 import io.quorummq.cluster.ClusterRequest;
-import io.quorummq.cluster.Machine;
+import io.quorummq.cluster.MachineInfo;
 import io.quorummq.cluster.MemoryStatus;
-import io.quorummq.config.BrokerBehaviour;
-import io.quorummq.config.Home;
+import io.quorummq.config.BrokerConfigFingerprint;
+import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.UserMigration;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
@@ -15,53 +15,53 @@ import io.quorummq.core.memory.HeapTooSmallException;
 import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.push.PushListener;
-import io.quorummq.core.thread.DaemonThreads;
-import io.quorummq.node.Housekeeping.Duty;
-import io.quorummq.node.administration.Backups;
-import io.quorummq.node.administration.Certificates;
-import io.quorummq.node.administration.ClusterCommands;
+import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.node.PeriodicTaskRunner.PeriodicTask;
+import io.quorummq.node.administration.BackupHandler;
+import io.quorummq.node.administration.CertificateRenewalHandler;
+import io.quorummq.node.administration.ClusterCommandHandler;
+import io.quorummq.node.administration.ClusterConfigUpdater;
 import io.quorummq.node.administration.ClusterService;
-import io.quorummq.node.administration.CredentialCommands;
+import io.quorummq.node.administration.ClusterStatusCollector;
+import io.quorummq.node.administration.CredentialCommandHandler;
 import io.quorummq.node.administration.IdentityService;
 import io.quorummq.node.administration.JoinCoordinator;
-import io.quorummq.node.administration.KnownNodes;
-import io.quorummq.node.administration.OwnIdentity;
-import io.quorummq.node.administration.OwnStatus;
-import io.quorummq.node.administration.StatusReport;
-import io.quorummq.node.administration.Verification;
+import io.quorummq.node.administration.LocalNodeIdentity;
+import io.quorummq.node.administration.LocalStatusProvider;
+import io.quorummq.node.administration.ReplicaVerifier;
 import io.quorummq.node.metadata.ClusterCredentials;
 import io.quorummq.node.metadata.ClusterFiles;
-import io.quorummq.node.metadata.ClusterLevel;
-import io.quorummq.node.metadata.ClusterSessions;
-import io.quorummq.node.metadata.LeaderDuties;
-import io.quorummq.node.metadata.LevelWatch;
-import io.quorummq.node.monitoring.Absences;
-import io.quorummq.node.monitoring.AcceptorWatch;
-import io.quorummq.node.monitoring.CertificateWatch;
-import io.quorummq.node.monitoring.ClockWatch;
-import io.quorummq.node.monitoring.DiskWatch;
-import io.quorummq.node.monitoring.HeapShortage;
+import io.quorummq.node.metadata.FeatureLevelMonitor;
+import io.quorummq.node.metadata.LeaderInitializer;
+import io.quorummq.node.metadata.ReplicatedFeatureLevel;
+import io.quorummq.node.metadata.ReplicatedSessionStore;
+import io.quorummq.node.monitoring.AcceptorMonitor;
+import io.quorummq.node.monitoring.CertificateExpiryMonitor;
+import io.quorummq.node.monitoring.ClockSkewMonitor;
+import io.quorummq.node.monitoring.DiskSpaceMonitor;
+import io.quorummq.node.monitoring.LeaderHeapCheck;
+import io.quorummq.node.monitoring.PeerLivenessLog;
 import io.quorummq.node.monitoring.ReplicationMeters;
 import io.quorummq.node.shard.ActiveBroker;
-import io.quorummq.node.shard.LeaderCalls;
+import io.quorummq.node.shard.LeaderRequestRouter;
 import io.quorummq.node.shard.Shard;
-import io.quorummq.node.warmup.Rehearsal;
+import io.quorummq.node.warmup.LeaderWarmup;
 import io.quorummq.replication.ReplicationPlugin;
 import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.replication.artemis.ReplicatedStorage;
 import io.quorummq.replication.backup.Backup;
-import io.quorummq.replication.consensus.Halt;
-import io.quorummq.replication.consensus.LocalNode;
+import io.quorummq.replication.consensus.HaltHandler;
+import io.quorummq.replication.consensus.LocalNodeContext;
 import io.quorummq.replication.consensus.ShardId;
 import io.quorummq.replication.identity.AdmissionService;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.identity.IdentityFiles;
 import io.quorummq.replication.leadership.LeaderFiles;
+import io.quorummq.replication.peer.GrpcPeerClient;
 import io.quorummq.replication.peer.NodeAddress;
-import io.quorummq.replication.peer.PeerCalls;
 import io.quorummq.replication.peer.PeerPort;
 import io.quorummq.replication.peer.PeerService;
-import io.quorummq.replication.peer.PeerServices;
+import io.quorummq.replication.peer.PeerServiceRegistry;
 import io.quorummq.replication.peer.TlsFiles;
 import java.io.IOException;
 import java.net.URI;
@@ -88,34 +88,34 @@ public final class ClusterMember implements AutoCloseable {
 
     private static final int THREADS_MAX = 8;
 
-    private final Home home;
+    private final InstanceDirectory home;
     private final BrokerConfiguration configuration;
     private final MemoryBudget budget;
     private final MemoryAlarm alarm;
-    private final HeapShortage heap;
+    private final LeaderHeapCheck heap;
     private final ClusterConfiguration cluster;
     private final ReplicationSettings settings;
     private final SecureRandom random;
     private final ThreadPoolExecutor threads;
-    private final PeerServices services;
+    private final PeerServiceRegistry services;
     private final PeerPort port;
-    private final PeerCalls peers;
-    private final OwnIdentity identity;
-    private final DiskWatch disk;
+    private final GrpcPeerClient peers;
+    private final LocalNodeIdentity identity;
+    private final DiskSpaceMonitor disk;
     private final Shard shard;
     private final ClusterCredentials credentials;
-    private final LeaderDuties duties;
+    private final LeaderInitializer duties;
     private final JoinCoordinator joinCoordinator;
-    private final KnownNodes nodes;
-    private final AcceptorWatch acceptors;
-    private final ClockWatch clockWatch;
-    private final ConfigurationWatch configurationWatch;
-    private final CertificateWatch certificateWatch;
-    private final StatusReport status;
-    private final ClusterLevel level;
-    private final LevelWatch levelWatch;
+    private final ClusterConfigUpdater nodes;
+    private final AcceptorMonitor acceptors;
+    private final ClockSkewMonitor clockWatch;
+    private final ConfigChangeMonitor configurationWatch;
+    private final CertificateExpiryMonitor certificateWatch;
+    private final ClusterStatusCollector status;
+    private final ReplicatedFeatureLevel level;
+    private final FeatureLevelMonitor levelWatch;
     private final ClusterService commands;
-    private final ClusterSessions sessions;
+    private final ReplicatedSessionStore sessions;
     private @Nullable PushListener pusher;
     private volatile String console = "";
 
@@ -125,7 +125,7 @@ public final class ClusterMember implements AutoCloseable {
      * @throws ConfigurationException if the instance's cluster configuration is invalid
      */
     ClusterMember(
-            Home home,
+            InstanceDirectory home,
             BrokerConfiguration configuration,
             MemoryBudget budget,
             MemoryAlarm alarm,
@@ -135,15 +135,16 @@ public final class ClusterMember implements AutoCloseable {
         this.configuration = configuration;
         this.budget = budget;
         this.alarm = alarm;
-        heap = new HeapShortage(budget);
+        heap = new LeaderHeapCheck(budget);
         this.random = random;
         cluster = ClusterConfiguration.read(home.cluster());
         settings = ReplicationSettings.of(configuration.pluginSettings(new ReplicationPlugin()), budget.heapBytes());
         threads = threads();
-        services = new PeerServices(cluster.clusterId(), threads);
+        services = new PeerServiceRegistry(cluster.clusterId(), threads);
         port = new PeerPort(services, tls());
-        peers = new PeerCalls(cluster.clusterId(), port.tls(), threads);
-        identity = new OwnIdentity(cluster, address(), new IdentityFiles(home.data()), port, peers, threads, random);
+        peers = new GrpcPeerClient(cluster.clusterId(), port.tls(), threads);
+        identity =
+                new LocalNodeIdentity(cluster, address(), new IdentityFiles(home.data()), port, peers, threads, random);
         shard = new Shard(
                 ShardId.of(cluster.clusterId(), SHARD),
                 home.data(),
@@ -152,13 +153,13 @@ public final class ClusterMember implements AutoCloseable {
                 this::broker,
                 peers,
                 threads);
-        disk = new DiskWatch(shard, port, address(), home.data(), configuration, Halt.process());
+        disk = new DiskSpaceMonitor(shard, port, address(), home.data(), configuration, HaltHandler.process());
         var files = new ClusterFiles(shard.state()::store);
-        level = new ClusterLevel(files, ClusterLevel.OWN);
+        level = new ReplicatedFeatureLevel(files, ReplicatedFeatureLevel.OWN);
         credentials = new ClusterCredentials(files, new DurableFile(home.credentials()));
-        duties = new LeaderDuties(
+        duties = new LeaderInitializer(
                 cluster.self(),
-                BrokerBehaviour.of(
+                BrokerConfigFingerprint.of(
                         home.brokerXml(),
                         configuration.included(),
                         configuration.clusterWideProperties(),
@@ -166,35 +167,37 @@ public final class ClusterMember implements AutoCloseable {
                 files,
                 credentials,
                 new UserMigration(home, random).users(),
-                level.able());
+                level.maxSupported());
         joinCoordinator = new JoinCoordinator(shard, peers);
-        nodes = new KnownNodes(home.cluster(), cluster, shard);
-        acceptors = new AcceptorWatch(
+        nodes = new ClusterConfigUpdater(home.cluster(), cluster, shard);
+        acceptors = new AcceptorMonitor(
                 configuration.acceptors(),
                 configuration.acceptorProbes(),
                 shard::holdsPorts,
                 () -> shard.serving().isPresent());
-        configurationWatch = new ConfigurationWatch(home, configuration.included());
-        clockWatch = new ClockWatch(cluster.self(), shard.clock()::departureMillis);
-        certificateWatch = new CertificateWatch(cluster.self(), port.tls(), wall);
-        var own = new OwnStatus(identity, shard, level, clockWatch, this::machine, this::troubles, this::warnings);
-        status = new StatusReport(cluster.clusterId(), own, joinCoordinator::waiting, peers);
-        levelWatch = new LevelWatch(level, this::raise, status::ofAll);
+        configurationWatch = new ConfigChangeMonitor(home, configuration.included());
+        clockWatch = new ClockSkewMonitor(cluster.self(), shard.clock()::clockSkewMillis);
+        certificateWatch = new CertificateExpiryMonitor(cluster.self(), port.tls(), wall);
+        var own = new LocalStatusProvider(
+                identity, shard, level, clockWatch, this::machine, this::problems, this::warnings);
+        status = new ClusterStatusCollector(cluster.clusterId(), own, joinCoordinator::pendingAdmissions, peers);
+        levelWatch = new FeatureLevelMonitor(level, this::levelRaiser, status::collect);
         services.add(new AdmissionService(cluster.clusterId(), joinCoordinator));
         services.add(new IdentityService(identity::uuid));
-        sessions = new ClusterSessions(files, this::ask, wall);
-        commands = clusterService(wall, new CredentialCommands(credentials, level, configuration.hasPermissions()));
+        sessions = new ReplicatedSessionStore(files, this::execute, wall);
+        commands =
+                clusterService(wall, new CredentialCommandHandler(credentials, level, configuration.hasPermissions()));
         services.add(commands);
     }
 
-    private ClusterService clusterService(InstantSource wall, CredentialCommands credentialCommands) {
-        var leading = new LeaderCalls(shard, peers);
+    private ClusterService clusterService(InstantSource wall, CredentialCommandHandler credentialCommands) {
+        var leading = new LeaderRequestRouter(shard, peers);
         return new ClusterService(
                 leading,
                 status,
-                new Verification(cluster.self(), shard, peers),
-                new ClusterCommands(cluster.self(), shard, joinCoordinator, credentialCommands, peers),
-                new Backups(
+                new ReplicaVerifier(cluster.self(), shard, peers),
+                new ClusterCommandHandler(cluster.self(), shard, joinCoordinator, credentialCommands, peers),
+                new BackupHandler(
                         shard,
                         new Backup(
                                 () -> shard.raft().committedLog(),
@@ -204,7 +207,7 @@ public final class ClusterMember implements AutoCloseable {
                                 wall),
                         leading,
                         threads),
-                new Certificates(
+                new CertificateRenewalHandler(
                         cluster.self(),
                         () -> ClusterConfiguration.read(home.cluster()).others(),
                         home.tls(),
@@ -221,17 +224,17 @@ public final class ClusterMember implements AutoCloseable {
      */
     void open() {
         try {
-            identity.find();
-            var node = new LocalNode(
+            identity.determine();
+            var node = new LocalNodeContext(
                     identity.self(), home.data(), settings.raft(), port, peers, System::nanoTime, disk.halt());
-            shard.open(node, identity.firstMembers(), identity.formation());
+            shard.open(node, identity.initialMembers(), identity.formation());
             disk.start();
-            identity.hasBegun();
-            if (shard.isAlone()) {
-                shard.leaderBroker().first().get();
-                levelWatch.look();
+            identity.markStarted();
+            if (shard.isSingleMember()) {
+                shard.leaderBroker().firstActivation().get();
+                levelWatch.check();
             } else {
-                new Rehearsal(home.data(), configuration, shard.clock(), random, settings.rehearsals()).start(shard);
+                new LeaderWarmup(home.data(), configuration, shard.clock(), random, settings.rehearsals()).start(shard);
             }
         } catch (IOException e) {
             throw new ConfigurationException("this node cannot join its cluster: " + e.getMessage(), e);
@@ -252,12 +255,12 @@ public final class ClusterMember implements AutoCloseable {
     /** Creates, but does not start, the broker for a new leadership term. */
     private ActiveBroker broker(LeaderFiles files) throws Exception {
         heap.check(files);
-        duties.before(files);
+        duties.prepare(files);
         if (configuration.hasPermissions()) {
-            credentials.tellWhoNeedsNoRole();
+            credentials.warnAboutUnrestrictedCredentials();
         }
         var broker = new ActiveBroker(
-                configuration.again(),
+                configuration.freshCopy(),
                 budget,
                 alarm,
                 new ReplicatedStorage(files, shard.id().groupId(), home.data()),
@@ -272,8 +275,8 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /** Returns a function that raises the feature level, or empty if this node is not the leader. */
-    private Optional<IntFunction<CompletableFuture<Void>>> raise() {
-        return shard.serving().map(serving -> next -> duties.raise(serving.files(), next));
+    private Optional<IntFunction<CompletableFuture<Void>>> levelRaiser() {
+        return shard.serving().map(serving -> next -> duties.raiseLevel(serving.files(), next));
     }
 
     /**
@@ -285,17 +288,17 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /** Registers a service on the peer port. Must be called before {@link #open}. */
-    void offer(PeerService service) {
+    void addService(PeerService service) {
         services.add(service);
     }
 
     /** Executes a cluster request as if it had arrived on the peer port. */
-    CompletableFuture<byte[]> ask(ClusterRequest request) {
+    CompletableFuture<byte[]> execute(ClusterRequest request) {
         return CompletableFuture.completedFuture(request.bytes()).thenComposeAsync(commands::call, threads);
     }
 
     /** Returns the store of console sessions. */
-    ClusterSessions sessions() {
+    ReplicatedSessionStore sessions() {
         return sessions;
     }
 
@@ -304,25 +307,25 @@ public final class ClusterMember implements AutoCloseable {
         console = url.toString();
     }
 
-    private Machine machine() {
+    private MachineInfo machine() {
         var data = home.data().toFile();
-        return new Machine(data.getUsableSpace(), data.getTotalSpace(), console, MemoryStatus.of(alarm));
+        return new MachineInfo(data.getUsableSpace(), data.getTotalSpace(), console, MemoryStatus.of(alarm));
     }
 
     /** Returns the tasks that must run periodically. */
-    List<Duty> duties() {
+    List<PeriodicTask> periodicTasks() {
         return List.of(
-                new Duty("check for removed credentials", credentials::poll),
-                new Duty("check engine health", shard.leaderBroker()::endIfEngineStopped),
-                new Duty("check acceptors", acceptors::look),
-                new Duty("check certificate expiration", certificateWatch::look),
-                new Duty("check clock skew", clockWatch::look),
-                new Duty("check for configuration changes", configurationWatch::look),
-                new Duty("check feature level", levelWatch::look),
-                new Duty("check peer liveness", new Absences(shard::lags)::look),
-                new Duty("repair replica files", shard::lookAfterFiles),
-                new Duty("process pending admissions", joinCoordinator::carryOn),
-                new Duty("update cluster member list", nodes::look));
+                new PeriodicTask("check for removed credentials", credentials::poll),
+                new PeriodicTask("check engine health", shard.leaderBroker()::stepDownIfEngineStopped),
+                new PeriodicTask("check acceptors", acceptors::check),
+                new PeriodicTask("check certificate expiration", certificateWatch::check),
+                new PeriodicTask("check clock skew", clockWatch::check),
+                new PeriodicTask("check for configuration changes", configurationWatch::check),
+                new PeriodicTask("check feature level", levelWatch::check),
+                new PeriodicTask("check peer liveness", new PeerLivenessLog(shard::lags)::check),
+                new PeriodicTask("repair replica files", shard::repairFilesIfNeeded),
+                new PeriodicTask("process pending admissions", joinCoordinator::advanceAdmissions),
+                new PeriodicTask("update cluster member list", nodes::check));
     }
 
     /** Registers the metrics for replication and for the local resources that this node needs to participate. */
@@ -336,8 +339,8 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /** Returns descriptions of this node's current problems. */
-    private List<String> troubles() {
-        return Stream.of(heap.trouble(), acceptors.trouble(), shard.opening(), disk.trouble(), shard.damage())
+    private List<String> problems() {
+        return Stream.of(heap.problem(), acceptors.problem(), shard.activationState(), disk.problem(), shard.damage())
                 .flatMap(Optional::stream)
                 .toList();
     }
@@ -348,8 +351,8 @@ public final class ClusterMember implements AutoCloseable {
                         alarm.warning().map(warning -> cluster.self() + ": " + warning),
                         acceptors.warning().map(warning -> cluster.self() + ": " + warning),
                         duties.difference(),
-                        clockWatch.trouble(),
-                        certificateWatch.trouble())
+                        clockWatch.warning(),
+                        certificateWatch.warning())
                 .flatMap(Optional::stream)
                 .toList();
     }
@@ -378,7 +381,7 @@ public final class ClusterMember implements AutoCloseable {
 
     private @Nullable TlsFiles tls() {
         try {
-            Certificates.finish(home.tls());
+            CertificateRenewalHandler.finishInterruptedRenewal(home.tls());
             return TlsFiles.in(home.tls()).orElse(null);
         } catch (IOException e) {
             throw new ConfigurationException("cannot set up TLS for the peer port: " + e.getMessage(), e);
@@ -387,7 +390,12 @@ public final class ClusterMember implements AutoCloseable {
 
     private static ThreadPoolExecutor threads() {
         var pool = new ThreadPoolExecutor(
-                THREADS_MAX, THREADS_MAX, 30, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new DaemonThreads("node"));
+                THREADS_MAX,
+                THREADS_MAX,
+                30,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                new DaemonThreadFactory("node"));
         pool.allowCoreThreadTimeOut(true);
         return pool;
     }

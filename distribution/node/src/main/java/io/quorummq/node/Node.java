@@ -6,13 +6,13 @@ import io.quorummq.admin.AdminServer;
 import io.quorummq.admin.AdminSettings;
 import io.quorummq.admin.Health;
 import io.quorummq.admin.Metrics;
-import io.quorummq.admin.console.ActionCalls;
-import io.quorummq.admin.console.BasicLogins;
-import io.quorummq.admin.console.ClusterCalls;
+import io.quorummq.admin.console.BasicAuthAuthenticator;
 import io.quorummq.admin.console.Console;
-import io.quorummq.admin.console.Logins;
-import io.quorummq.config.Home;
-import io.quorummq.config.HomeLock;
+import io.quorummq.admin.console.ConsoleActionHandler;
+import io.quorummq.admin.console.ConsoleAuthenticator;
+import io.quorummq.admin.console.ConsoleClusterHandler;
+import io.quorummq.config.InstanceDirectory;
+import io.quorummq.config.InstanceDirectoryLock;
 import io.quorummq.config.Port;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.QueuePlugin;
@@ -23,16 +23,16 @@ import io.quorummq.core.credential.Credential;
 import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.memory.MemoryAlarmSettings;
 import io.quorummq.core.memory.MemoryBudget;
-import io.quorummq.core.queue.Queues;
-import io.quorummq.node.monitoring.Acceptors;
-import io.quorummq.node.monitoring.MemoryWatch;
+import io.quorummq.core.queue.CmqQueueService;
+import io.quorummq.node.monitoring.AcceptorPortChecks;
+import io.quorummq.node.monitoring.MemoryMonitor;
 import io.quorummq.node.shard.ForwardingService;
 import io.quorummq.node.shard.Shard;
 import io.quorummq.rest.CmqBridge;
 import io.quorummq.rest.http.CmqHttpServer;
-import io.quorummq.rest.http.JsonAnswers;
+import io.quorummq.rest.http.JsonResponseCodec;
 import io.quorummq.rest.push.Pusher;
-import io.quorummq.rest.request.Requests;
+import io.quorummq.rest.request.RequestRouter;
 import io.quorummq.rest.transport.EndpointException;
 import io.quorummq.rest.transport.RestSettings;
 import java.io.IOException;
@@ -56,10 +56,10 @@ import org.slf4j.LoggerFactory;
 public final class Node implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
-    private final Home home;
-    private final HomeLock lock;
+    private final InstanceDirectory home;
+    private final InstanceDirectoryLock lock;
     private final BrokerConfiguration configuration;
-    private final MemoryWatch memoryWatch;
+    private final MemoryMonitor memoryWatch;
     private final ClusterMember member;
     private final Shard shard;
     private final Metrics metrics;
@@ -67,7 +67,7 @@ public final class Node implements AutoCloseable {
     private final Pusher pusher;
     private final Console console;
     private final AdminServer admin;
-    private final Housekeeping housekeeping;
+    private final PeriodicTaskRunner housekeeping;
     private volatile boolean isServing;
 
     /**
@@ -79,67 +79,69 @@ public final class Node implements AutoCloseable {
      * @throws ConfigurationException if another process is using the instance directory, or its configuration is
      *     invalid
      */
-    public Node(Home home, InstantSource wall, SecureRandom random) {
+    public Node(InstanceDirectory home, InstantSource wall, SecureRandom random) {
         this(home, wall, random, true);
     }
 
     /** Creates, but does not start, a node that runs in a dedicated process. */
-    public static Node standalone(Home home, InstantSource wall, SecureRandom random) {
+    public static Node standalone(InstanceDirectory home, InstantSource wall, SecureRandom random) {
         return new Node(home, wall, random, false);
     }
 
-    private Node(Home home, InstantSource wall, SecureRandom random, boolean isEmbedded) {
+    private Node(InstanceDirectory home, InstantSource wall, SecureRandom random, boolean isEmbedded) {
         this.home = home;
-        lock = HomeLock.of(home);
+        lock = InstanceDirectoryLock.of(home);
         try {
             configuration = BrokerConfiguration.read(home.brokerXml(), home.directory());
-            HomeCheck.requireUsable(configuration);
+            InstanceValidator.requireUsable(configuration);
             configuration.warnings().forEach(warning -> LOG.warn("{}: {}", configuration.file(), warning));
             var budget = MemoryBudget.ofThisProcess();
             var alarm = memoryAlarm(configuration, budget, isEmbedded);
-            memoryWatch = new MemoryWatch(alarm, System::nanoTime);
+            memoryWatch = new MemoryMonitor(alarm, System::nanoTime);
             member = new ClusterMember(home, configuration, budget, alarm, wall, random);
-            HomeCheck.findingsAtStart(home, configuration, random).forEach(finding -> LOG.warn("{}", finding.text()));
+            InstanceValidator.findingsAtStart(home, configuration, random)
+                    .forEach(finding -> LOG.warn("{}", finding.text()));
             shard = member.shard();
             metrics = new Metrics(shard::broker);
             member.bindTo(metrics);
             memoryWatch.bindTo(metrics.registry());
             var rest = RestSettings.of(configuration.pluginSettings(new CmqBridge()), budget);
-            var requests = new Requests(
+            var requests = new RequestRouter(
                     rest.requests(),
-                    new Queues(shard::broker, rest.limits()),
+                    new CmqQueueService(shard::broker, rest.limits()),
                     shard.leader(),
-                    new JsonAnswers(rest.gatewayErrors()),
+                    new JsonResponseCodec(rest.gatewayErrors()),
                     random,
                     metrics.registry());
-            member.offer(new ForwardingService(requests::forwarded));
+            member.addService(new ForwardingService(requests::handleForwarded));
             cmq = new CmqHttpServer(rest, requests, member.credentials(), wall);
             pusher = new Pusher(
                     rest.push(),
-                    new OwnAddresses(shard::hosts),
+                    new ClusterAddressMatcher(shard::hosts),
                     budget,
                     shard.queueClock(),
                     random,
                     metrics.registry());
             member.pushTo(pusher);
             var adminSettings = AdminSettings.of(configuration.pluginSettings(new AdminPlugin()));
-            var logins = new Logins(member.credentials(), member.sessions(), adminSettings.session(), wall, random);
+            var logins = new ConsoleAuthenticator(
+                    member.credentials(), member.sessions(), adminSettings.session(), wall, random);
             console = new Console(
                     shard.id().groupId(),
                     logins,
-                    new ActionCalls(requests),
-                    new ClusterCalls(member::ask, configuration.hasPermissions(), random));
+                    new ConsoleActionHandler(requests),
+                    new ConsoleClusterHandler(member::execute, configuration.hasPermissions(), random));
             admin = new AdminServer(
                     adminSettings,
                     new NodeHealth(),
                     metrics::scrape,
-                    request -> metrics.scrapeFor(new BasicLogins(logins).userOf(request)),
+                    request -> metrics.scrapeFor(new BasicAuthAuthenticator(logins).authenticate(request)),
                     console);
-            housekeeping = new Housekeeping(member.duties());
+            housekeeping = new PeriodicTaskRunner(member.periodicTasks());
             member.credentials().onRemoved(this::closeConnectionsOf);
         } catch (RuntimeException e) {
             lock.close();
-            throw e instanceof ConfigurationException refusal ? new HomeCheck(home).located(refusal) : e;
+            throw e instanceof ConfigurationException refusal ? new InstanceValidator(home).withLocation(refusal) : e;
         }
     }
 
@@ -159,7 +161,7 @@ public final class Node implements AutoCloseable {
      */
     public void start() {
         try {
-            Acceptors.requireFree(configuration);
+            AcceptorPortChecks.requireFree(configuration);
             memoryWatch.start();
             startAdmin();
             announce(home.peerEndpoint(), member.address());
@@ -180,7 +182,7 @@ public final class Node implements AutoCloseable {
     }
 
     private void announce() {
-        Acceptors.warnOfOpenPlainPorts(configuration.acceptors());
+        AcceptorPortChecks.warnAboutPlaintextAcceptors(configuration.acceptors());
         announce(home.cmqEndpoint(), cmqEndpoints().get(0));
     }
 
@@ -251,17 +253,17 @@ public final class Node implements AutoCloseable {
     @Override
     public void close() {
         isServing = false;
-        closing("announcement", () -> Files.deleteIfExists(home.cmqEndpoint()));
-        closing("peer endpoint file", () -> Files.deleteIfExists(home.peerEndpoint()));
-        closing("housekeeping", housekeeping);
-        closing("memory monitor", memoryWatch);
-        closing("CMQ HTTP server", cmq);
-        closing("cluster member", member);
-        closing("pushes", pusher);
-        closing("admin server", admin);
-        closing("console", console);
-        closing("metrics", metrics);
-        closing("instance directory lock", lock);
+        closeAndLogFailure("announcement", () -> Files.deleteIfExists(home.cmqEndpoint()));
+        closeAndLogFailure("peer endpoint file", () -> Files.deleteIfExists(home.peerEndpoint()));
+        closeAndLogFailure("housekeeping", housekeeping);
+        closeAndLogFailure("memory monitor", memoryWatch);
+        closeAndLogFailure("CMQ HTTP server", cmq);
+        closeAndLogFailure("cluster member", member);
+        closeAndLogFailure("pushes", pusher);
+        closeAndLogFailure("admin server", admin);
+        closeAndLogFailure("console", console);
+        closeAndLogFailure("metrics", metrics);
+        closeAndLogFailure("instance directory lock", lock);
     }
 
     private void closeConnectionsOf(String secretId) {
@@ -303,7 +305,7 @@ public final class Node implements AutoCloseable {
         return false;
     }
 
-    private static void closing(String part, AutoCloseable closeable) {
+    private static void closeAndLogFailure(String part, AutoCloseable closeable) {
         try {
             closeable.close();
         } catch (Exception e) {

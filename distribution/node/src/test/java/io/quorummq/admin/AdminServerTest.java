@@ -25,7 +25,8 @@ import org.junit.jupiter.api.Test;
 final class AdminServerTest {
     @Test
     void followerIsReadyButNotLeader() throws Exception {
-        try (var server = new AdminServer(new AdminSettings("127.0.0.1", freePort()), new Following(), () -> "m 1\n")) {
+        try (var server =
+                new AdminServer(new AdminSettings("127.0.0.1", freePort()), new FollowerHealth(), () -> "m 1\n")) {
             server.start();
 
             assertThat(get(server, "GET", "/health/live").statusCode()).isEqualTo(200);
@@ -52,7 +53,7 @@ final class AdminServerTest {
         Supplier<String> broken = () -> {
             throw new IllegalStateException("no figures");
         };
-        try (var server = new AdminServer(new AdminSettings("127.0.0.1", freePort()), new Following(), broken)) {
+        try (var server = new AdminServer(new AdminSettings("127.0.0.1", freePort()), new FollowerHealth(), broken)) {
             server.start();
             try (var socket = new Socket(
                     InetAddress.getLoopbackAddress(), server.endpoint().getPort())) {
@@ -69,7 +70,7 @@ final class AdminServerTest {
     @Test
     void evictsOldestConnectionOfClientWithMostConnections() throws Exception {
         var held = new ArrayList<Socket>();
-        try (var server = new AdminServer(new AdminSettings("127.0.0.1", freePort()), new Following(), () -> "")) {
+        try (var server = new AdminServer(new AdminSettings("127.0.0.1", freePort()), new FollowerHealth(), () -> "")) {
             server.start();
             var host = InetAddress.getByName("127.0.0.1");
             var port = server.endpoint().getPort();
@@ -134,7 +135,7 @@ final class AdminServerTest {
         }
     }
 
-    private static final class Following implements Health {
+    private static final class FollowerHealth implements Health {
         @Override
         public boolean isReady() {
             return true;

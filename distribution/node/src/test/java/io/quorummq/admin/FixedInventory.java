@@ -1,25 +1,25 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.admin;
 
-import io.quorummq.core.management.Counts;
 import io.quorummq.core.management.Inventory;
-import io.quorummq.core.management.Inventory.ConnectionFigures;
-import io.quorummq.core.management.Inventory.ConsumerFigures;
-import io.quorummq.core.management.Inventory.QueueFigures;
-import io.quorummq.core.management.Inventory.TopicFigures;
+import io.quorummq.core.management.Inventory.ConnectionSummary;
+import io.quorummq.core.management.Inventory.ConsumerSummary;
+import io.quorummq.core.management.Inventory.QueueSummary;
+import io.quorummq.core.management.Inventory.TopicSummary;
 import io.quorummq.core.management.QueueDefinition;
+import io.quorummq.core.management.QueueStatistics;
 import java.util.List;
 
 /** An inventory that contains only the given queues, with its clock fixed at one minute after the epoch. */
-record FixedInventory(List<QueueFigures> queues) implements Inventory {
+record FixedInventory(List<QueueSummary> queues) implements Inventory {
     /** Returns a queue that is not a CMQ queue and whose oldest message is thirty seconds old. */
-    static QueueFigures queue(String name, long visible) {
-        return new QueueFigures(
+    static QueueSummary queue(String name, long visible) {
+        return new QueueSummary(
                 new QueueDefinition(name, name, QueueDefinition.Kind.QUEUE, "", "", false, false, -1),
                 "",
                 false,
                 true,
-                new Counts(visible, 0, 0, 0, 2, 30_000, 7, 4, 0, 3));
+                new QueueStatistics(visible, 0, 0, 0, 2, 30_000, 7, 4, 0, 3));
     }
 
     @Override
@@ -28,17 +28,17 @@ record FixedInventory(List<QueueFigures> queues) implements Inventory {
     }
 
     @Override
-    public List<TopicFigures> topics() {
+    public List<TopicSummary> topics() {
         return List.of();
     }
 
     @Override
-    public List<ConnectionFigures> connections() {
+    public List<ConnectionSummary> connections() {
         return List.of();
     }
 
     @Override
-    public List<ConsumerFigures> consumers(String queue) {
+    public List<ConsumerSummary> consumers(String queue) {
         return List.of();
     }
 }

@@ -4,7 +4,7 @@ package io.quorummq.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.core.management.Inventory;
-import io.quorummq.core.management.Management;
+import io.quorummq.core.management.QueueManagement;
 import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.message.MessageId;
@@ -12,15 +12,15 @@ import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.message.ReceiptHandle;
 import io.quorummq.core.queue.Broker;
-import io.quorummq.core.queue.Horizon;
-import io.quorummq.core.queue.OtherQueue;
+import io.quorummq.core.queue.DelayHorizon;
+import io.quorummq.core.queue.NonCmqQueue;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueCounts;
 import io.quorummq.core.queue.QueueRecord;
 import io.quorummq.core.queue.RewindPreview;
-import io.quorummq.core.queue.TimeFigures;
-import io.quorummq.core.queue.TimeFigures.Delivered;
-import io.quorummq.core.queue.TimeFigures.Leases;
+import io.quorummq.core.queue.TimingStatistics;
+import io.quorummq.core.queue.TimingStatistics.LatenessCount;
+import io.quorummq.core.queue.TimingStatistics.LeaseStatistics;
 import io.quorummq.core.topic.TopicBroker;
 import io.quorummq.core.trace.Traces;
 import java.time.Duration;
@@ -46,7 +46,7 @@ final class MetricsTest {
 
     @Test
     void leaderReportsDelayedCountsAndNextDueTime() {
-        active = Optional.of(new Leading(figures(Optional.of(NOON.plusMillis(90_500)), 1)));
+        active = Optional.of(new FixedMetricsBroker(figures(Optional.of(NOON.plusMillis(90_500)), 1)));
 
         assertThat(lines("quorummq_delayed"))
                 .containsExactlyInAnyOrder(
@@ -66,7 +66,7 @@ final class MetricsTest {
 
     @Test
     void leaderReportsLeaseCounts() {
-        active = Optional.of(new Leading(figures(Optional.empty(), 1)));
+        active = Optional.of(new FixedMetricsBroker(figures(Optional.empty(), 1)));
 
         assertThat(lines("quorummq_leases"))
                 .containsExactlyInAnyOrder(
@@ -75,7 +75,7 @@ final class MetricsTest {
 
     @Test
     void leaderReportsQueuesNotVisibleToCmqClients() {
-        active = Optional.of(new Leading(figures(Optional.empty(), 1)));
+        active = Optional.of(new FixedMetricsBroker(figures(Optional.empty(), 1)));
 
         assertThat(lines("quorummq_other"))
                 .containsExactly("quorummq_other_queue_messages{address=\"news\",queue=\"reader.all\"} 7.0");
@@ -86,24 +86,24 @@ final class MetricsTest {
 
     @Test
     void nextDueTimeIsNegativeWhenOverdueAndNaNWhenAbsent() {
-        active = Optional.of(new Leading(figures(Optional.of(NOON.minusSeconds(3)), 1)));
+        active = Optional.of(new FixedMetricsBroker(figures(Optional.of(NOON.minusSeconds(3)), 1)));
         assertThat(lines("quorummq_delayed_next")).containsExactly("quorummq_delayed_next_seconds -3.0");
 
-        active = Optional.of(new Leading(figures(Optional.empty(), 1)));
+        active = Optional.of(new FixedMetricsBroker(figures(Optional.empty(), 1)));
         assertThat(lines("quorummq_delayed_next")).containsExactly("quorummq_delayed_next_seconds NaN");
     }
 
     @Test
     void followerReportsNothingAndNextBrokerRestartsCounters() {
         assertThat(lines("quorummq_delayed")).isEmpty();
-        active = Optional.of(new Leading(figures(Optional.empty(), 5)));
+        active = Optional.of(new FixedMetricsBroker(figures(Optional.empty(), 5)));
         assertThat(lines("quorummq_delayed_delivered_total{late=\"0.1s\"}")).hasSize(1);
 
         active = Optional.empty();
         assertThat(lines("quorummq_delayed")).isEmpty();
         assertThat(lines("quorummq_leases")).isEmpty();
 
-        active = Optional.of(new Leading(figures(Optional.empty(), 2)));
+        active = Optional.of(new FixedMetricsBroker(figures(Optional.empty(), 2)));
         assertThat(lines("quorummq_delayed_delivered_total{late=\"0.1s\"}"))
                 .containsExactly("quorummq_delayed_delivered_total{late=\"0.1s\"} 2.0");
     }
@@ -112,35 +112,35 @@ final class MetricsTest {
         return metrics.scrape().lines().filter(line -> line.startsWith(prefix)).toList();
     }
 
-    private static TimeFigures figures(Optional<Instant> next, long punctual) {
-        return new TimeFigures(
+    private static TimingStatistics figures(Optional<Instant> next, long punctual) {
+        return new TimingStatistics(
                 NOON,
                 Map.of(
-                        Horizon.MEMORY, 1L,
-                        Horizon.MINUTE, 2L,
-                        Horizon.HOUR, 3L,
-                        Horizon.DAY, 4L,
-                        Horizon.MONTH, 5L,
-                        Horizon.LATER, 6L),
+                        DelayHorizon.MEMORY, 1L,
+                        DelayHorizon.MINUTE, 2L,
+                        DelayHorizon.HOUR, 3L,
+                        DelayHorizon.DAY, 4L,
+                        DelayHorizon.MONTH, 5L,
+                        DelayHorizon.LATER, 6L),
                 next,
                 List.of(
-                        new Delivered(Optional.of(Duration.ofMillis(100)), punctual),
-                        new Delivered(Optional.of(Duration.ofMinutes(1)), 2),
-                        new Delivered(Optional.empty(), 3)),
+                        new LatenessCount(Optional.of(Duration.ofMillis(100)), punctual),
+                        new LatenessCount(Optional.of(Duration.ofMinutes(1)), 2),
+                        new LatenessCount(Optional.empty(), 3)),
                 8,
                 true,
-                new Leases(10, 11, 12));
+                new LeaseStatistics(10, 11, 12));
     }
 
     /** A broker without CMQ queues that reports the given delay and lease metrics. */
-    private record Leading(TimeFigures timeFigures) implements Broker {
+    private record FixedMetricsBroker(TimingStatistics timeFigures) implements Broker {
         @Override
         public Traces traces() {
             return (destination, query) -> CompletableFuture.failedStage(new UnsupportedOperationException());
         }
 
         @Override
-        public Management management(String account) {
+        public QueueManagement management(String account) {
             throw new UnsupportedOperationException();
         }
 
@@ -160,8 +160,8 @@ final class MetricsTest {
         }
 
         @Override
-        public List<OtherQueue> otherQueues() {
-            return List.of(new OtherQueue("reader.all", "news", 7));
+        public List<NonCmqQueue> otherQueues() {
+            return List.of(new NonCmqQueue("reader.all", "news", 7));
         }
 
         @Override

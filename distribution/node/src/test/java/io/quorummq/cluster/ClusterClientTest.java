@@ -12,7 +12,7 @@ import io.quorummq.cluster.VerifyReport.ShardReport;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.peer.NodeAddress;
-import io.quorummq.replication.peer.PeerRefusal;
+import io.quorummq.replication.peer.PeerRejectedException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,7 +26,7 @@ final class ClusterClientTest {
     private static final NodeAddress OTHER = new NodeAddress("127.0.0.1", 7401);
     private static final byte[] DONE = "{}".getBytes(UTF_8);
 
-    private final ClusterDouble nodes = new ClusterDouble();
+    private final FakeCluster nodes = new FakeCluster();
     private final ClusterClient client = new ClusterClient(cluster(), OWN, nodes);
 
     @Test
@@ -47,7 +47,7 @@ final class ClusterClientTest {
     @Test
     void triesAnotherNodeWhenLocalNodeRejects() {
         nodes.at(OWN, request -> {
-                    throw new PeerRefusal("no leader is known here");
+                    throw new PeerRejectedException("no leader is known here");
                 })
                 .at(OTHER, request -> DONE);
 
@@ -57,13 +57,13 @@ final class ClusterClientTest {
     @Test
     void reportsFirstRejection() {
         nodes.at(OWN, request -> {
-            throw new PeerRefusal("there is no node n9");
+            throw new PeerRejectedException("there is no node n9");
         });
 
         assertThatThrownBy(this::remove)
                 .hasMessage("there is no node n9")
                 .asInstanceOf(InstanceOfAssertFactories.type(ClusterException.class))
-                .returns(true, ClusterException::isRefusal);
+                .returns(true, ClusterException::isRejection);
     }
 
     @Test
@@ -125,8 +125,8 @@ final class ClusterClientTest {
                 List.of(new ShardReport("0", 9, List.of(new ReplicaReport("n1", "ab", "damaged", List.of("f at 0"))))));
         assertThat(VerifyReport.parse(report.bytes())).isEqualTo(report);
 
-        var admitted = new Admitted("n2", new UUID(1, 2), OTHER);
-        assertThat(Admitted.parse(admitted.bytes())).isEqualTo(admitted);
+        var admitted = new AdmissionResponse("n2", new UUID(1, 2), OTHER);
+        assertThat(AdmissionResponse.parse(admitted.bytes())).isEqualTo(admitted);
 
         var listing = new CredentialListing(List.of(new Credential("AKIDa", "k"), new Credential("b", "\"\\")));
         assertThat(CredentialListing.parse(listing.bytes())).isEqualTo(listing);

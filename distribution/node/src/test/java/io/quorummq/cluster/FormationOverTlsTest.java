@@ -4,25 +4,25 @@ package io.quorummq.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorummq.config.ClusterMaker;
+import io.quorummq.config.ClusterInitializer;
 import io.quorummq.config.ClusterPlan;
 import io.quorummq.config.ClusterPlan.PlannedNode;
-import io.quorummq.config.FirstCredential;
-import io.quorummq.config.Home;
-import io.quorummq.config.Installation;
-import io.quorummq.config.Ports;
+import io.quorummq.config.InitialCredentialProvider;
+import io.quorummq.config.InstallationDirectory;
+import io.quorummq.config.InstanceDirectory;
+import io.quorummq.config.PortSettings;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.replication.identity.BootstrapToken;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.identity.FormationService;
-import io.quorummq.replication.identity.Identification;
 import io.quorummq.replication.identity.IdentityFiles;
+import io.quorummq.replication.identity.IdentityResolver;
 import io.quorummq.replication.identity.MemberIdentity;
-import io.quorummq.replication.identity.Pause;
+import io.quorummq.replication.identity.RetrySleeper;
+import io.quorummq.replication.peer.GrpcPeerClient;
 import io.quorummq.replication.peer.NodeAddress;
-import io.quorummq.replication.peer.PeerCalls;
 import io.quorummq.replication.peer.PeerPort;
-import io.quorummq.replication.peer.PeerServices;
+import io.quorummq.replication.peer.PeerServiceRegistry;
 import io.quorummq.replication.peer.TlsFiles;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -55,13 +55,13 @@ final class FormationOverTlsTest {
     @TempDir
     private Path directory;
 
-    private List<Home> homes = List.of();
+    private List<InstanceDirectory> homes = List.of();
 
     @BeforeEach
-    void makeInstances() throws Exception {
+    void createInstances() throws Exception {
         var nodes = new LinkedHashMap<String, PlannedNode>();
         for (var label : List.of("n1", "n2", "n3")) {
-            nodes.put(label, new PlannedNode(new NodeAddress("127.0.0.1", freePort()), Ports.USUAL));
+            nodes.put(label, new PlannedNode(new NodeAddress("127.0.0.1", freePort()), PortSettings.USUAL));
         }
         homes = maker().create(directory.resolve("c"), new ClusterPlan(nodes, true));
     }
@@ -96,30 +96,32 @@ final class FormationOverTlsTest {
                 .hasMessageContaining("member n2 was formed before and lost its data");
     }
 
-    private MemberIdentity start(Home home) throws Exception {
+    private MemberIdentity start(InstanceDirectory home) throws Exception {
         var cluster = ClusterConfiguration.read(home.cluster());
-        var services = new PeerServices(cluster.clusterId(), threads)
+        var services = new PeerServiceRegistry(cluster.clusterId(), threads)
                 .add(new FormationService(cluster, new IdentityFiles(home.data()), threads));
-        opened(new PeerPort(services, TlsFiles.in(home.tls()).orElseThrow()).listen(cluster.own()));
+        closeAfterTest(new PeerPort(services, TlsFiles.in(home.tls()).orElseThrow()).listen(cluster.own()));
         return identify(home);
     }
 
-    private MemberIdentity identify(Home home) throws Exception {
+    private MemberIdentity identify(InstanceDirectory home) throws Exception {
         var cluster = ClusterConfiguration.read(home.cluster());
-        var calls = new PeerCalls(cluster.clusterId(), TlsFiles.in(home.tls()).orElseThrow(), threads);
-        opened(calls);
-        return new Identification(cluster, new IdentityFiles(home.data()), calls, Pause.real(), new SecureRandom())
+        var calls =
+                new GrpcPeerClient(cluster.clusterId(), TlsFiles.in(home.tls()).orElseThrow(), threads);
+        closeAfterTest(calls);
+        return new IdentityResolver(
+                        cluster, new IdentityFiles(home.data()), calls, RetrySleeper.real(), new SecureRandom())
                 .identify();
     }
 
-    private synchronized void opened(AutoCloseable closeable) {
+    private synchronized void closeAfterTest(AutoCloseable closeable) {
         open.add(closeable);
     }
 
-    private static ClusterMaker maker() {
-        return new ClusterMaker(
-                new Installation(Path.of("..", "..").toAbsolutePath().normalize()),
-                new FirstCredential(Map.of(), new SecureRandom()),
+    private static ClusterInitializer maker() {
+        return new ClusterInitializer(
+                new InstallationDirectory(Path.of("..", "..").toAbsolutePath().normalize()),
+                new InitialCredentialProvider(Map.of(), new SecureRandom()),
                 InstantSource.system());
     }
 

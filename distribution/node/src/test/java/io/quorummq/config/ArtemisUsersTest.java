@@ -30,11 +30,11 @@ final class ArtemisUsersTest {
             producers=orders
             """;
 
-    private Home home = Home.at(Path.of(""));
+    private InstanceDirectory home = InstanceDirectory.at(Path.of(""));
 
     @BeforeEach
     void makeHome(@TempDir Path directory) throws IOException {
-        home = Home.at(directory);
+        home = InstanceDirectory.at(directory);
         Files.createDirectories(home.etc());
     }
 
@@ -84,9 +84,9 @@ final class ArtemisUsersTest {
 
         assertThat(key).isEqualTo(hash);
         assertThat(HashedKey.of(key)).hasValueSatisfying(hashed -> {
-            assertThat(hashed.isOf("secret")).isTrue();
-            assertThat(hashed.isOf("Secret")).isFalse();
-            assertThat(hashed.isOf("")).isFalse();
+            assertThat(hashed.matches("secret")).isTrue();
+            assertThat(hashed.matches("Secret")).isFalse();
+            assertThat(hashed.matches("")).isFalse();
         });
     }
 

@@ -155,14 +155,14 @@ final class CertificateAuthorityTest {
         var toClient = ByteBuffer.allocate(1 << 17);
         clientEngine.beginHandshake();
         serverEngine.beginHandshake();
-        for (int step = 0; step < 100 && (isShaking(clientEngine) || isShaking(serverEngine)); step++) {
+        for (int step = 0; step < 100 && (isHandshaking(clientEngine) || isHandshaking(serverEngine)); step++) {
             step(clientEngine, toClient, toServer);
             step(serverEngine, toServer, toClient);
         }
-        assertThat(isShaking(clientEngine) || isShaking(serverEngine)).isFalse();
+        assertThat(isHandshaking(clientEngine) || isHandshaking(serverEngine)).isFalse();
     }
 
-    private static boolean isShaking(SSLEngine engine) {
+    private static boolean isHandshaking(SSLEngine engine) {
         return engine.getHandshakeStatus() != HandshakeStatus.NOT_HANDSHAKING;
     }
 

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.admin;
 
-import io.quorummq.cli.client.CmqCommands;
+import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.client.ListOptions;
-import io.quorummq.cli.output.Report;
+import io.quorummq.cli.output.ListingReport;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
         description = "List client connections of JMS, AMQP and other messaging protocols.")
 public final class ConnectionsCommand implements Callable<Integer> {
     @Mixin
-    private CmqCommands commands;
+    private CmqCommandSupport commands;
 
     @Mixin
     private ListOptions list = new ListOptions();
@@ -34,12 +34,12 @@ public final class ConnectionsCommand implements Callable<Integer> {
     private CommandSpec spec = CommandSpec.create();
 
     /** Creates the command, which calls the node selected by the given options. */
-    public ConnectionsCommand(CmqCommands commands) {
+    public ConnectionsCommand(CmqCommandSupport commands) {
         this.commands = commands;
     }
 
     @Override
     public Integer call() {
-        return list.search(commands, spec, Report.CONNECTIONS, word);
+        return list.search(commands, spec, ListingReport.CONNECTIONS, word);
     }
 }

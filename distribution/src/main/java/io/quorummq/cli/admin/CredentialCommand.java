@@ -2,11 +2,11 @@
 package io.quorummq.cli.admin;
 
 import io.quorummq.cli.option.HomeOption;
-import io.quorummq.cli.option.Version;
-import io.quorummq.cli.output.JsonOut;
+import io.quorummq.cli.option.VersionProvider;
+import io.quorummq.cli.output.JsonPrinter;
 import io.quorummq.cluster.ClusterConnector;
 import io.quorummq.cluster.CredentialChange;
-import io.quorummq.config.FirstCredential;
+import io.quorummq.config.InitialCredentialProvider;
 import io.quorummq.core.credential.Credential;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
         description = "Add, list, change or remove the cluster's credentials. Changes take effect on all nodes"
                 + " immediately.",
         mixinStandardHelpOptions = true,
-        versionProvider = Version.class)
+        versionProvider = VersionProvider.class)
 public final class CredentialCommand implements Runnable {
     private final ClusterConnector connector;
     private final SecureRandom random;
@@ -92,15 +92,15 @@ public final class CredentialCommand implements Runnable {
                     String tenant,
             @Option(names = "--json", description = "Print JSON") boolean isJson)
             throws IOException {
-        var generated = FirstCredential.generated(random);
+        var generated = InitialCredentialProvider.generate(random);
         var added = new Credential(
                         Optional.ofNullable(secretId).orElse(generated.secretId()),
                         Optional.ofNullable(secretKey).orElse(generated.secretKey()))
-                .in(tenant);
-        added = roles == null ? added : added.withRoles(named(roles));
-        CredentialKeeper.of(home.home(), connector).add(added);
+                .withTenant(tenant);
+        added = roles == null ? added : added.withRoles(nonEmptyRoles(roles));
+        CredentialAdmin.of(home.home(), connector).add(added);
         if (isJson) {
-            JsonOut.print(out(), members(added, true));
+            JsonPrinter.print(out(), members(added, true));
         } else {
             out().println("secretId   " + added.secretId());
             out().println("secretKey  " + added.secretKey());
@@ -116,9 +116,9 @@ public final class CredentialCommand implements Runnable {
             @Option(names = "--keys", description = "Also print the secret keys") boolean isWithKeys,
             @Option(names = "--json", description = "Print JSON") boolean isJson)
             throws IOException {
-        var credentials = CredentialKeeper.of(home.home(), connector).list();
+        var credentials = CredentialAdmin.of(home.home(), connector).list();
         if (isJson) {
-            JsonOut.print(
+            JsonPrinter.print(
                     out(),
                     credentials.stream()
                             .map(credential -> members(credential, isWithKeys))
@@ -171,8 +171,10 @@ public final class CredentialCommand implements Runnable {
                     "nothing to change: specify --role, --new-key, --secret-key or --remove-older-key");
         }
         var key = newKey == null ? null : newKey.key(random);
-        CredentialKeeper.of(home.home(), connector)
-                .change(secretId, new CredentialChange(roles == null ? null : named(roles), isOlderKeyDropped, key));
+        CredentialAdmin.of(home.home(), connector)
+                .change(
+                        secretId,
+                        new CredentialChange(roles == null ? null : nonEmptyRoles(roles), isOlderKeyDropped, key));
         out().println("Changed " + secretId);
         if (newKey != null && newKey.isGenerated) {
             out().println("secretKey  " + key);
@@ -194,11 +196,11 @@ public final class CredentialCommand implements Runnable {
         private @Nullable String given;
 
         private String key(SecureRandom random) {
-            return given == null ? FirstCredential.generated(random).secretKey() : given;
+            return given == null ? InitialCredentialProvider.generate(random).secretKey() : given;
         }
     }
 
-    private static List<String> named(List<String> roles) {
+    private static List<String> nonEmptyRoles(List<String> roles) {
         return roles.stream().filter(role -> !role.isEmpty()).toList();
     }
 
@@ -209,7 +211,7 @@ public final class CredentialCommand implements Runnable {
     void remove(
             @Mixin HomeOption home,
             @Parameters(paramLabel = "SECRET_ID", description = "Secret ID of the credential") String secretId) {
-        CredentialKeeper.of(home.home(), connector).remove(secretId);
+        CredentialAdmin.of(home.home(), connector).remove(secretId);
         out().println("Removed " + secretId);
     }
 

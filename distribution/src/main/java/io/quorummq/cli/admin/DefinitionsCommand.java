@@ -3,23 +3,23 @@ package io.quorummq.cli.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorummq.cli.client.CmqCommands;
-import io.quorummq.cli.option.PipedBody;
+import io.quorummq.cli.client.CmqCommandSupport;
+import io.quorummq.cli.option.StdinBodyReader;
 import io.quorummq.cli.output.Terminal;
 import io.quorummq.cluster.ClusterConnector;
 import io.quorummq.cluster.ClusterException;
-import io.quorummq.config.Home;
+import io.quorummq.config.InstanceDirectory;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.core.file.FileFailure;
 import io.quorummq.core.file.SyncedFiles;
 import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.definitions.DefinitionsExporter;
 import io.quorummq.definitions.DefinitionsFile;
-import io.quorummq.definitions.Export;
-import io.quorummq.definitions.Import;
-import io.quorummq.definitions.TenantUsers;
-import io.quorummq.definitions.Users;
+import io.quorummq.definitions.ImportPlan;
+import io.quorummq.definitions.TenantUserRegistry;
+import io.quorummq.definitions.UserRegistry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -53,7 +53,7 @@ public final class DefinitionsCommand implements Runnable {
     private final SecureRandom random;
 
     @Mixin
-    private CmqCommands commands;
+    private CmqCommandSupport commands;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -63,7 +63,7 @@ public final class DefinitionsCommand implements Runnable {
      * source.
      */
     public DefinitionsCommand(
-            CmqCommands commands, ClusterConnector connector, InputStream input, SecureRandom random) {
+            CmqCommandSupport commands, ClusterConnector connector, InputStream input, SecureRandom random) {
         this.commands = commands;
         this.connector = connector;
         this.input = input;
@@ -80,14 +80,14 @@ public final class DefinitionsCommand implements Runnable {
             @Parameters(
                             arity = "0..1",
                             paramLabel = "FILE",
-                            defaultValue = PipedBody.NAME,
+                            defaultValue = StdinBodyReader.NAME,
                             description = "File to create or replace, readable only by its owner; - or omitted:"
                                     + " standard output")
                     Path file,
             @Option(names = "--secrets", description = "Include the users' secret keys; requires FILE")
                     boolean hasSecrets,
             @Option(names = "--no-users", description = "Do not export users") boolean isWithoutUsers) {
-        var isPiped = file.toString().equals(PipedBody.NAME);
+        var isPiped = file.toString().equals(StdinBodyReader.NAME);
         if (isPiped && hasSecrets) {
             throw new ParameterException(
                     spec.commandLine(), "--secrets requires a FILE, which only its owner will be able to read");
@@ -97,8 +97,8 @@ public final class DefinitionsCommand implements Runnable {
         }
         var home = isWithoutUsers ? null : homeOfUsers();
         return commands.run(spec, (client, out) -> {
-            var definitions =
-                    Export.of(client, home == null ? List.of() : usersOf(home).list(), hasSecrets);
+            var definitions = DefinitionsExporter.of(
+                    client, home == null ? List.of() : usersOf(home).list(), hasSecrets);
             var text = DefinitionsFile.text(definitions);
             if (isPiped) {
                 out.print(text);
@@ -133,7 +133,7 @@ public final class DefinitionsCommand implements Runnable {
         var wanted = DefinitionsFile.parse(read(file));
         var home = isWithoutUsers || !wanted.hasUsers() ? null : homeOfUsers();
         return commands.run(spec, (client, out) -> {
-            var plan = Import.of(client, wanted, yes);
+            var plan = ImportPlan.of(client, wanted, yes);
             if (home != null) {
                 plan.addUsers(
                         usersOf(home),
@@ -144,7 +144,7 @@ public final class DefinitionsCommand implements Runnable {
             var changes = plan.changes();
             for (var change : changes) {
                 if (!isDry) {
-                    make(change);
+                    applyChange(change);
                 }
                 out.println(Terminal.printable(change.text()));
             }
@@ -155,7 +155,7 @@ public final class DefinitionsCommand implements Runnable {
         });
     }
 
-    private static void make(Import.Change change) {
+    private static void applyChange(ImportPlan.PlannedChange change) {
         try {
             change.make().run();
         } catch (CompletionException | CredentialException | ClusterException e) {
@@ -179,7 +179,7 @@ public final class DefinitionsCommand implements Runnable {
     }
 
     private byte[] read(Path file) {
-        try (var in = file.toString().equals(PipedBody.NAME) ? input : Files.newInputStream(file)) {
+        try (var in = file.toString().equals(StdinBodyReader.NAME) ? input : Files.newInputStream(file)) {
             var bytes = in.readNBytes(FILE_BYTES_MAX + 1);
             if (bytes.length > FILE_BYTES_MAX) {
                 throw new ConfigurationException(file + " is too large; maximum: " + FILE_BYTES_MAX + " bytes");
@@ -190,7 +190,7 @@ public final class DefinitionsCommand implements Runnable {
         }
     }
 
-    private Home homeOfUsers() {
+    private InstanceDirectory homeOfUsers() {
         return commands.home()
                 .orElseThrow(() -> new ParameterException(
                         spec.commandLine(),
@@ -198,8 +198,8 @@ public final class DefinitionsCommand implements Runnable {
                                 + " instead of --endpoint, or use --no-users"));
     }
 
-    private Users usersOf(Home home) {
-        var all = new CredentialKeeper.OfCluster(home, connector);
-        return new TenantUsers(all, commands.tenantAmong(all));
+    private UserRegistry usersOf(InstanceDirectory home) {
+        var all = new CredentialAdmin.ClusterCredentialAdmin(home, connector);
+        return new TenantUserRegistry(all, commands.resolveTenant(all));
     }
 }

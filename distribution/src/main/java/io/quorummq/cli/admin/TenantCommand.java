@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.admin;
 
-import io.quorummq.cli.client.AttributeText;
-import io.quorummq.cli.client.AttributeWords;
-import io.quorummq.cli.client.CmqCommands;
+import io.quorummq.cli.client.AttributeParser;
+import io.quorummq.cli.client.AttributePrinter;
+import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.client.ListOptions;
-import io.quorummq.cli.output.JsonOut;
-import io.quorummq.cli.output.Report;
-import io.quorummq.cmqclient.Listing;
+import io.quorummq.cli.output.JsonPrinter;
+import io.quorummq.cli.output.ListingReport;
+import io.quorummq.cmqclient.PagedListAction;
 import io.quorummq.core.tenant.Quota;
 import java.util.HashMap;
 import java.util.List;
@@ -32,17 +32,17 @@ public final class TenantCommand implements Runnable {
     private static final String LIMITS =
             "Quotas: maxQps, maxBps, maxQueues, maxTopics, maxSubscriptions, maxConnections,"
                     + " maxLeased, maxDelayed; each takes a number or none";
-    private static final AttributeWords WORDS = new AttributeWords(
+    private static final AttributeParser WORDS = new AttributeParser(
             "a tenant", Stream.of(Quota.values()).map(Quota::parameter).toList(), List.of());
 
     @Mixin
-    private CmqCommands commands;
+    private CmqCommandSupport commands;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // Injected by picocli before any command runs.
     private CommandSpec spec;
 
-    public TenantCommand(CmqCommands commands) {
+    public TenantCommand(CmqCommandSupport commands) {
         this.commands = commands;
     }
 
@@ -61,7 +61,7 @@ public final class TenantCommand implements Runnable {
                     @Nullable
                     String word,
             @Mixin ListOptions list) {
-        return list.search(commands, spec, Report.TENANTS, word);
+        return list.search(commands, spec, ListingReport.TENANTS, word);
     }
 
     @Command(name = "show", mixinStandardHelpOptions = true, description = "Show a tenant's resource usage and limits.")
@@ -69,14 +69,14 @@ public final class TenantCommand implements Runnable {
             @Parameters(paramLabel = "TENANT", description = "Tenant name") String tenant,
             @Option(names = "--json", description = "Print a JSON object") boolean json) {
         return commands.run(spec, (client, out) -> {
-            for (var row : Listing.TENANTS.all(client, Map.of("tenant", tenant))) {
+            for (var row : PagedListAction.TENANTS.all(client, Map.of("tenant", tenant))) {
                 if (!row.text("tenantName").equals(tenant)) {
                     continue;
                 }
                 if (json) {
-                    JsonOut.print(out, row.members());
+                    JsonPrinter.print(out, row.members());
                 } else {
-                    AttributeText.print(out, row.members(), name -> false);
+                    AttributePrinter.print(out, row.members(), name -> false);
                 }
             }
         });

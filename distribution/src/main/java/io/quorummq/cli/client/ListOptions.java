@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.client;
 
-import io.quorummq.cli.option.Positive;
-import io.quorummq.cli.output.JsonOut;
-import io.quorummq.cli.output.Rates;
-import io.quorummq.cli.output.Report;
+import io.quorummq.cli.option.PositiveIntConverter;
+import io.quorummq.cli.output.JsonPrinter;
+import io.quorummq.cli.output.ListingReport;
+import io.quorummq.cli.output.RateCalculator;
 import io.quorummq.cli.output.Terminal;
-import io.quorummq.cmqclient.CmqRefusal;
-import io.quorummq.cmqclient.Listing;
-import io.quorummq.cmqclient.Row;
+import io.quorummq.cmqclient.CmqErrorResponseException;
+import io.quorummq.cmqclient.PagedListAction;
+import io.quorummq.cmqclient.ResponseRow;
 import io.quorummq.core.thread.FutureFailure;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -33,7 +33,11 @@ public final class ListOptions {
     @Option(names = "--table", description = "Print a table even if the output is piped")
     private boolean isTable;
 
-    @Option(names = "--limit", paramLabel = "N", converter = Positive.class, description = "Show only the first N rows")
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            converter = PositiveIntConverter.class,
+            description = "Show only the first N rows")
     private int limit = Integer.MAX_VALUE;
 
     @Option(
@@ -44,27 +48,28 @@ public final class ListOptions {
     @Option(
             names = "--interval",
             paramLabel = "SECONDS",
-            converter = Positive.class,
+            converter = PositiveIntConverter.class,
             description = "Seconds between refreshes with --watch (default: 2)")
     private int seconds = 2;
 
     @Option(
             names = "--times",
             paramLabel = "N",
-            converter = Positive.class,
+            converter = PositiveIntConverter.class,
             description = "Watch the list and exit after printing it N times")
     private int times;
 
     /** Prints the rows that contain the search text, or all rows if it is null. */
-    public int search(CmqCommands commands, CommandSpec spec, Report report, @Nullable String word) {
+    public int search(CmqCommandSupport commands, CommandSpec spec, ListingReport report, @Nullable String word) {
         return print(commands, spec, report, Map.of("searchWord", word == null ? "" : word));
     }
 
-    public int print(CmqCommands commands, CommandSpec spec, Report report, Map<String, String> parameters) {
+    public int print(
+            CmqCommandSupport commands, CommandSpec spec, ListingReport report, Map<String, String> parameters) {
         return commands.run(spec, (client, out) -> {
             var printer = new Printer(
                     report, commands.terminal(), out, spec.commandLine().getErr());
-            Supplier<Listing.Listed> list = () -> report.read(client, parameters, limit);
+            Supplier<PagedListAction.ListResult> list = () -> report.read(client, parameters, limit);
             if (isWatched || times > 0) {
                 printer.watch(list);
             } else {
@@ -74,19 +79,19 @@ public final class ListOptions {
     }
 
     private final class Printer {
-        private final Report report;
+        private final ListingReport report;
         private final Terminal terminal;
         private final PrintWriter out;
         private final PrintWriter err;
 
-        Printer(Report report, Terminal terminal, PrintWriter out, PrintWriter err) {
+        Printer(ListingReport report, Terminal terminal, PrintWriter out, PrintWriter err) {
             this.report = report;
             this.terminal = terminal;
             this.out = out;
             this.err = err;
         }
 
-        void once(Supplier<Listing.Listed> list) throws IOException {
+        void once(Supplier<PagedListAction.ListResult> list) throws IOException {
             var listed = list.get();
             for (var look = 0; listed.isCounting() && look < COUNT_LOOKS_MAX; look++) {
                 terminal.await(COUNT_PAUSE);
@@ -108,24 +113,24 @@ public final class ListOptions {
          * Prints the list repeatedly. It keeps going through a leader change, which is when users are most likely to be
          * watching.
          */
-        void watch(Supplier<Listing.Listed> list) throws IOException {
-            var rates = new Rates(report.key());
-            printLook(list.get(), rates);
+        void watch(Supplier<PagedListAction.ListResult> list) throws IOException {
+            var rates = new RateCalculator(report.key());
+            printSnapshot(list.get(), rates);
             for (long look = 2; (times == 0 || look <= times) && !out.checkError(); look++) {
                 terminal.await(Duration.ofSeconds(seconds));
                 try {
-                    printLook(list.get(), rates);
+                    printSnapshot(list.get(), rates);
                 } catch (CompletionException e) {
-                    if (look == times || !CmqRefusal.isTransient(e)) {
+                    if (look == times || !CmqErrorResponseException.isTransient(e)) {
                         throw e;
                     }
                     err.println(FutureFailure.cause(e).getMessage() + "; retrying");
-                    rates = new Rates(report.key());
+                    rates = new RateCalculator(report.key());
                 }
             }
         }
 
-        private void printLook(Listing.Listed listed, Rates rates) throws IOException {
+        private void printSnapshot(PagedListAction.ListResult listed, RateCalculator rates) throws IOException {
             if (!isJson) {
                 out.print(terminal.isPresent() ? Terminal.CLEAR_SCREEN : "");
                 out.println(listed.timeMillis() == 0 ? "" : Instant.ofEpochSecond(listed.timeMillis() / 1000));
@@ -133,9 +138,10 @@ public final class ListOptions {
             print(listed, rates.addTo(listed), true);
         }
 
-        private void print(Listing.Listed listed, List<Row> rows, boolean hasRates) throws IOException {
+        private void print(PagedListAction.ListResult listed, List<ResponseRow> rows, boolean hasRates)
+                throws IOException {
             if (isJson) {
-                JsonOut.print(out, rows.stream().map(Row::members).toList());
+                JsonPrinter.print(out, rows.stream().map(ResponseRow::members).toList());
             } else {
                 printLines(report.table(rows, listed.timeMillis(), hasRates));
             }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.cluster;
 
-import io.quorummq.cluster.CertificateAnswer;
+import io.quorummq.cluster.CertificateRenewalResponse;
 import io.quorummq.cluster.ClusterClient;
 import io.quorummq.cluster.ClusterException;
 import io.quorummq.cluster.ClusterRequest;
@@ -33,7 +33,7 @@ final class CertificateRenewal {
      * Renews the certificates of the running nodes, prints the outcome for each node, and returns whether all
      * succeeded.
      */
-    boolean overTheNetwork(ClusterClient client, PrintWriter out, PrintWriter err) {
+    boolean renewOnline(ClusterClient client, PrintWriter out, PrintWriter err) {
         var isDone = true;
         for (var label : cluster.nodes().keySet()) {
             try {
@@ -47,19 +47,21 @@ final class CertificateRenewal {
         return isDone;
     }
 
-    private CertificateAnswer renew(ClusterClient client, String label) {
+    private CertificateRenewalResponse renew(ClusterClient client, String label) {
         var request = ClusterRequest.of(ClusterRequest.RENEW).with(ClusterRequest.NODE, label);
         var holder = client.call(
-                request, ANSWER_MAX, answer -> CertificateAnswer.parse(answer).publicKey());
+                request,
+                ANSWER_MAX,
+                answer -> CertificateRenewalResponse.parse(answer).publicKey());
         var signed = request.with(
                         ClusterRequest.CERTIFICATE,
                         authority.certify(label, cluster.address(label).host(), holder))
-                .with(ClusterRequest.AUTHORITY, authority.trusted());
-        return client.call(signed, ANSWER_MAX, CertificateAnswer::parse);
+                .with(ClusterRequest.AUTHORITY, authority.trustedCertificates());
+        return client.call(signed, ANSWER_MAX, CertificateRenewalResponse::parse);
     }
 
     /** Writes the new TLS files to one directory per node, from which the operator copies them to that node. */
-    void into(Path directory, PrintWriter out) {
+    void writeTo(Path directory, PrintWriter out) {
         cluster.nodes().forEach((label, address) -> {
             var own = directory.resolve(label);
             try {

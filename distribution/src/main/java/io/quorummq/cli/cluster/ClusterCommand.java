@@ -2,26 +2,26 @@
 package io.quorummq.cli.cluster;
 
 import io.quorummq.cli.option.HomeOption;
-import io.quorummq.cli.option.Version;
-import io.quorummq.cli.output.Errors;
-import io.quorummq.cluster.Admitted;
+import io.quorummq.cli.option.VersionProvider;
+import io.quorummq.cli.output.CliErrorHandler;
+import io.quorummq.cluster.AdmissionResponse;
 import io.quorummq.cluster.ClusterConnector;
 import io.quorummq.cluster.ClusterConnector.Session;
 import io.quorummq.cluster.ClusterRequest;
 import io.quorummq.cluster.ClusterStatus;
-import io.quorummq.cluster.Transferred;
+import io.quorummq.cluster.LeadershipTransferResponse;
 import io.quorummq.cluster.VerifyReport;
 import io.quorummq.config.CertificateAuthority;
-import io.quorummq.config.ClusterMaker;
-import io.quorummq.config.FirstCredential;
-import io.quorummq.config.Home;
-import io.quorummq.config.Installation;
+import io.quorummq.config.ClusterInitializer;
+import io.quorummq.config.InitialCredentialProvider;
+import io.quorummq.config.InstallationDirectory;
+import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.NodeOption;
-import io.quorummq.config.Ports;
-import io.quorummq.config.ShellWord;
+import io.quorummq.config.PortSettings;
+import io.quorummq.config.ShellQuoter;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.replication.identity.ClusterConfiguration;
-import io.quorummq.replication.identity.Pause;
+import io.quorummq.replication.identity.RetrySleeper;
 import io.quorummq.replication.peer.NodeAddress;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -50,7 +50,7 @@ import picocli.CommandLine.Spec;
         addMethodSubcommands = false,
         description = "Inspect, verify and change the nodes of a running cluster from any of its instances.",
         mixinStandardHelpOptions = true,
-        versionProvider = Version.class)
+        versionProvider = VersionProvider.class)
 public final class ClusterCommand implements Runnable {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(15);
     /**
@@ -63,7 +63,7 @@ public final class ClusterCommand implements Runnable {
     private final ClusterConnector connector;
     private final InstantSource clock;
     private final SecureRandom random;
-    private final Pause pause;
+    private final RetrySleeper pause;
     private final LongSupplier nanoTime;
 
     @Spec
@@ -76,7 +76,11 @@ public final class ClusterCommand implements Runnable {
      * @param nanoTime a monotonic clock in nanoseconds
      */
     public ClusterCommand(
-            ClusterConnector connector, InstantSource clock, SecureRandom random, Pause pause, LongSupplier nanoTime) {
+            ClusterConnector connector,
+            InstantSource clock,
+            SecureRandom random,
+            RetrySleeper pause,
+            LongSupplier nanoTime) {
         this.connector = connector;
         this.clock = clock;
         this.random = random;
@@ -98,13 +102,13 @@ public final class ClusterCommand implements Runnable {
                     + " with code 1 if there is no leader.")
     int status(@Mixin HomeOption home, @Option(names = "--json", description = "Print JSON") boolean isJson) {
         try (var session = connector.open(home.home())) {
-            var status = ask(session, ClusterRequest.of(ClusterRequest.STATUS), ANSWER_MAX, ClusterStatus::parse);
+            var status = send(session, ClusterRequest.of(ClusterRequest.STATUS), ANSWER_MAX, ClusterStatus::parse);
             if (isJson) {
                 print(status.bytes());
             } else {
-                ClusterText.print(status, out());
+                ClusterReportPrinter.print(status, out());
             }
-            return status.isLed() ? 0 : Errors.FAILED;
+            return status.hasLeader() ? 0 : CliErrorHandler.FAILED;
         }
     }
 
@@ -117,7 +121,7 @@ public final class ClusterCommand implements Runnable {
             @Mixin HomeOption home,
             @Parameters(paramLabel = "ID=HOST[:PORT]", description = "ID and peer endpoint of the new node")
                     String text,
-            @Mixin BundleOptions bundle) {
+            @Mixin NewInstanceOptions bundle) {
         var node = NodeOption.of("cluster add", text, PORT_USUAL);
         try (var session = connector.open(home.home())) {
             if (session.cluster().nodes().containsKey(node.label())) {
@@ -125,10 +129,10 @@ public final class ClusterCommand implements Runnable {
                         + session.cluster().address(node.label()) + ": use 'quorummq cluster replace " + node.label()
                         + "' to replace it");
             }
-            make(home.home(), node, bundle);
+            createInstance(home.home(), node, bundle);
             var admitted = admit(home.home(), session, ClusterRequest.ADD, node);
             out().println("Admitted " + admitted.node() + " as member " + admitted.member());
-            tellHowToStart(admitted.node(), bundle);
+            printStartInstructions(admitted.node(), bundle);
         }
     }
 
@@ -146,7 +150,7 @@ public final class ClusterCommand implements Runnable {
                             description = "Peer endpoint of the new node, if it differs from the old one")
                     @Nullable
                     String address,
-            @Mixin BundleOptions bundle,
+            @Mixin NewInstanceOptions bundle,
             @Option(
                             names = "--timeout",
                             paramLabel = "SECONDS",
@@ -158,16 +162,16 @@ public final class ClusterCommand implements Runnable {
             var node = new NodeOption(
                     label,
                     address == null
-                            ? known(session.cluster(), label)
+                            ? configuredEndpoint(session.cluster(), label)
                             : NodeOption.address(
                                     "--node",
                                     address,
-                                    known(session.cluster(), label).port()));
-            make(home.home(), node, bundle);
+                                    configuredEndpoint(session.cluster(), label).port()));
+            createInstance(home.home(), node, bundle);
             var admitted = admit(home.home(), session, ClusterRequest.REPLACE, node);
             out().println("Admitted " + label + " as member " + admitted.member());
-            tellHowToStart(label, bundle);
-            var wait = new CatchUp(session.client(), pause, nanoTime, out());
+            printStartInstructions(label, bundle);
+            var wait = new CatchUpWaiter(session.client(), pause, nanoTime, out());
             if (wait.await(admitted, Duration.ofSeconds(seconds))) {
                 return 0;
             }
@@ -175,7 +179,7 @@ public final class ClusterCommand implements Runnable {
                     .getErr()
                     .println("quorummq: " + label + " has not caught up within " + seconds
                             + " s; the replacement continues in the background: see 'quorummq cluster status'");
-            return Errors.FAILED;
+            return CliErrorHandler.FAILED;
         }
     }
 
@@ -187,7 +191,7 @@ public final class ClusterCommand implements Runnable {
             @Mixin HomeOption home,
             @Parameters(paramLabel = "ID", description = "ID of the node to remove") String label) {
         try (var session = connector.open(home.home())) {
-            ask(
+            send(
                     session,
                     ClusterRequest.of(ClusterRequest.REMOVE).with(ClusterRequest.NODE, label),
                     CHANGE_MAX,
@@ -208,10 +212,11 @@ public final class ClusterCommand implements Runnable {
             @Mixin HomeOption home, @Parameters(paramLabel = "ID", description = "ID of the new leader") String label) {
         try (var session = connector.open(home.home())) {
             var request = ClusterRequest.of(ClusterRequest.TRANSFER).with(ClusterRequest.NODE, label);
-            var trouble = ask(session, request, CHANGE_MAX, Transferred::parse).trouble();
+            var trouble = send(session, request, CHANGE_MAX, LeadershipTransferResponse::parse)
+                    .trouble();
             if (!trouble.isEmpty()) {
                 spec.commandLine().getErr().println("quorummq: " + trouble);
-                return Errors.FAILED;
+                return CliErrorHandler.FAILED;
             }
             out().println(label + " leads");
             return 0;
@@ -233,7 +238,7 @@ public final class ClusterCommand implements Runnable {
                             description = "Timeout in seconds (default: 600)")
                     long seconds) {
         try (var session = connector.open(home.home())) {
-            var report = ask(
+            var report = send(
                     session,
                     ClusterRequest.of(ClusterRequest.VERIFY),
                     Duration.ofSeconds(seconds),
@@ -241,9 +246,9 @@ public final class ClusterCommand implements Runnable {
             if (isJson) {
                 print(report.bytes());
             } else {
-                ClusterText.print(report, out());
+                ClusterReportPrinter.print(report, out());
             }
-            return report.isAgreed() ? 0 : Errors.FAILED;
+            return report.isAgreed() ? 0 : CliErrorHandler.FAILED;
         }
     }
 
@@ -265,18 +270,18 @@ public final class ClusterCommand implements Runnable {
         try (var session = connector.open(home.home())) {
             var renewal = new CertificateRenewal(authority, session.cluster());
             if (directory != null) {
-                renewal.into(directory, out());
+                renewal.writeTo(directory, out());
                 return 0;
             }
-            return renewal.overTheNetwork(
+            return renewal.renewOnline(
                             session.client(), out(), spec.commandLine().getErr())
                     ? 0
-                    : Errors.FAILED;
+                    : CliErrorHandler.FAILED;
         }
     }
 
     /** The options for creating the instance directory of a joining node. */
-    static final class BundleOptions {
+    static final class NewInstanceOptions {
         @Option(
                 names = "--directory",
                 paramLabel = "DIR",
@@ -291,9 +296,12 @@ public final class ClusterCommand implements Runnable {
         private int portOffset;
     }
 
-    private void make(Home home, NodeOption node, BundleOptions bundle) {
+    private void createInstance(InstanceDirectory home, NodeOption node, NewInstanceOptions bundle) {
         if (bundle.directory != null) {
-            new ClusterMaker(Installation.ofThisProcess(), new FirstCredential(Map.of(), random), clock)
+            new ClusterInitializer(
+                            InstallationDirectory.ofThisProcess(),
+                            new InitialCredentialProvider(Map.of(), random),
+                            clock)
                     .createJoining(home, node, bundle.directory.toAbsolutePath().normalize(), bundle.portOffset);
         }
     }
@@ -302,11 +310,11 @@ public final class ClusterCommand implements Runnable {
      * Admits the node and records its endpoint in the instance's cluster configuration, so that later commands can
      * reach it.
      */
-    private static Admitted admit(Home home, Session session, String command, NodeOption node) {
+    private static AdmissionResponse admit(InstanceDirectory home, Session session, String command, NodeOption node) {
         var request = ClusterRequest.of(command)
                 .with(ClusterRequest.NODE, node.label())
                 .with(ClusterRequest.ADDRESS, node.address().toString());
-        var admitted = ask(session, request, CHANGE_MAX, Admitted::parse);
+        var admitted = send(session, request, CHANGE_MAX, AdmissionResponse::parse);
         var cluster = session.cluster();
         if (!node.address().equals(cluster.nodes().get(node.label()))) {
             cluster.with(node.label(), node.address()).write(home.cluster());
@@ -314,19 +322,19 @@ public final class ClusterCommand implements Runnable {
         return admitted;
     }
 
-    private void tellHowToStart(String label, BundleOptions bundle) {
+    private void printStartInstructions(String label, NewInstanceOptions bundle) {
         if (bundle.directory != null) {
             out().println("Start the node on its machine with");
-            var home = Home.at(bundle.directory);
-            out().println("  " + ShellWord.of(home.launcher()) + " run"
-                    + Ports.movedBy(bundle.portOffset).optionsFor(home));
+            var home = InstanceDirectory.at(bundle.directory);
+            out().println("  " + ShellQuoter.of(home.launcher()) + " run"
+                    + PortSettings.withOffset(bundle.portOffset).optionsFor(home));
         } else {
             out().println("Node " + label + " joins the cluster when it is started without data.");
         }
         out().flush();
     }
 
-    private static NodeAddress known(ClusterConfiguration cluster, String label) {
+    private static NodeAddress configuredEndpoint(ClusterConfiguration cluster, String label) {
         try {
             return cluster.address(label);
         } catch (IllegalArgumentException e) {
@@ -334,7 +342,7 @@ public final class ClusterCommand implements Runnable {
         }
     }
 
-    private static <T> T ask(Session session, ClusterRequest request, Duration limit, Function<byte[], T> reader) {
+    private static <T> T send(Session session, ClusterRequest request, Duration limit, Function<byte[], T> reader) {
         return session.client().call(request, limit, reader);
     }
 

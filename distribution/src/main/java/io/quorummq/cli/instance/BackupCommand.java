@@ -2,8 +2,8 @@
 package io.quorummq.cli.instance;
 
 import io.quorummq.cli.option.HomeOption;
-import io.quorummq.cli.option.Version;
-import io.quorummq.cluster.BackupMade;
+import io.quorummq.cli.option.VersionProvider;
+import io.quorummq.cluster.BackupResponse;
 import io.quorummq.cluster.ClusterConnector;
 import io.quorummq.cluster.ClusterRequest;
 import java.nio.file.Path;
@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "backup",
         mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
+        versionProvider = VersionProvider.class,
         description = "Write a backup of the running cluster to a directory on the machine of this"
                 + " instance's node. The backup contains everything acknowledged before it started;"
                 + " clients can keep working.")
@@ -46,7 +46,7 @@ public final class BackupCommand implements Runnable {
         var target = directory.toAbsolutePath().normalize();
         try (var session = connector.open(home.home())) {
             var request = ClusterRequest.of(ClusterRequest.BACKUP).with(ClusterRequest.DIRECTORY, target.toString());
-            var made = session.client().callOwn(request, BACKUP_MAX, BackupMade::parse);
+            var made = session.client().callLocalNode(request, BACKUP_MAX, BackupResponse::parse);
             spec.commandLine()
                     .getOut()
                     .println("Backed up shard " + made.shard() + " to " + target + ", up to entry " + made.index()

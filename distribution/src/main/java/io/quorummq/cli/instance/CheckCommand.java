@@ -3,13 +3,13 @@ package io.quorummq.cli.instance;
 
 import io.quorummq.cli.option.HomeOption;
 import io.quorummq.cli.option.PortOptions;
-import io.quorummq.cli.option.Version;
-import io.quorummq.cli.output.Errors;
-import io.quorummq.config.Home;
-import io.quorummq.config.Overrides;
+import io.quorummq.cli.option.VersionProvider;
+import io.quorummq.cli.output.CliErrorHandler;
+import io.quorummq.config.ConfigOverrides;
+import io.quorummq.config.InstanceDirectory;
 import io.quorummq.core.ConfigurationException;
-import io.quorummq.core.artemis.configuration.Finding;
-import io.quorummq.node.HomeCheck;
+import io.quorummq.core.artemis.configuration.ConfigFinding;
+import io.quorummq.node.InstanceValidator;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
         description = "Validate the configuration as 'run' does and report every error with its line number, without"
                 + " starting the node.",
         mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
+        versionProvider = VersionProvider.class,
         footerHeading = "%n",
         footer = "An Apache Artemis instance directory can also be checked. No files are modified.")
 public final class CheckCommand implements Callable<Integer> {
@@ -58,28 +58,28 @@ public final class CheckCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        var home = directory == null ? new HomeOption().home() : Home.at(directory);
-        var refused = overridden(home);
-        var check = new HomeCheck(home);
+        var home = directory == null ? new HomeOption().home() : InstanceDirectory.at(directory);
+        var refused = applyOverrides(home);
+        var check = new InstanceValidator(home);
         var findings = new LinkedHashSet<>(check.report());
-        refused.map(Finding::mistake).ifPresent(findings::add);
+        refused.map(ConfigFinding::mistake).ifPresent(findings::add);
         var out = spec.commandLine().getOut();
         findings.forEach(out::println);
-        var count = findings.stream().filter(Finding::isMistake).count();
+        var count = findings.stream().filter(ConfigFinding::isMistake).count();
         out.println(
                 count == 0
                         ? "No errors: " + home.directory()
-                                + (check.isHome()
+                                + (check.isQuorumMqInstance()
                                         ? " can be started"
                                         : " can be migrated with 'quorummq create --from'")
                         : count + (count == 1 ? " error" : " errors") + " in " + home.directory());
-        return count == 0 ? 0 : Errors.USAGE;
+        return count == 0 ? 0 : CliErrorHandler.USAGE;
     }
 
     /** Applies the command-line overrides and returns an error message if they are invalid for this instance. */
-    private Optional<String> overridden(Home home) {
+    private Optional<String> applyOverrides(InstanceDirectory home) {
         try {
-            new Overrides(portOptions.ports(), System.getenv(), properties)
+            new ConfigOverrides(portOptions.ports(), System.getenv(), properties)
                     .systemProperties(home)
                     .forEach(System::setProperty);
             return Optional.empty();

@@ -2,8 +2,8 @@
 package io.quorummq.cli.instance;
 
 import io.quorummq.cli.option.HomeOption;
-import io.quorummq.cli.option.Version;
-import io.quorummq.config.Installation;
+import io.quorummq.cli.option.VersionProvider;
+import io.quorummq.config.InstallationDirectory;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "class-archive",
         mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
+        versionProvider = VersionProvider.class,
         description = "Build the class-data archive, which halves startup time, and print its path.")
 public final class ClassArchiveCommand implements Callable<Integer> {
     @Mixin
@@ -28,8 +28,8 @@ public final class ClassArchiveCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        return new ClassArchive(Installation.ofThisProcess(), home.home())
-                .maker(isClientAlone)
+        return new ClassArchiveBuilder(InstallationDirectory.ofThisProcess(), home.home())
+                .launcherProcess(isClientAlone)
                 .inheritIO()
                 .start()
                 .waitFor();

@@ -2,14 +2,14 @@
 package io.quorummq.cli.instance;
 
 import io.quorummq.cli.option.PortOptions;
-import io.quorummq.cli.option.Version;
+import io.quorummq.cli.option.VersionProvider;
 import io.quorummq.config.ArtemisInstance;
-import io.quorummq.config.ClusterMaker;
+import io.quorummq.config.ClusterInitializer;
 import io.quorummq.config.ClusterPlan;
-import io.quorummq.config.FirstCredential;
-import io.quorummq.config.Home;
-import io.quorummq.config.Installation;
-import io.quorummq.config.ShellWord;
+import io.quorummq.config.InitialCredentialProvider;
+import io.quorummq.config.InstallationDirectory;
+import io.quorummq.config.InstanceDirectory;
+import io.quorummq.config.ShellQuoter;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
         description = "Create an instance directory (bin/ etc/ data/ log/ lib/) with a configuration and a"
                 + " credential. With --nodes or --node, create one below DIR for each node of a cluster.",
         mixinStandardHelpOptions = true,
-        versionProvider = Version.class)
+        versionProvider = VersionProvider.class)
 public final class CreateCommand implements Runnable {
     private final InstantSource clock;
     private final SecureRandom random;
@@ -93,30 +93,31 @@ public final class CreateCommand implements Runnable {
                     spec.commandLine(), "--nodes (one machine) and --node (separate machines) are mutually exclusive");
         }
         var instance = Optional.ofNullable(from).map(ArtemisInstance::new);
-        var maker = new ClusterMaker(Installation.ofThisProcess(), new FirstCredential(System.getenv(), random), clock);
+        var maker = new ClusterInitializer(
+                InstallationDirectory.ofThisProcess(), new InitialCredentialProvider(System.getenv(), random), clock);
         var place = directory.toAbsolutePath().normalize();
         var out = spec.commandLine().getOut();
         var plan = plan();
         var isOne = nodes == null && machines.isEmpty();
-        var homes = isOne ? List.of(maker.createOne(place, plan)) : maker.create(place, plan);
+        var homes = isOne ? List.of(maker.createSingleNode(place, plan)) : maker.create(place, plan);
         instance.ifPresent(old -> homes.forEach(old::copyTo));
         var planned = List.copyOf(plan.nodes().values());
         var options = IntStream.range(0, homes.size())
                 .mapToObj(i -> planned.get(i).ports().optionsFor(homes.get(i)))
                 .toList();
         if (isOne) {
-            tell(out, homes.get(0), options.get(0));
+            printSummary(out, homes.get(0), options.get(0));
         } else {
-            tell(out, homes, options);
+            printSummary(out, homes, options);
         }
-        instance.ifPresent(old -> new MigrationReport(Home.at(old.directory()), homes.get(0))
+        instance.ifPresent(old -> new MigrationReport(InstanceDirectory.at(old.directory()), homes.get(0))
                 .print(spec.commandLine().getErr()));
         if (homes.size() % 2 == 0) {
-            warnOfEven(homes.size());
+            warnAboutEvenNodeCount(homes.size());
         }
     }
 
-    private void warnOfEven(int count) {
+    private void warnAboutEvenNodeCount(int count) {
         spec.commandLine()
                 .getErr()
                 .println("warning: a cluster of " + count + " nodes needs " + (count / 2 + 1)
@@ -128,38 +129,38 @@ public final class CreateCommand implements Runnable {
     private ClusterPlan plan() {
         var ports = portOptions.ports();
         if (nodes == null && machines.isEmpty()) {
-            return ClusterPlan.ofOne(ports, isTls);
+            return ClusterPlan.singleNode(ports, isTls);
         }
         return nodes == null
                 ? ClusterPlan.onMachines(machines, ports, isTls)
                 : ClusterPlan.onThisMachine(nodes, ports, isTls);
     }
 
-    private static void tell(PrintWriter out, Home home, String options) {
+    private static void printSummary(PrintWriter out, InstanceDirectory home, String options) {
         out.println("Created " + home.directory());
         out.println("  configuration  " + home.brokerXml());
         out.println("  credential     " + home.credentials());
-        tellOfKey(out, home);
+        printCaKeyLocation(out, home);
         out.println("Start it with");
-        out.println("  " + ShellWord.of(home.launcher()) + " run" + options);
+        out.println("  " + ShellQuoter.of(home.launcher()) + " run" + options);
     }
 
-    private void tell(PrintWriter out, List<Home> homes, List<String> options) {
+    private void printSummary(PrintWriter out, List<InstanceDirectory> homes, List<String> options) {
         for (var home : homes) {
             out.println("Created " + home.directory());
         }
         out.println("  credential     " + homes.get(0).credentials() + ", identical on all nodes");
-        tellOfKey(out, homes.get(0));
+        printCaKeyLocation(out, homes.get(0));
         out.println(
                 machines.isEmpty()
                         ? "Start all nodes with"
                         : "Copy each directory to its machine, then start all nodes with");
         for (var i = 0; i < homes.size(); i++) {
-            out.println("  " + ShellWord.of(homes.get(i).launcher()) + " run" + options.get(i));
+            out.println("  " + ShellQuoter.of(homes.get(i).launcher()) + " run" + options.get(i));
         }
     }
 
-    private static void tellOfKey(PrintWriter out, Home home) {
+    private static void printCaKeyLocation(PrintWriter out, InstanceDirectory home) {
         var key = home.tls().resolve("ca.key");
         if (Files.exists(key)) {
             out.println("  authority      " + key + ", needed to add nodes: keep it safe");

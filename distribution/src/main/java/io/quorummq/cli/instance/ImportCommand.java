@@ -2,9 +2,9 @@
 package io.quorummq.cli.instance;
 
 import io.quorummq.cli.option.HomeOption;
-import io.quorummq.cli.option.Version;
-import io.quorummq.config.NewCluster;
-import io.quorummq.config.ShellWord;
+import io.quorummq.cli.option.VersionProvider;
+import io.quorummq.config.LocalClusterInstances;
+import io.quorummq.config.ShellQuoter;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.file.FileFailure;
 import io.quorummq.node.restore.BrokerImport;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "import",
         mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
+        versionProvider = VersionProvider.class,
         description = "Import the queues and messages of a stopped Artemis 2.x broker into a new cluster. Create the"
                 + " cluster with 'create', run the import, then start it. The old broker's files are not"
                 + " modified.")
@@ -48,13 +48,13 @@ public final class ImportCommand implements Runnable {
     public void run() {
         var out = spec.commandLine().getOut();
         try (var old = BrokerImport.of(directory.toAbsolutePath().normalize())) {
-            var cluster = NewCluster.at(home.home());
-            old.requirePossible(cluster.homes());
+            var cluster = LocalClusterInstances.at(home.home());
+            old.checkPreconditions(cluster.homes());
             out.println("Reading " + (old.bytes() >> 20) + " MB in " + directory);
             out.flush();
-            var text = new ImportText(old.survey(clock), old.notTaken());
+            var text = new ImportSummaryPrinter(old.survey(clock), old.skippedData());
             text.print(out);
-            old.into(cluster.homes(), next -> {
+            old.importInto(cluster.homes(), next -> {
                 out.println("Copying " + (old.bytes() >> 20) + " MB into " + next.directory());
                 out.flush();
             });
@@ -64,7 +64,7 @@ public final class ImportCommand implements Runnable {
                 out.println("Run the same import for " + String.join(", ", cluster.elsewhere())
                         + " before starting any node. Then start all nodes with");
             }
-            cluster.homes().forEach(made -> out.println("  " + ShellWord.of(made.launcher()) + " run"));
+            cluster.homes().forEach(made -> out.println("  " + ShellQuoter.of(made.launcher()) + " run"));
         } catch (IOException e) {
             throw new ConfigurationException("cannot import " + directory + ": " + FileFailure.text(e), e);
         }

@@ -2,11 +2,11 @@
 package io.quorummq.cli.instance;
 
 import io.quorummq.config.ArtemisInstance;
-import io.quorummq.config.Home;
-import io.quorummq.config.ShellWord;
-import io.quorummq.core.artemis.configuration.Finding;
+import io.quorummq.config.InstanceDirectory;
+import io.quorummq.config.ShellQuoter;
+import io.quorummq.core.artemis.configuration.ConfigFinding;
 import io.quorummq.core.file.FileFailure;
-import io.quorummq.node.HomeCheck;
+import io.quorummq.node.InstanceValidator;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URL;
@@ -19,36 +19,36 @@ import java.util.List;
  * Prints the findings of {@code check} for a migrated Artemis instance, plus any additional findings for the new
  * instance.
  */
-record MigrationReport(Home old, Home created) {
+record MigrationReport(InstanceDirectory old, InstanceDirectory created) {
     void print(PrintWriter out) {
         var findings = findings();
         findings.forEach(out::println);
-        if (findings.stream().anyMatch(Finding::isMistake)) {
+        if (findings.stream().anyMatch(ConfigFinding::isMistake)) {
             out.println("Fix the errors in the new instance before you start it, and verify the result with"
-                    + " 'quorummq check " + ShellWord.of(created.directory()) + "'");
+                    + " 'quorummq check " + ShellQuoter.of(created.directory()) + "'");
         }
     }
 
     /**
      * Collects the findings with a class loader for the instance's plugins, which are not on this process's class path.
      */
-    private List<Finding> findings() {
+    private List<ConfigFinding> findings() {
         var thread = Thread.currentThread();
         var previous = thread.getContextClassLoader();
         try (var plugins = new URLClassLoader(jars(), previous)) {
             thread.setContextClassLoader(plugins);
             return compare();
         } catch (IOException e) {
-            return List.of(Finding.warning("the configuration was not checked: " + FileFailure.text(e)));
+            return List.of(ConfigFinding.warning("the configuration was not checked: " + FileFailure.text(e)));
         } finally {
             thread.setContextClassLoader(previous);
         }
     }
 
-    private List<Finding> compare() {
-        var findings = new ArrayList<>(new HomeCheck(old).report());
+    private List<ConfigFinding> compare() {
+        var findings = new ArrayList<>(new InstanceValidator(old).report());
         var known = findings.stream().map(finding -> relative(finding, old)).toList();
-        new HomeCheck(created)
+        new InstanceValidator(created)
                 .report().stream()
                         .filter(finding -> !known.contains(relative(finding, created)))
                         .forEach(findings::add);
@@ -56,7 +56,7 @@ record MigrationReport(Home old, Home created) {
         return findings;
     }
 
-    private static String relative(Finding finding, Home home) {
+    private static String relative(ConfigFinding finding, InstanceDirectory home) {
         return finding.text().replace(home.directory().toString(), "");
     }
 

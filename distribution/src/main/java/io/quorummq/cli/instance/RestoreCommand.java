@@ -2,9 +2,9 @@
 package io.quorummq.cli.instance;
 
 import io.quorummq.cli.option.HomeOption;
-import io.quorummq.cli.option.Version;
+import io.quorummq.cli.option.VersionProvider;
 import io.quorummq.core.ConfigurationException;
-import io.quorummq.node.restore.Restoration;
+import io.quorummq.node.restore.InstanceRestorer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
@@ -17,7 +17,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "restore",
         mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
+        versionProvider = VersionProvider.class,
         description = "Restore a backup into a new instance. Create the instances with 'create', restore the same"
                 + " backup into each, then start them.")
 public final class RestoreCommand implements Runnable {
@@ -37,7 +37,8 @@ public final class RestoreCommand implements Runnable {
             throw new ConfigurationException("no instance directory at " + target.directory()
                     + ": create one with 'quorummq create' and specify it with --home");
         }
-        var note = Restoration.of(target).from(directory.toAbsolutePath().normalize());
+        var note = InstanceRestorer.of(target)
+                .restoreBackup(directory.toAbsolutePath().normalize());
         var out = spec.commandLine().getOut();
         out.println("Restored the backup taken at " + note.taken() + " into " + target.directory());
         out.println("Restore the same backup into every other node of this cluster before starting any of them.");

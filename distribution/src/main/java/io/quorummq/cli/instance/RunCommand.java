@@ -1,18 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.instance;
 
-import io.quorummq.cli.logging.Logging;
+import io.quorummq.cli.logging.LoggingSetup;
 import io.quorummq.cli.option.HomeOption;
 import io.quorummq.cli.option.PortOptions;
-import io.quorummq.cli.option.Version;
-import io.quorummq.config.FirstCredential;
-import io.quorummq.config.Home;
-import io.quorummq.config.HomeMaker;
-import io.quorummq.config.Installation;
-import io.quorummq.config.Overrides;
+import io.quorummq.cli.option.VersionProvider;
+import io.quorummq.config.ConfigOverrides;
+import io.quorummq.config.InitialCredentialProvider;
+import io.quorummq.config.InstallationDirectory;
+import io.quorummq.config.InstanceDirectory;
+import io.quorummq.config.InstanceDirectoryInitializer;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.node.Node;
-import io.quorummq.process.Progress;
+import io.quorummq.process.ProgressReporter;
 import java.io.PrintWriter;
 import java.security.SecureRandom;
 import java.time.InstantSource;
@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
         name = "run",
         description = "Run one node in the foreground; SIGTERM or Ctrl-C stops it cleanly.",
         mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
+        versionProvider = VersionProvider.class,
         footerHeading = "%n",
         footer = {
             "Missing files are created: the configuration in etc/, a credential (from" + " QUORUMMQ_SECRET_ID and",
@@ -74,19 +74,20 @@ public final class RunCommand implements Runnable {
         var begun = System.nanoTime();
         var directory = home.home();
         var out = spec.commandLine().getOut();
-        tell(out, "starting in " + directory.directory());
-        var stop = new CleanStop(out);
-        stop.arm();
-        var progress = Progress.every(Progress.PERIOD, () -> state(begun), line -> tell(out, line));
-        Banner banner;
+        printLine(out, "starting in " + directory.directory());
+        var stop = new GracefulShutdown(out);
+        stop.install();
+        var progress =
+                ProgressReporter.every(ProgressReporter.PERIOD, () -> state(begun), line -> printLine(out, line));
+        StartupBanner banner;
         try {
-            var node = started(directory);
+            var node = startNode(directory);
             stop.started(node);
-            banner = new Banner(node, directory, clock, random);
+            banner = new StartupBanner(node, directory, clock, random);
             banner.print(out, firstCredential);
             out.flush();
             if (!node.isReady()) {
-                tell(out, "waiting for other nodes to elect a leader");
+                printLine(out, "waiting for other nodes to elect a leader");
             }
             while (!node.isReady()) {
                 if (stop.await(LOOK_MILLIS)) {
@@ -94,27 +95,28 @@ public final class RunCommand implements Runnable {
                 }
             }
         } catch (RuntimeException | Error e) {
-            stop.disarm();
+            stop.uninstall();
             throw e;
         } finally {
             progress.close();
         }
-        tell(out, "listening at " + banner.addresses());
-        tell(
+        printLine(out, "listening at " + banner.addresses());
+        printLine(
                 out,
                 "ready in " + millisSince(begun) + " ms (process "
                         + ProcessHandle.current().pid() + ")");
-        new ClassArchive(Installation.ofThisProcess(), directory).makeLater();
+        new ClassArchiveBuilder(InstallationDirectory.ofThisProcess(), directory).buildInBackground();
         stop.await(Long.MAX_VALUE);
     }
 
-    private Node started(Home directory) {
-        var maker = new HomeMaker(Installation.ofThisProcess(), new FirstCredential(System.getenv(), random));
-        maker.complete(directory);
-        new Overrides(portOptions.ports(), System.getenv(), properties)
+    private Node startNode(InstanceDirectory directory) {
+        var maker = new InstanceDirectoryInitializer(
+                InstallationDirectory.ofThisProcess(), new InitialCredentialProvider(System.getenv(), random));
+        maker.createMissingFiles(directory);
+        new ConfigOverrides(portOptions.ports(), System.getenv(), properties)
                 .systemProperties(directory)
                 .forEach(System::setProperty);
-        Logging.of(directory);
+        LoggingSetup.configure(directory);
         firstCredential = maker.addFirstCredential(directory).orElse(null);
         var made = Node.standalone(directory, clock, random);
         node = made;
@@ -132,7 +134,7 @@ public final class RunCommand implements Runnable {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
     }
 
-    private static void tell(PrintWriter out, String line) {
+    private static void printLine(PrintWriter out, String line) {
         out.println(line);
         out.flush();
     }

@@ -9,7 +9,7 @@ import org.apache.logging.log4j.core.filter.AbstractFilter;
 /** Suppresses the warning that Artemis logs for every request that the memory alarm rejects. The alarm logs its own state. */
 final class MemoryAlarmFilter extends AbstractFilter {
     static void addTo(Configuration configuration) {
-        Logging.addFilter(configuration, "org.apache.activemq.artemis", new MemoryAlarmFilter());
+        LoggingSetup.addFilter(configuration, "org.apache.activemq.artemis", new MemoryAlarmFilter());
     }
 
     @Override

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.option;
 
-import io.quorummq.config.Home;
+import io.quorummq.config.InstanceDirectory;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -17,12 +17,12 @@ public final class HomeOption {
             description = "Instance directory of the node (default: $QUORUMMQ_HOME, otherwise ./quorummq-data)")
     private @Nullable Path directory;
 
-    public Home home() {
+    public InstanceDirectory home() {
         if (directory != null) {
-            return Home.at(directory);
+            return InstanceDirectory.at(directory);
         }
         var fromEnvironment = System.getenv("QUORUMMQ_HOME");
-        return Home.at(
+        return InstanceDirectory.at(
                 fromEnvironment == null || fromEnvironment.isBlank()
                         ? Path.of("quorummq-data")
                         : Path.of(fromEnvironment));

@@ -2,7 +2,7 @@
 package io.quorummq.cli.option;
 
 import io.quorummq.config.Port;
-import io.quorummq.config.Ports;
+import io.quorummq.config.PortSettings;
 import java.util.EnumMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -41,14 +41,14 @@ public final class PortOptions {
     private @Nullable Integer raft;
 
     /** Returns the port settings. Fails if a port number is invalid. */
-    public Ports ports() {
+    public PortSettings ports() {
         var named = new EnumMap<Port, Integer>(Port.class);
         put(named, Port.CMQ, cmq);
         put(named, Port.CORE, core);
         put(named, Port.AMQP, amqp);
         put(named, Port.ADMIN, admin);
         put(named, Port.RAFT, raft);
-        return new Ports(offset, named);
+        return new PortSettings(offset, named);
     }
 
     private static void put(Map<Port, Integer> ports, Port port, @Nullable Integer number) {

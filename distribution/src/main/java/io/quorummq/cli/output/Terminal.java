@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.output;
 
-import io.quorummq.replication.identity.Pause;
+import io.quorummq.replication.identity.RetrySleeper;
 import java.time.Duration;
 import java.util.HexFormat;
 
@@ -10,14 +10,14 @@ import java.util.HexFormat;
  *
  * @param isPresent whether the output goes to an interactive terminal rather than to a pipe or a file
  */
-public record Terminal(boolean isPresent, Pause pause) {
+public record Terminal(boolean isPresent, RetrySleeper pause) {
     public static final String CLEAR_SCREEN = "\033[H\033[2J";
     public static final String CLEAR_LINE = "\r\033[K";
 
     // The launcher selects the console implementation that is null when there is no terminal.
     @SuppressWarnings("SystemConsoleNull")
     public static Terminal ofThisProcess() {
-        return new Terminal(System.console() != null, Pause.real());
+        return new Terminal(System.console() != null, RetrySleeper.real());
     }
 
     /**
@@ -42,7 +42,7 @@ public record Terminal(boolean isPresent, Pause pause) {
 
     public void await(Duration time) {
         try {
-            pause.of(time);
+            pause.sleep(time);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted", e);

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.queue;
 
-import io.quorummq.cli.option.Positive;
-import io.quorummq.cli.output.JsonOut;
+import io.quorummq.cli.option.PositiveIntConverter;
+import io.quorummq.cli.output.JsonPrinter;
 import io.quorummq.cmqclient.CmqClient;
-import io.quorummq.cmqclient.Row;
+import io.quorummq.cmqclient.ResponseRow;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +32,7 @@ final class BrowseOptions {
     @Option(
             names = "--limit",
             paramLabel = "N",
-            converter = Positive.class,
+            converter = PositiveIntConverter.class,
             description = "Maximum number of messages to show (default: 20)")
     private int limit = 20;
 
@@ -46,12 +46,14 @@ final class BrowseOptions {
     private boolean isJson;
 
     void print(CmqClient client, String queue, CommandLine command) throws IOException {
-        var messages = new ArrayList<Row>();
+        var messages = new ArrayList<ResponseRow>();
         var hasMore = read(client, queue, messages);
         if (isJson) {
-            JsonOut.print(command.getOut(), messages.stream().map(Row::members).toList());
+            JsonPrinter.print(
+                    command.getOut(),
+                    messages.stream().map(ResponseRow::members).toList());
         } else {
-            messages.forEach(message -> MessageText.print(command.getOut(), message));
+            messages.forEach(message -> MessagePrinter.print(command.getOut(), message));
         }
         var next = offset + messages.size();
         if (hasMore) {
@@ -67,7 +69,7 @@ final class BrowseOptions {
     }
 
     /** Fetches the messages page by page and returns whether there may be more. */
-    private boolean read(CmqClient client, String queue, List<Row> messages) {
+    private boolean read(CmqClient client, String queue, List<ResponseRow> messages) {
         var parameters = selection.of(queue);
         parameters.put("state", isDelayed ? "delayed" : "visible");
         parameters.put("bodyLength", Integer.toString(bodyLength));
@@ -75,7 +77,7 @@ final class BrowseOptions {
         while (true) {
             parameters.put("offset", Integer.toString(offset + messages.size()));
             parameters.put("limit", Integer.toString(Math.min(pageMax, limit - messages.size())));
-            var page = client.answer("BrowseMessages", parameters);
+            var page = client.callAndWait("BrowseMessages", parameters);
             var hasGrown = messages.addAll(page.rows("msgList"));
             if (!hasGrown || !page.is("more") || messages.size() >= limit || offset + messages.size() > OFFSET_MAX) {
                 return page.is("more");

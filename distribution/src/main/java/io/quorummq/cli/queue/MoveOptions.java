@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.queue;
 
-import io.quorummq.cli.client.CmqCommands;
-import io.quorummq.cli.option.Positive;
-import io.quorummq.cli.output.Consent;
-import io.quorummq.cli.output.JsonOut;
+import io.quorummq.cli.client.CmqCommandSupport;
+import io.quorummq.cli.option.PositiveIntConverter;
+import io.quorummq.cli.output.ConfirmationPrompt;
+import io.quorummq.cli.output.JsonPrinter;
 import io.quorummq.cli.output.Terminal;
-import io.quorummq.cmqclient.Row;
+import io.quorummq.cmqclient.ResponseRow;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -20,13 +20,17 @@ final class MoveOptions {
     @Mixin
     private SelectionOptions selection = new SelectionOptions();
 
-    @Option(names = "--max", paramLabel = "N", converter = Positive.class, description = "Maximum number of messages")
+    @Option(
+            names = "--max",
+            paramLabel = "N",
+            converter = PositiveIntConverter.class,
+            description = "Maximum number of messages")
     private int max;
 
     @Option(
             names = "--rate",
             paramLabel = "N",
-            converter = Positive.class,
+            converter = PositiveIntConverter.class,
             description = "Messages per second, up to 100000 (default: 1000)")
     private int rate;
 
@@ -41,7 +45,7 @@ final class MoveOptions {
      *
      * @param target the target queue; null to redrive each dead letter to its source queue
      */
-    int move(CmqCommands commands, CommandSpec spec, String queue, @Nullable String target) {
+    int move(CmqCommandSupport commands, CommandSpec spec, String queue, @Nullable String target) {
         var parameters = selection.of(queue);
         if (target != null) {
             parameters.put("targetQueue", target);
@@ -49,9 +53,9 @@ final class MoveOptions {
         return run(commands, spec, "MoveMessages", parameters);
     }
 
-    int purge(CmqCommands commands, CommandSpec spec, String queue, Consent consent) {
+    int purge(CmqCommandSupport commands, CommandSpec spec, String queue, ConfirmationPrompt consent) {
         var isAll = selection.isAll() && max == 0;
-        if (!consent.to("delete " + (isAll ? "all" : "the selected") + " messages of " + Terminal.printable(queue)
+        if (!consent.confirm("delete " + (isAll ? "all" : "the selected") + " messages of " + Terminal.printable(queue)
                         + "?")
                 .orElse(true)) {
             throw new IllegalStateException("nothing was deleted");
@@ -60,16 +64,16 @@ final class MoveOptions {
             return run(commands, spec, "DiscardMessages", selection.of(queue));
         }
         return commands.run(spec, (client, out) -> {
-            var purged = client.answer("PurgeQueue", Map.of("queueName", queue));
+            var purged = client.callAndWait("PurgeQueue", Map.of("queueName", queue));
             if (isJson) {
-                JsonOut.print(out, purged.members());
+                JsonPrinter.print(out, purged.members());
             } else {
                 out.println(purged.number("msgCount") + " deleted");
             }
         });
     }
 
-    private int run(CmqCommands commands, CommandSpec spec, String action, Map<String, String> parameters) {
+    private int run(CmqCommandSupport commands, CommandSpec spec, String action, Map<String, String> parameters) {
         if (max > 0) {
             parameters.put("maxMessages", Integer.toString(max));
         }
@@ -77,7 +81,7 @@ final class MoveOptions {
             parameters.put("rate", Integer.toString(rate));
         }
         return commands.run(spec, (client, out) -> {
-            var begun = client.answer(action, parameters);
+            var begun = client.callAndWait(action, parameters);
             var move = isDetached
                     ? begun
                     : new MoveProgress(
@@ -86,18 +90,18 @@ final class MoveOptions {
                                     spec.commandLine().getErr())
                             .awaitEnd(begun);
             if (isJson) {
-                JsonOut.print(out, move.members());
+                JsonPrinter.print(out, move.members());
             } else {
                 out.println(isDetached ? move.text("moveId") : MoveProgress.counts(move));
             }
             out.flush();
             if (!isDetached) {
-                requireWhole(move);
+                requireComplete(move);
             }
         });
     }
 
-    private void requireWhole(Row move) {
+    private void requireComplete(ResponseRow move) {
         var name = "move " + move.text("moveId");
         var missing = Math.min(selection.ids().size(), max == 0 ? Integer.MAX_VALUE : max) - move.number("moved");
         if (move.text("state").equals("cancelled")) {

@@ -3,9 +3,9 @@ package io.quorummq.cli.queue;
 
 import io.quorummq.cli.output.Terminal;
 import io.quorummq.cmqclient.CmqClient;
-import io.quorummq.cmqclient.CmqRefusal;
-import io.quorummq.cmqclient.Listing;
-import io.quorummq.cmqclient.Row;
+import io.quorummq.cmqclient.CmqErrorResponseException;
+import io.quorummq.cmqclient.PagedListAction;
+import io.quorummq.cmqclient.ResponseRow;
 import io.quorummq.core.thread.FutureFailure;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -23,18 +23,18 @@ record MoveProgress(CmqClient client, Terminal terminal, PrintWriter err) {
     private static final int LOOKS_PER_LOGGED_LINE = 10;
     private static final int UNANSWERED_LOOKS_MAX = 20;
 
-    static String counts(Row move) {
+    static String counts(ResponseRow move) {
         return move.number("moved") + (move.text("kind").equals("discard") ? " deleted, " : " moved, ")
                 + move.number("skipped") + " stayed";
     }
 
     /** Waits for the move to end and returns its final state. Throws if the outcome cannot be determined. */
-    Row awaitEnd(Row begun) {
+    ResponseRow awaitEnd(ResponseRow begun) {
         var move = begun;
         try {
             for (var look = -QUICK_LOOKS; move.text("state").equals("running"); look++) {
                 if (look >= 0) {
-                    tell(move, look);
+                    printProgress(move, look);
                 }
                 terminal.await(look < 0 ? PAUSE_FIRST : PAUSE);
                 move = next(move);
@@ -46,7 +46,7 @@ record MoveProgress(CmqClient client, Terminal terminal, PrintWriter err) {
         }
     }
 
-    private void tell(Row move, int look) {
+    private void printProgress(ResponseRow move, int look) {
         if (look == 0) {
             err.println(
                     "the move continues after Ctrl-C; to stop it, run: quorummq queue cancel " + move.text("moveId"));
@@ -63,18 +63,18 @@ record MoveProgress(CmqClient client, Terminal terminal, PrintWriter err) {
      * Fetches the current state of the move. A move that was ended by a leader change is not restarted, because that
      * would include messages that arrived since and reset the count for --max.
      */
-    private Row next(Row last) {
+    private ResponseRow next(ResponseRow last) {
         var id = last.text("moveId");
         for (var look = 1; ; look++) {
             try {
-                return Listing.MOVES.all(client, Map.of("moveId", id)).stream()
+                return PagedListAction.MOVES.all(client, Map.of("moveId", id)).stream()
                         .findFirst()
                         .orElseThrow(() -> new IllegalStateException(
                                 "move " + id + " was interrupted by a leader change after at least " + counts(last)
                                         + "; no message was lost or duplicated: repeat the command to process"
                                         + " the remaining messages"));
             } catch (CompletionException e) {
-                if (look == UNANSWERED_LOOKS_MAX || !CmqRefusal.isTransient(e)) {
+                if (look == UNANSWERED_LOOKS_MAX || !CmqErrorResponseException.isTransient(e)) {
                     throw new IllegalStateException(
                             "cannot get the status of move " + id + "; last known progress: " + counts(last) + " ("
                                     + FutureFailure.cause(e).getMessage()

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.queue;
 
-import io.quorummq.cli.client.AttributeText;
-import io.quorummq.cli.client.CmqCommands;
+import io.quorummq.cli.client.AttributePrinter;
+import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.client.ListOptions;
-import io.quorummq.cli.option.NotBlank;
+import io.quorummq.cli.option.NonBlankConverter;
 import io.quorummq.cli.option.PointInTime;
-import io.quorummq.cli.output.Consent;
-import io.quorummq.cli.output.JsonOut;
-import io.quorummq.cli.output.Report;
+import io.quorummq.cli.output.ConfirmationPrompt;
+import io.quorummq.cli.output.JsonPrinter;
+import io.quorummq.cli.output.ListingReport;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,20 +35,20 @@ public final class QueueCommand implements Runnable {
                     + " deadLetterPolicy; the value none removes an attribute";
 
     @Mixin
-    private CmqCommands commands;
+    private CmqCommandSupport commands;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // Injected by picocli before any command runs.
     private CommandSpec spec;
 
-    private final Consent consent;
+    private final ConfirmationPrompt consent;
 
     /** Creates the command with the options that all its subcommands share. */
-    public QueueCommand(CmqCommands commands) {
-        this(commands, Consent.ofTerminal());
+    public QueueCommand(CmqCommandSupport commands) {
+        this(commands, ConfirmationPrompt.ofTerminal());
     }
 
-    public QueueCommand(CmqCommands commands, Consent consent) {
+    public QueueCommand(CmqCommandSupport commands, ConfirmationPrompt consent) {
         this.commands = commands;
         this.consent = consent;
     }
@@ -80,7 +80,8 @@ public final class QueueCommand implements Runnable {
                                     + " oldest, consumers or deadLettered")
                     String sort,
             @Mixin ListOptions list) {
-        return list.print(commands, spec, Report.QUEUES, Map.of("searchWord", word == null ? "" : word, "sort", sort));
+        return list.print(
+                commands, spec, ListingReport.QUEUES, Map.of("searchWord", word == null ? "" : word, "sort", sort));
     }
 
     @Command(
@@ -91,13 +92,13 @@ public final class QueueCommand implements Runnable {
             @Parameters(paramLabel = "QUEUE", description = "Queue name") String queue,
             @Option(names = "--json", description = "Print a JSON object") boolean json) {
         return commands.run(spec, (client, out) -> {
-            var description = new NamedQueue(client, queue).describe();
+            var description = new NamedQueueClient(client, queue).describe();
             if (json) {
-                JsonOut.print(out, description.members());
+                JsonPrinter.print(out, description.members());
             } else {
                 var members = new LinkedHashMap<>(description.members());
                 members.remove("unlimited");
-                AttributeText.print(out, members, description::isUnlimited);
+                AttributePrinter.print(out, members, description::isUnlimited);
                 description
                         .nextDelayed()
                         .ifPresent(due -> out.println("next delayed message " + commands.until(due) + ", at " + due));
@@ -110,7 +111,7 @@ public final class QueueCommand implements Runnable {
             @Parameters(index = "0", paramLabel = "QUEUE", description = "Queue name") String queue,
             @Parameters(index = "1..*", arity = "0..*", paramLabel = "NAME=VALUE", description = ATTRIBUTES) @Nullable
                     List<String> attributes) {
-        var known = QueueAttributeNames.parse(
+        var known = QueueAttributeParser.parse(
                 spec.subcommands().getOrDefault("create", spec.commandLine()),
                 attributes == null ? List.of() : attributes);
         return commands.run(
@@ -133,13 +134,13 @@ public final class QueueCommand implements Runnable {
                             description =
                                     "Do not ask for confirmation if the new attributes would expire existing messages")
                     boolean yes) {
-        var changes = QueueAttributeNames.parseChanges(
+        var changes = QueueAttributeParser.parseChanges(
                 spec.subcommands().getOrDefault("set", spec.commandLine()),
                 attributes == null ? List.of() : attributes,
                 noLimits);
         return commands.run(spec, (client, out) -> {
             if (!yes) {
-                new AgeCheck(consent)
+                new RetentionChangeCheck(consent)
                         .check(client, queue, changes, spec.commandLine().getErr());
             }
             client.setQueueAttributes(queue, changes).join();
@@ -148,7 +149,7 @@ public final class QueueCommand implements Runnable {
 
     @Command(name = "delete", mixinStandardHelpOptions = true, description = "Delete a queue and its messages.")
     int delete(@Parameters(paramLabel = "QUEUE", description = "Queue name") String queue) {
-        return commands.run(spec, (client, out) -> new NamedQueue(client, queue).delete());
+        return commands.run(spec, (client, out) -> new NamedQueueClient(client, queue).delete());
     }
 
     @Command(
@@ -167,12 +168,12 @@ public final class QueueCommand implements Runnable {
                                     + " without rewinding")
                     boolean isDry) {
         var at = commands.time(spec.subcommands().getOrDefault("rewind", spec.commandLine()), "--to", time);
-        return commands.run(spec, (client, out) -> RewindText.print(out, client, queue, at, isDry));
+        return commands.run(spec, (client, out) -> RewindRunner.print(out, client, queue, at, isDry));
     }
 
     @Command(name = "clear", mixinStandardHelpOptions = true, description = "Delete a queue's messages.")
     int clear(@Parameters(paramLabel = "QUEUE", description = "Queue name") String queue) {
-        return commands.run(spec, (client, out) -> new NamedQueue(client, queue).clear());
+        return commands.run(spec, (client, out) -> new NamedQueueClient(client, queue).clear());
     }
 
     @Command(
@@ -192,7 +193,7 @@ public final class QueueCommand implements Runnable {
     int consumers(
             @Parameters(index = "0", paramLabel = "QUEUE", description = "Queue name") String queue,
             @Mixin ListOptions list) {
-        return list.print(commands, spec, Report.CONSUMERS, Map.of("queueName", queue));
+        return list.print(commands, spec, ListingReport.CONSUMERS, Map.of("queueName", queue));
     }
 
     @Command(
@@ -207,7 +208,7 @@ public final class QueueCommand implements Runnable {
                     @Nullable
                     String word,
             @Mixin ListOptions list) {
-        return list.search(commands, spec, Report.DEAD_LETTERS, word);
+        return list.search(commands, spec, ListingReport.DEAD_LETTERS, word);
     }
 
     @Command(
@@ -216,7 +217,11 @@ public final class QueueCommand implements Runnable {
             description = "Move visible messages to another queue, each exactly once.")
     int move(
             @Parameters(index = "0", paramLabel = "QUEUE", description = "Source queue") String queue,
-            @Parameters(index = "1", paramLabel = "TARGET", converter = NotBlank.class, description = "Target queue")
+            @Parameters(
+                            index = "1",
+                            paramLabel = "TARGET",
+                            converter = NonBlankConverter.class,
+                            description = "Target queue")
                     String target,
             @Mixin MoveOptions options) {
         return options.move(commands, spec, queue, target);
@@ -253,7 +258,7 @@ public final class QueueCommand implements Runnable {
                     @Nullable
                     String word,
             @Mixin ListOptions list) {
-        return list.search(commands, spec, Report.MOVES, word);
+        return list.search(commands, spec, ListingReport.MOVES, word);
     }
 
     @Command(
@@ -262,7 +267,7 @@ public final class QueueCommand implements Runnable {
             description = "Cancel a move. Messages that were already moved are not moved back.")
     int cancel(@Parameters(paramLabel = "MOVE", description = "ID of the move, as listed by 'queue moves'") String id) {
         return commands.run(spec, (client, out) -> {
-            var move = client.answer("CancelMove", Map.of("moveId", id));
+            var move = client.callAndWait("CancelMove", Map.of("moveId", id));
             out.println(move.text("state") + ": " + MoveProgress.counts(move));
         });
     }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.queue;
 
-import io.quorummq.cli.client.CmqCommands;
-import io.quorummq.cli.output.JsonOut;
+import io.quorummq.cli.client.CmqCommandSupport;
+import io.quorummq.cli.output.JsonPrinter;
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.ReceivedMessage;
 import java.io.IOException;
@@ -36,7 +36,7 @@ public final class ReceiveCommand implements Callable<Integer> {
     private static final int MESSAGES_MAX = 1_000_000;
 
     @Mixin
-    private CmqCommands commands;
+    private CmqCommandSupport commands;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // Injected by picocli before the command runs.
@@ -68,14 +68,14 @@ public final class ReceiveCommand implements Callable<Integer> {
     private boolean json;
 
     /** Creates the command with the options shared by all commands that call the CMQ API. */
-    public ReceiveCommand(CmqCommands commands) {
+    public ReceiveCommand(CmqCommandSupport commands) {
         this.commands = commands;
     }
 
     @Override
     public Integer call() {
-        within("--max", max, 1, MESSAGES_MAX);
-        within("--wait", waitSeconds, 0, WAIT_SECONDS_MAX);
+        requireInRange("--max", max, 1, MESSAGES_MAX);
+        requireInRange("--wait", waitSeconds, 0, WAIT_SECONDS_MAX);
         return commands.run(spec, this::receive);
     }
 
@@ -97,14 +97,14 @@ public final class ReceiveCommand implements Callable<Integer> {
                         "failed to write to standard output; the last messages received were not deleted");
             }
             if (delete) {
-                deleted(client, messages);
+                deleteMessages(client, messages);
             }
             left -= messages.size();
             wait = Duration.ZERO;
         }
     }
 
-    private void deleted(CmqClient client, List<ReceivedMessage> messages) throws IOException {
+    private void deleteMessages(CmqClient client, List<ReceivedMessage> messages) throws IOException {
         var failures = client.batchDeleteMessage(
                         queue,
                         messages.stream().map(ReceivedMessage::receiptHandle).toList())
@@ -137,10 +137,10 @@ public final class ReceiveCommand implements Callable<Integer> {
             members.put("deadLetterSourceQueue", message.deadLetterSource());
             members.put("deadLetterReason", message.deadLetterReason());
         }
-        JsonOut.print(out, members);
+        JsonPrinter.print(out, members);
     }
 
-    private void within(String option, int value, int least, int most) {
+    private void requireInRange(String option, int value, int least, int most) {
         if (value < least || value > most) {
             throw new ParameterException(
                     spec.commandLine(), option + "=" + value + ", allowed: " + least + " to " + most);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.queue;
 
-import io.quorummq.cli.option.NotBlank;
+import io.quorummq.cli.option.NonBlankConverter;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -16,28 +16,28 @@ final class SelectionOptions {
     @Option(
             names = "--id",
             paramLabel = "MSG_ID",
-            converter = NotBlank.class,
+            converter = NonBlankConverter.class,
             description = "Select the message with this ID; repeatable up to 100 times")
     private @Nullable Set<String> ids;
 
     @Option(
             names = "--source",
             paramLabel = "QUEUE",
-            converter = NotBlank.class,
+            converter = NonBlankConverter.class,
             description = "Select only dead letters from this queue")
     private String source = "";
 
     @Option(
             names = "--reason",
             paramLabel = "TEXT",
-            converter = NotBlank.class,
+            converter = NonBlankConverter.class,
             description = "Select only dead letters with this reason, as printed by 'queue dead-letters'")
     private String reason = "";
 
     @Option(
             names = "--selector",
             paramLabel = "SELECTOR",
-            converter = NotBlank.class,
+            converter = NonBlankConverter.class,
             description = "Select only messages that match this JMS selector, for example: region = 'north'")
     private String selector = "";
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.queue;
 
-import io.quorummq.cli.client.CmqCommands;
-import io.quorummq.cli.option.PipedBody;
+import io.quorummq.cli.client.CmqCommandSupport;
+import io.quorummq.cli.option.StdinBodyReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -20,10 +20,10 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = "Send a message to a queue of a running node and print its ID.")
 public final class SendCommand implements Callable<Integer> {
-    private final PipedBody piped;
+    private final StdinBodyReader piped;
 
     @Mixin
-    private CmqCommands commands;
+    private CmqCommandSupport commands;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // Injected by picocli before the command runs.
@@ -36,9 +36,9 @@ public final class SendCommand implements Callable<Integer> {
             index = "1",
             arity = "0..1",
             paramLabel = "BODY",
-            defaultValue = PipedBody.NAME,
+            defaultValue = StdinBodyReader.NAME,
             description = "Message body; - or omitted: read it from standard input, without its trailing newline")
-    private String body = PipedBody.NAME;
+    private String body = StdinBodyReader.NAME;
 
     @Option(
             names = "--delay",
@@ -51,17 +51,17 @@ public final class SendCommand implements Callable<Integer> {
     private boolean exact;
 
     /** Creates the command, which reads the body from the input if none is given as an argument. */
-    public SendCommand(CmqCommands commands, InputStream input) {
+    public SendCommand(CmqCommandSupport commands, InputStream input) {
         this.commands = commands;
-        this.piped = new PipedBody(input);
+        this.piped = new StdinBodyReader(input);
     }
 
     @Override
     public Integer call() throws IOException {
-        var text = PipedBody.NAME.equals(body) ? piped.read(spec, exact) : body;
+        var text = StdinBodyReader.NAME.equals(body) ? piped.read(spec, exact) : body;
         return commands.run(
                 spec,
                 (client, out) ->
-                        out.println(new NamedQueue(client, queue).send(text, Duration.ofSeconds(delaySeconds))));
+                        out.println(new NamedQueueClient(client, queue).send(text, Duration.ofSeconds(delaySeconds))));
     }
 }

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.queue;
 
-import io.quorummq.cli.client.CmqCommands;
+import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.option.PointInTime;
-import io.quorummq.cli.output.JsonOut;
+import io.quorummq.cli.output.JsonPrinter;
 import io.quorummq.cmqclient.CmqClient;
-import io.quorummq.core.OneLine;
+import io.quorummq.core.LineSanitizer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Instant;
@@ -37,7 +37,7 @@ public final class TraceCommand implements Callable<Integer> {
     private static final int LINE_MAX = 1000;
 
     @Mixin
-    private CmqCommands commands;
+    private CmqCommandSupport commands;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -65,13 +65,13 @@ public final class TraceCommand implements Callable<Integer> {
     private boolean json;
 
     /** Creates the command, which calls the node selected by the given options. */
-    public TraceCommand(CmqCommands commands) {
+    public TraceCommand(CmqCommandSupport commands) {
         this.commands = commands;
     }
 
     @Override
     public Integer call() {
-        var query = new HashMap<>(named());
+        var query = new HashMap<>(nameParameter());
         query.putAll(Map.of(
                 "msgId", id, "startTime", seconds("--from", from), "endTime", seconds("--to", to), "limit", "1000"));
         return commands.run(spec, (client, out) -> {
@@ -88,11 +88,11 @@ public final class TraceCommand implements Callable<Integer> {
                 cursor = page.text("nextCursor");
                 query.put("cursor", cursor);
             } while (!cursor.isEmpty() && !out.checkError());
-            explain(client, events, dropped);
+            printNotes(client, events, dropped);
         });
     }
 
-    private Map<String, String> named() {
+    private Map<String, String> nameParameter() {
         return Map.of(isTopic ? "topicName" : "queueName", name);
     }
 
@@ -105,7 +105,7 @@ public final class TraceCommand implements Callable<Integer> {
 
     private void print(PrintWriter out, Map<String, Object> event) throws IOException {
         if (json) {
-            JsonOut.print(out, event);
+            JsonPrinter.print(out, event);
             return;
         }
         var time = Instant.ofEpochMilli(Long.parseLong(String.valueOf(event.get("timeMillis"))));
@@ -113,16 +113,16 @@ public final class TraceCommand implements Callable<Integer> {
                 .map(member -> String.valueOf(event.get(member)))
                 .filter(text -> !text.isEmpty())
                 .collect(Collectors.joining("  "));
-        out.printf("%s  %-13s  %s%n", TIME.format(time), event.get("stage"), OneLine.of(rest, LINE_MAX));
+        out.printf("%s  %-13s  %s%n", TIME.format(time), event.get("stage"), LineSanitizer.of(rest, LINE_MAX));
     }
 
-    private void explain(CmqClient client, long events, long dropped) {
+    private void printNotes(CmqClient client, long events, long dropped) {
         var err = spec.commandLine().getErr();
         if (dropped > 0) {
             err.println(dropped + " events in this time range could not be recorded, so the trace may be incomplete");
         }
         if (events == 0) {
-            var attributes = client.call(isTopic ? "GetTopicAttributes" : "GetQueueAttributes", named())
+            var attributes = client.call(isTopic ? "GetTopicAttributes" : "GetQueueAttributes", nameParameter())
                     .join();
             err.println(
                     attributes.number("trace") == 1

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.topic;
 
-import io.quorummq.cli.client.CmqCommands;
-import io.quorummq.cli.option.PipedBody;
+import io.quorummq.cli.client.CmqCommandSupport;
+import io.quorummq.cli.option.StdinBodyReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.HashMap;
@@ -24,10 +24,10 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = "Publish messages atomically to a topic of a running node and print their IDs.")
 public final class PublishCommand implements Callable<Integer> {
-    private final PipedBody piped;
+    private final StdinBodyReader piped;
 
     @Mixin
-    private CmqCommands commands;
+    private CmqCommandSupport commands;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // Injected by picocli before the command runs.
@@ -42,7 +42,7 @@ public final class PublishCommand implements Callable<Integer> {
             paramLabel = "BODY",
             description = "Message bodies, up to 16; - or omitted: read one from standard input, without its"
                     + " trailing newline")
-    private List<String> bodies = List.of(PipedBody.NAME);
+    private List<String> bodies = List.of(StdinBodyReader.NAME);
 
     @Option(
             names = "--tag",
@@ -62,9 +62,9 @@ public final class PublishCommand implements Callable<Integer> {
     private boolean exact;
 
     /** Creates the command, which reads a body from the input if none is given as an argument. */
-    public PublishCommand(CmqCommands commands, InputStream input) {
+    public PublishCommand(CmqCommandSupport commands, InputStream input) {
         this.commands = commands;
-        this.piped = new PipedBody(input);
+        this.piped = new StdinBodyReader(input);
     }
 
     @Override
@@ -79,7 +79,7 @@ public final class PublishCommand implements Callable<Integer> {
         }
         for (var i = 0; i < bodies.size(); i++) {
             var body = bodies.get(i);
-            parameters.put("msgBody." + (i + 1), PipedBody.NAME.equals(body) ? piped.read(spec, exact) : body);
+            parameters.put("msgBody." + (i + 1), StdinBodyReader.NAME.equals(body) ? piped.read(spec, exact) : body);
         }
         return commands.run(
                 spec,

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.topic;
 
-import io.quorummq.cli.client.AttributeText;
-import io.quorummq.cli.client.AttributeWords;
-import io.quorummq.cli.client.CmqCommands;
-import io.quorummq.cli.output.JsonOut;
-import io.quorummq.cmqclient.Listing;
-import io.quorummq.cmqclient.Row;
+import io.quorummq.cli.client.AttributeParser;
+import io.quorummq.cli.client.AttributePrinter;
+import io.quorummq.cli.client.CmqCommandSupport;
+import io.quorummq.cli.output.JsonPrinter;
+import io.quorummq.cmqclient.PagedListAction;
+import io.quorummq.cmqclient.ResponseRow;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,8 +35,8 @@ public final class SubscriptionCommand implements Runnable {
     private static final List<String> LISTS = List.of("filterTag", "bindingKey");
     private static final List<String> OF_ENDPOINTS =
             List.of("notifyStrategy", "notifyContentFormat", "deadLetterQueueName", "signatureKey", "ordered");
-    private static final AttributeWords NEW = new AttributeWords("a subscription", OF_ENDPOINTS, LISTS);
-    private static final AttributeWords CHANGED = new AttributeWords(
+    private static final AttributeParser NEW = new AttributeParser("a subscription", OF_ENDPOINTS, LISTS);
+    private static final AttributeParser CHANGED = new AttributeParser(
             "a subscription",
             Stream.concat(Stream.of("endpoint"), OF_ENDPOINTS.stream()).toList(),
             LISTS);
@@ -48,14 +48,14 @@ public final class SubscriptionCommand implements Runnable {
                     + " previous one)";
 
     @Mixin
-    private CmqCommands commands;
+    private CmqCommandSupport commands;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // Injected by picocli before any command runs.
     private CommandSpec spec;
 
     /** Creates the command with the options that all its subcommands share. */
-    public SubscriptionCommand(CmqCommands commands) {
+    public SubscriptionCommand(CmqCommandSupport commands) {
         this.commands = commands;
     }
 
@@ -80,13 +80,13 @@ public final class SubscriptionCommand implements Runnable {
                     String word,
             @Option(names = "--json", description = "Print a JSON array") boolean json) {
         return commands.run(spec, (client, out) -> {
-            var subscriptions = Listing.SUBSCRIPTIONS
+            var subscriptions = PagedListAction.SUBSCRIPTIONS
                     .all(client, Map.of("topicName", topic, "searchWord", word == null ? "" : word))
                     .stream()
-                    .map(Row::members)
+                    .map(ResponseRow::members)
                     .toList();
             if (json) {
-                JsonOut.print(out, subscriptions);
+                JsonPrinter.print(out, subscriptions);
             } else {
                 subscriptions.forEach(subscription ->
                         out.printf("%-20s %s%n", subscription.get("subscriptionName"), subscription.get("endpoint")));
@@ -104,15 +104,16 @@ public final class SubscriptionCommand implements Runnable {
                     String subscription,
             @Option(names = "--json", description = "Print a JSON object") boolean json) {
         return commands.run(spec, (client, out) -> {
-            var members = new LinkedHashMap<>(client.call("GetSubscriptionAttributes", named(topic, subscription))
-                    .join()
-                    .members());
+            var members =
+                    new LinkedHashMap<>(client.call("GetSubscriptionAttributes", nameParameters(topic, subscription))
+                            .join()
+                            .members());
             if (json) {
-                JsonOut.print(out, members);
+                JsonPrinter.print(out, members);
             } else {
                 // CMQ returns the tags under two names, so drop one of them.
                 members.remove("filterTags");
-                AttributeText.print(out, members, name -> false);
+                AttributePrinter.print(out, members, name -> false);
             }
         });
     }
@@ -132,7 +133,7 @@ public final class SubscriptionCommand implements Runnable {
                     String endpoint,
             @Parameters(index = "3..*", arity = "0..*", paramLabel = "NAME=VALUE", description = ATTRIBUTES) @Nullable
                     List<String> attributes) {
-        var parameters = named(topic, subscription);
+        var parameters = nameParameters(topic, subscription);
         parameters.putAll(NEW.parse(
                 spec.subcommands().getOrDefault("create", spec.commandLine()),
                 attributes == null ? List.of() : attributes));
@@ -173,13 +174,13 @@ public final class SubscriptionCommand implements Runnable {
             throw new ParameterException(command, "--no-tags and filterTag are mutually exclusive");
         }
         return commands.run(spec, (client, out) -> {
-            var parameters = named(topic, subscription);
+            var parameters = nameParameters(topic, subscription);
             if (!changes.isEmpty()) {
                 parameters.putAll(changes);
                 client.call("SetSubscriptionAttributes", parameters).join();
             }
             if (noTags) {
-                client.call("ClearSubscriptionFilterTags", named(topic, subscription))
+                client.call("ClearSubscriptionFilterTags", nameParameters(topic, subscription))
                         .join();
             }
         });
@@ -195,11 +196,11 @@ public final class SubscriptionCommand implements Runnable {
                     String subscription) {
         return commands.run(
                 spec,
-                (client, out) ->
-                        client.call("Unsubscribe", named(topic, subscription)).join());
+                (client, out) -> client.call("Unsubscribe", nameParameters(topic, subscription))
+                        .join());
     }
 
-    private static Map<String, String> named(String topic, String subscription) {
+    private static Map<String, String> nameParameters(String topic, String subscription) {
         var parameters = new HashMap<String, String>();
         parameters.put("topicName", topic);
         parameters.put("subscriptionName", subscription);

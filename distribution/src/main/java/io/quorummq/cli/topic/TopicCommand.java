@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.topic;
 
-import io.quorummq.cli.client.AttributeText;
-import io.quorummq.cli.client.AttributeWords;
-import io.quorummq.cli.client.CmqCommands;
+import io.quorummq.cli.client.AttributeParser;
+import io.quorummq.cli.client.AttributePrinter;
+import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.client.ListOptions;
-import io.quorummq.cli.output.JsonOut;
-import io.quorummq.cli.output.Report;
+import io.quorummq.cli.output.JsonPrinter;
+import io.quorummq.cli.output.ListingReport;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,18 +26,18 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = "List, show, create, change and delete topics of a running node.")
 public final class TopicCommand implements Runnable {
-    private static final AttributeWords ATTRIBUTES =
-            new AttributeWords("a topic", List.of("maxMsgSize", "filterType", "trace"), List.of());
+    private static final AttributeParser ATTRIBUTES =
+            new AttributeParser("a topic", List.of("maxMsgSize", "filterType", "trace"), List.of());
 
     @Mixin
-    private CmqCommands commands;
+    private CmqCommandSupport commands;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // Injected by picocli before any command runs.
     private CommandSpec spec;
 
     /** Creates the command with the options that all its subcommands share. */
-    public TopicCommand(CmqCommands commands) {
+    public TopicCommand(CmqCommandSupport commands) {
         this.commands = commands;
     }
 
@@ -59,7 +59,7 @@ public final class TopicCommand implements Runnable {
                     @Nullable
                     String word,
             @Mixin ListOptions list) {
-        return list.search(commands, spec, Report.TOPICS, word);
+        return list.search(commands, spec, ListingReport.TOPICS, word);
     }
 
     @Command(
@@ -75,9 +75,9 @@ public final class TopicCommand implements Runnable {
                     .join()
                     .members();
             if (json) {
-                JsonOut.print(out, members);
+                JsonPrinter.print(out, members);
             } else {
-                AttributeText.print(out, members, name -> false);
+                AttributePrinter.print(out, members, name -> false);
             }
         });
     }

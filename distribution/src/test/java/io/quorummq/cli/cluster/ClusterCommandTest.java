@@ -4,27 +4,27 @@ package io.quorummq.cli.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorummq.cli.QuorumMq;
+import io.quorummq.cli.RootCommand;
 import io.quorummq.cli.admin.CredentialCommand;
-import io.quorummq.cluster.Admitted;
-import io.quorummq.cluster.ClusterDouble;
+import io.quorummq.cluster.AdmissionResponse;
 import io.quorummq.cluster.ClusterRequest;
 import io.quorummq.cluster.ClusterStatus;
 import io.quorummq.cluster.ClusterStatus.ReplicaStatus;
 import io.quorummq.cluster.ClusterStatus.ShardStatus;
 import io.quorummq.cluster.CredentialListing;
-import io.quorummq.cluster.Transferred;
+import io.quorummq.cluster.FakeCluster;
+import io.quorummq.cluster.LeadershipTransferResponse;
 import io.quorummq.cluster.VerifyReport;
 import io.quorummq.cluster.VerifyReport.ReplicaReport;
 import io.quorummq.cluster.VerifyReport.ShardReport;
-import io.quorummq.config.Home;
+import io.quorummq.config.InstanceDirectory;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialFile;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.identity.IdentityFiles;
 import io.quorummq.replication.identity.MemberIdentity;
 import io.quorummq.replication.peer.NodeAddress;
-import io.quorummq.replication.peer.PeerRefusal;
+import io.quorummq.replication.peer.PeerRejectedException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -56,19 +56,19 @@ final class ClusterCommandTest {
 
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
-    private final ClusterDouble nodes = new ClusterDouble();
+    private final FakeCluster nodes = new FakeCluster();
     private final AtomicLong nanos = new AtomicLong();
 
     @TempDir
     private Path directory = Path.of("");
 
-    private Home home = Home.at(directory);
+    private InstanceDirectory home = InstanceDirectory.at(directory);
 
     @BeforeEach
     void makeHome() throws IOException {
         System.setProperty(
                 "quorummq.app", Path.of("..").toAbsolutePath().normalize().toString());
-        home = Home.at(directory.resolve("n1"));
+        home = InstanceDirectory.at(directory.resolve("n1"));
         Files.createDirectories(home.etc());
         Files.createDirectories(home.data());
         var addresses = new LinkedHashMap<String, NodeAddress>();
@@ -169,7 +169,8 @@ final class ClusterCommandTest {
     void addAdmitsNodeAndCreatesItsInstanceDirectory() {
         nodes.at(
                 N1,
-                request -> new Admitted("n3", NEW, NodeAddress.of(request.argument(ClusterRequest.ADDRESS))).bytes());
+                request -> new AdmissionResponse("n3", NEW, NodeAddress.of(request.argument(ClusterRequest.ADDRESS)))
+                        .bytes());
         var bundle = directory.resolve("n3");
 
         int code = run("cluster", "add", "n3=127.0.0.1:7402", "--directory", bundle.toString(), "--port-offset", "2");
@@ -178,8 +179,11 @@ final class ClusterCommandTest {
         assertThat(nodes.requests())
                 .singleElement()
                 .isEqualTo(new ClusterRequest("add", Map.of("node", "n3", "address", "127.0.0.1:7402")));
-        assertThat(ClusterConfiguration.read(Home.at(bundle).cluster()).self()).isEqualTo("n3");
-        assertThat(Home.at(bundle).brokerXml()).hasContent(brokerXml("<!-- ${quorummq.cmq.port:8082} -->"));
+        assertThat(ClusterConfiguration.read(InstanceDirectory.at(bundle).cluster())
+                        .self())
+                .isEqualTo("n3");
+        assertThat(InstanceDirectory.at(bundle).brokerXml())
+                .hasContent(brokerXml("<!-- ${quorummq.cmq.port:8082} -->"));
         assertThat(ClusterConfiguration.read(home.cluster()).nodes()).containsKey("n3");
         assertThat(out.toString()).contains("Admitted n3 as member " + NEW, bundle + "/bin/quorummq run");
     }
@@ -194,7 +198,7 @@ final class ClusterCommandTest {
     @Test
     void rejectedAddLeavesClusterConfigurationUnchanged() {
         nodes.at(N1, request -> {
-            throw new PeerRefusal("another change of members is under way");
+            throw new PeerRejectedException("another change of members is under way");
         });
 
         assertThat(run("cluster", "add", "n3=127.0.0.1:7402")).isEqualTo(1);
@@ -261,7 +265,7 @@ final class ClusterCommandTest {
 
     @Test
     void transferToNodeThatCannotServeFailsWithoutRetry() {
-        nodes.at(N1, request -> new Transferred("n2 was elected and could not serve").bytes())
+        nodes.at(N1, request -> new LeadershipTransferResponse("n2 was elected and could not serve").bytes())
                 .at(new NodeAddress("127.0.0.1", 7401), request -> DONE);
 
         assertThat(run("cluster", "transfer", "n2")).isEqualTo(1);
@@ -297,7 +301,7 @@ final class ClusterCommandTest {
         nodes.at(N1, request -> switch (request.command()) {
             case ClusterRequest.CREDENTIAL_LIST ->
                 new CredentialListing(List.of(new Credential("AKIDcluster", "k"))).bytes();
-            case ClusterRequest.CREDENTIAL_ADD -> throw new PeerRefusal("credential jms exists already");
+            case ClusterRequest.CREDENTIAL_ADD -> throw new PeerRejectedException("credential jms exists already");
             default -> DONE;
         });
 
@@ -367,7 +371,7 @@ final class ClusterCommandTest {
 
     private static byte[] answer(ClusterRequest request, Deque<byte[]> statuses) {
         if (request.command().equals(ClusterRequest.REPLACE)) {
-            return new Admitted("n2", NEW, NodeAddress.of(request.argument(ClusterRequest.ADDRESS))).bytes();
+            return new AdmissionResponse("n2", NEW, NodeAddress.of(request.argument(ClusterRequest.ADDRESS))).bytes();
         }
         return statuses.size() > 1 ? statuses.removeFirst() : statuses.getFirst();
     }
@@ -397,7 +401,7 @@ final class ClusterCommandTest {
     }
 
     private int run(String[] arguments, Path at) {
-        var line = QuorumMq.commandLine(
+        var line = RootCommand.commandLine(
                         new ClusterCommand(
                                 nodes,
                                 InstantSource.system(),

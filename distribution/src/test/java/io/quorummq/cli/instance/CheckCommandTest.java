@@ -3,8 +3,8 @@ package io.quorummq.cli.instance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorummq.cli.QuorumMq;
-import io.quorummq.cli.output.Errors;
+import io.quorummq.cli.RootCommand;
+import io.quorummq.cli.output.CliErrorHandler;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -63,8 +63,8 @@ final class CheckCommandTest {
     }
 
     private int run(String... words) {
-        var line =
-                QuorumMq.commandLine(new CheckCommand(), new CreateCommand(InstantSource.system(), new SecureRandom()));
+        var line = RootCommand.commandLine(
+                new CheckCommand(), new CreateCommand(InstantSource.system(), new SecureRandom()));
         out.getBuffer().setLength(0);
         return line.setOut(new PrintWriter(out, true))
                 .setErr(new PrintWriter(out, true))
@@ -144,7 +144,7 @@ final class CheckCommandTest {
         Files.writeString(home.resolve("etc/artemis-users.properties"), "admin");
         var before = contents(home);
 
-        assertThat(run("check", home.toString())).isEqualTo(Errors.USAGE);
+        assertThat(run("check", home.toString())).isEqualTo(CliErrorHandler.USAGE);
 
         assertThat(out.toString().lines())
                 .satisfiesExactly(
@@ -162,7 +162,7 @@ final class CheckCommandTest {
         var place = directory.resolve("new");
 
         assertThat(run("create", place.toString(), "--from", directory.toString()))
-                .isEqualTo(Errors.USAGE);
+                .isEqualTo(CliErrorHandler.USAGE);
 
         assertThat(out.toString()).contains("--from " + directory, "etc/broker.xml");
         assertThat(place).doesNotExist();

@@ -109,12 +109,12 @@ public final class BenchCommand implements Callable<Integer> {
             }
             return load(targets, settings, seed);
         } catch (IllegalArgumentException | CredentialException | IOException e) {
-            throw new ParameterException(spec.commandLine(), Failures.text(e), e);
+            throw new ParameterException(spec.commandLine(), FailureFormatter.text(e), e);
         }
     }
 
-    private int load(List<Target> targets, BenchSettings settings, long seed) throws IOException {
-        var results = new ArrayList<Result>();
+    private int load(List<BenchTarget> targets, BenchSettings settings, long seed) throws IOException {
+        var results = new ArrayList<RoundResult>();
         var turns = new ArrayList<>(targets);
         var failed = false;
         for (int round = 1; round <= rounds && !failed; round++) {
@@ -123,9 +123,9 @@ public final class BenchCommand implements Callable<Integer> {
                     results.add(round(target, round, settings, seed));
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
-                    failed = told(target, e);
+                    failed = reportFailure(target, e);
                 } catch (Exception e) {
-                    failed = told(target, e);
+                    failed = reportFailure(target, e);
                 }
                 if (failed) {
                     break;
@@ -134,38 +134,38 @@ public final class BenchCommand implements Callable<Integer> {
             // Reverse the order each round, so that drift in the machine's performance favors no target.
             Collections.reverse(turns);
         }
-        var clean = !failed && results.stream().allMatch(Result::isClean);
+        var clean = !failed && results.stream().allMatch(RoundResult::isClean);
         print(results, clean);
         return clean ? 0 : FAILED;
     }
 
-    private Result round(Target target, int number, BenchSettings settings, long seed) throws Exception {
-        var measured =
-                new Load(settings, delays.delays(target, settings, seed), NanoClock.SYSTEM, clock, random.nextInt());
-        var workers = target.protocol() == Target.Protocol.CMQ
-                ? new CmqWorkers(target, measured, client -> outlet(client, target, settings), clock, random)
-                : new JmsWorkers(target, measured);
-        return new Round(target, number, measured, servers.probe(target), this::progress).run(workers);
+    private RoundResult round(BenchTarget target, int number, BenchSettings settings, long seed) throws Exception {
+        var measured = new RoundContext(
+                settings, delays.delays(target, settings, seed), NanoClock.SYSTEM, clock, random.nextInt());
+        var workers = target.protocol() == BenchTarget.Protocol.CMQ
+                ? new CmqWorkerFactory(target, measured, client -> outlet(client, target, settings), clock, random)
+                : new JmsWorkerFactory(target, measured);
+        return new BenchRound(target, number, measured, servers.probe(target), this::progress).run(workers);
     }
 
-    private CmqOutlet outlet(CmqClient client, Target target, BenchSettings settings) {
+    private CmqBenchDestination outlet(CmqClient client, BenchTarget target, BenchSettings settings) {
         var subscriptions = topics.subscriptions(target);
         return subscriptions.isPresent()
-                ? new CmqTopic(client, topics.topic(), subscriptions.getAsInt())
-                : new CmqQueues(client, settings);
+                ? new CmqTopicDestination(client, topics.topic(), subscriptions.getAsInt())
+                : new CmqQueueDestination(client, settings);
     }
 
-    private int idlePolls(List<Target> targets, int polls) throws IOException {
+    private int idlePolls(List<BenchTarget> targets, int polls) throws IOException {
         var target = targets.get(0);
         if (targets.size() > 1
-                || target.protocol() != Target.Protocol.CMQ
+                || target.protocol() != BenchTarget.Protocol.CMQ
                 || target.login().isEmpty()
                 || polls < 1) {
             throw new IllegalArgumentException(
                     "--idle-polls=" + polls + ", allowed: 1 or more, with a single CMQ endpoint and a credential");
         }
         try {
-            var outcome = new IdlePolls(
+            var outcome = new IdlePollBenchmark(
                             target,
                             polls,
                             load.queue() + "-idle",
@@ -181,12 +181,12 @@ public final class BenchCommand implements Callable<Integer> {
             }
             return outcome.isClean() ? 0 : FAILED;
         } catch (RuntimeException e) {
-            told(target, e);
+            reportFailure(target, e);
             return FAILED;
         }
     }
 
-    private void print(List<Result> results, boolean clean) throws IOException {
+    private void print(List<RoundResult> results, boolean clean) throws IOException {
         var out = spec.commandLine().getOut();
         if (json) {
             new JsonReport(out).print(results, clean);
@@ -195,12 +195,12 @@ public final class BenchCommand implements Callable<Integer> {
         }
         for (var result : results) {
             if (!result.isClean()) {
-                progress(target(result.target()) + ", round " + result.round() + ": " + unclean(result));
+                progress(target(result.target()) + ", round " + result.round() + ": " + describeFailures(result));
             }
         }
     }
 
-    private static String unclean(Result result) {
+    private static String describeFailures(RoundResult result) {
         var reasons = new ArrayList<String>();
         if (result.drained() && result.missing() > 0) {
             reasons.add(result.missing() + " of " + result.confirmed() + " confirmed messages were never received");
@@ -216,12 +216,12 @@ public final class BenchCommand implements Callable<Integer> {
         return String.join("; ", reasons);
     }
 
-    private boolean told(Target target, Throwable failure) {
-        progress(target(target) + ": " + Failures.text(failure));
+    private boolean reportFailure(BenchTarget target, Throwable failure) {
+        progress(target(target) + ": " + FailureFormatter.text(failure));
         return true;
     }
 
-    private static String target(Target target) {
+    private static String target(BenchTarget target) {
         return "target " + target.name() + " (" + target.uri() + ")";
     }
 

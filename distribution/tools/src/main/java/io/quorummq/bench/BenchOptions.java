@@ -24,7 +24,7 @@ final class BenchOptions {
             names = "--message-size",
             paramLabel = "BYTES",
             defaultValue = "1024",
-            description = "Message body size in bytes (default: 1024, minimum: " + Stamp.BYTES + ")")
+            description = "Message body size in bytes (default: 1024, minimum: " + BenchMessageStamp.BYTES + ")")
     private int messageBytes;
 
     @Option(

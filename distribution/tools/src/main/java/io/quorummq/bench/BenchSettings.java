@@ -46,18 +46,18 @@ record BenchSettings(
 
     BenchSettings {
         queues = List.copyOf(queues);
-        within("--producers", producers, 1, WORKERS_MAX);
-        within("--consumers", consumers, mode == Mode.FILL ? 0 : 1, WORKERS_MAX);
-        within("--message-size", messageBytes, Stamp.BYTES, MESSAGE_BYTES_MAX);
-        within("--outstanding", outstanding, 1, 1_000_000);
-        within("--batch", batch, 1, BATCH_MAX);
-        within("--ack-every", acknowledgeEvery, 1, 100_000);
-        within("--poll-wait", pollWait.toSeconds(), 0, POLL_WAIT_SECONDS_MAX);
-        within("--duration", duration.toSeconds(), 1, 7 * 24 * 3600);
-        within("--warm-up", warmUp.toSeconds(), 0, 3600);
-        within("--quiet", quiet.toSeconds(), 1, 3600);
+        checkRange("--producers", producers, 1, WORKERS_MAX);
+        checkRange("--consumers", consumers, mode == Mode.FILL ? 0 : 1, WORKERS_MAX);
+        checkRange("--message-size", messageBytes, BenchMessageStamp.BYTES, MESSAGE_BYTES_MAX);
+        checkRange("--outstanding", outstanding, 1, 1_000_000);
+        checkRange("--batch", batch, 1, BATCH_MAX);
+        checkRange("--ack-every", acknowledgeEvery, 1, 100_000);
+        checkRange("--poll-wait", pollWait.toSeconds(), 0, POLL_WAIT_SECONDS_MAX);
+        checkRange("--duration", duration.toSeconds(), 1, 7 * 24 * 3600);
+        checkRange("--warm-up", warmUp.toSeconds(), 0, 3600);
+        checkRange("--quiet", quiet.toSeconds(), 1, 3600);
         if (messages.isPresent()) {
-            within("--messages", messages.getAsLong(), 1, Integer.MAX_VALUE);
+            checkRange("--messages", messages.getAsLong(), 1, Integer.MAX_VALUE);
         }
         if (rate.isPresent() && !(rate.getAsDouble() > 0)) {
             throw new IllegalArgumentException("--rate=" + rate.getAsDouble() + ", allowed: more than 0");
@@ -90,7 +90,7 @@ record BenchSettings(
                 .toList();
     }
 
-    private static void within(String option, long value, long least, long most) {
+    private static void checkRange(String option, long value, long least, long most) {
         if (value < least || value > most) {
             throw new IllegalArgumentException(option + "=" + value + ", allowed: " + least + " to " + most);
         }

@@ -4,7 +4,7 @@ package io.quorummq.bench;
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.DeleteFailure;
 import io.quorummq.cmqclient.ReceivedMessage;
-import io.quorummq.core.thread.Unattended;
+import io.quorummq.core.thread.BackgroundTasks;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -13,13 +13,13 @@ import java.util.concurrent.CompletionStage;
  * An asynchronous CMQ consumer that receives and deletes messages, one request at a time. It has no thread of its own:
  * each response triggers the next request.
  */
-final class CmqConsumer implements Worker {
+final class CmqConsumer implements BenchWorker {
     private final CmqClient client;
-    private final Load load;
+    private final RoundContext load;
     private final String queue;
     private volatile boolean ended;
 
-    CmqConsumer(CmqClient client, Load load, int index) {
+    CmqConsumer(CmqClient client, RoundContext load, int index) {
         this.client = client;
         this.load = load;
         this.queue = load.settings().queueOf(index);
@@ -35,17 +35,17 @@ final class CmqConsumer implements Worker {
             ended = true;
             return;
         }
-        Unattended.whenDone(received().thenCompose(this::delete), (done, failure) -> {
+        BackgroundTasks.whenDone(receive().thenCompose(this::delete), (done, failure) -> {
             if (failure == null) {
                 receiveNext();
             } else {
-                load.meter().failed("consumer: " + Failures.text(failure));
+                load.meter().failed("consumer: " + FailureFormatter.text(failure));
                 ended = true;
             }
         });
     }
 
-    private CompletableFuture<List<ReceivedMessage>> received() {
+    private CompletableFuture<List<ReceivedMessage>> receive() {
         var settings = load.settings();
         return settings.batch() == 1
                 ? client.receiveMessage(queue, settings.pollWait())
@@ -54,7 +54,7 @@ final class CmqConsumer implements Worker {
     }
 
     private CompletionStage<?> delete(List<ReceivedMessage> messages) {
-        messages.forEach(message -> load.received(Stamp.of(message.body())));
+        messages.forEach(message -> load.received(BenchMessageStamp.of(message.body())));
         if (messages.isEmpty()) {
             return CompletableFuture.completedStage(messages);
         }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.bench;
 
-import io.quorummq.core.thread.Unattended;
+import io.quorummq.core.thread.BackgroundTasks;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
 final class CmqPacedProducer extends ThreadWorker {
     private static final long CONFIRM_SECONDS_MAX = 60;
 
-    private final CmqOutlet outlet;
-    private final Load load;
+    private final CmqBenchDestination outlet;
+    private final RoundContext load;
     private final int index;
     private final Semaphore window;
     private volatile boolean broken;
 
-    CmqPacedProducer(CmqOutlet outlet, Load load, int index) {
+    CmqPacedProducer(CmqBenchDestination outlet, RoundContext load, int index) {
         super("producer-" + index, load.meter());
         this.outlet = outlet;
         this.load = load;
@@ -38,8 +38,9 @@ final class CmqPacedProducer extends ThreadWorker {
                 break;
             }
             load.clock().waitUntil(due);
-            Unattended.whenDone(
-                    new CmqSend(index, number, messages, due).by(outlet, load), (done, failure) -> sent(failure));
+            BackgroundTasks.whenDone(
+                    new CmqSendRequest(index, number, messages, due).sendTo(outlet, load),
+                    (done, failure) -> sent(failure));
             number += messages;
         }
         if (!window.tryAcquire(load.settings().outstanding(), CONFIRM_SECONDS_MAX, TimeUnit.SECONDS)) {

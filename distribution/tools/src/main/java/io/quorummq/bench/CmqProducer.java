@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.bench;
 
-import io.quorummq.core.thread.Unattended;
+import io.quorummq.core.thread.BackgroundTasks;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
  * An asynchronous CMQ producer that sends as fast as confirmations allow. It has no thread of its own: each
  * confirmation triggers the next request, and the window size sets the number of concurrent requests.
  */
-final class CmqProducer implements Worker {
-    private final CmqOutlet outlet;
-    private final Load load;
+final class CmqProducer implements BenchWorker {
+    private final CmqBenchDestination outlet;
+    private final RoundContext load;
     private final int index;
     private final AtomicLong nextNumber = new AtomicLong();
     private final AtomicInteger lanes;
 
-    CmqProducer(CmqOutlet outlet, Load load, int index) {
+    CmqProducer(CmqBenchDestination outlet, RoundContext load, int index) {
         this.outlet = outlet;
         this.load = load;
         this.index = index;
@@ -38,15 +38,15 @@ final class CmqProducer implements Worker {
             lanes.decrementAndGet();
             return;
         }
-        var send = new CmqSend(index, nextNumber.getAndAdd(messages), messages, now);
-        Unattended.whenDone(send.by(outlet, load), (done, failure) -> sent(failure));
+        var send = new CmqSendRequest(index, nextNumber.getAndAdd(messages), messages, now);
+        BackgroundTasks.whenDone(send.sendTo(outlet, load), (done, failure) -> sent(failure));
     }
 
     private void sent(@Nullable Throwable failure) {
         if (failure == null) {
             sendNext();
         } else {
-            load.meter().failed("producer: " + Failures.text(failure));
+            load.meter().failed("producer: " + FailureFormatter.text(failure));
             lanes.decrementAndGet();
         }
     }

@@ -42,17 +42,17 @@ final class DelayOptions {
     }
 
     /** Throws {@code IllegalArgumentException} if a delay names an unknown target. */
-    void check(List<Target> targets) {
-        delays.forEach(text -> ForTarget.of(text).check("--delay", targets));
+    void check(List<BenchTarget> targets) {
+        delays.forEach(text -> PerTargetOption.of(text).check("--delay", targets));
     }
 
     /**
      * Returns the delays for a target. Throws {@code IllegalArgumentException} if the target's protocol cannot express
      * them, or if they are too long for consumers to wait for.
      */
-    Delays delays(Target target, BenchSettings settings, long runSeed) {
+    DelayGenerator delays(BenchTarget target, BenchSettings settings, long runSeed) {
         var from = from();
-        var unit = target.protocol() == Target.Protocol.CMQ ? Duration.ofSeconds(1) : Duration.ofMillis(1);
+        var unit = target.protocol() == BenchTarget.Protocol.CMQ ? Duration.ofSeconds(1) : Duration.ofMillis(1);
         var range = range(target);
         range.ifPresent(given -> {
             if (!isMultiple(given.from(), unit) || !isMultiple(given.to(), unit)) {
@@ -64,16 +64,16 @@ final class DelayOptions {
                         + "h when consumers wait for the messages; longer with --no-consume");
             }
         });
-        return new Delays(range, from, unit, runSeed);
+        return new DelayGenerator(range, from, unit, runSeed);
     }
 
-    private Optional<DelayRange> range(Target target) {
-        return ForTarget.value(delays, target).map(delay -> DelayRange.parse("--delay=" + delay, delay));
+    private Optional<DelayRange> range(BenchTarget target) {
+        return PerTargetOption.value(delays, target).map(delay -> DelayRange.parse("--delay=" + delay, delay));
     }
 
-    private Delays.From from() {
+    private DelayGenerator.DelayOrigin from() {
         try {
-            return Delays.From.valueOf(countedFrom.toUpperCase(Locale.ROOT));
+            return DelayGenerator.DelayOrigin.valueOf(countedFrom.toUpperCase(Locale.ROOT));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("--delay-from=" + countedFrom + ", allowed: send, start", e);
         }

@@ -19,9 +19,9 @@ final class JmsConsumer extends ThreadWorker {
 
     private final Connection connection;
     private final MessageConsumer consumer;
-    private final Load load;
+    private final RoundContext load;
 
-    JmsConsumer(Connection connection, Load load, int index) throws JMSException {
+    JmsConsumer(Connection connection, RoundContext load, int index) throws JMSException {
         super("consumer-" + index, load.meter());
         this.connection = connection;
         var session = connection.createSession(
@@ -58,14 +58,14 @@ final class JmsConsumer extends ThreadWorker {
         }
     }
 
-    static Optional<Stamp> stampOf(Message message) throws JMSException {
+    static Optional<BenchMessageStamp> stampOf(Message message) throws JMSException {
         if (message instanceof TextMessage text) {
             var body = text.getText();
-            return body == null ? Optional.empty() : Stamp.of(body);
+            return body == null ? Optional.empty() : BenchMessageStamp.of(body);
         }
-        var stamp = new byte[Stamp.BYTES];
+        var stamp = new byte[BenchMessageStamp.BYTES];
         if (message instanceof BytesMessage bytes && bytes.readBytes(stamp) == stamp.length) {
-            return Stamp.of(new String(stamp, US_ASCII));
+            return BenchMessageStamp.of(new String(stamp, US_ASCII));
         }
         return Optional.empty();
     }

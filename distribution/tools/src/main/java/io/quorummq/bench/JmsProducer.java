@@ -22,13 +22,13 @@ final class JmsProducer extends ThreadWorker {
     private final Connection connection;
     private final Session session;
     private final List<MessageProducer> producers = new ArrayList<>();
-    private final Load load;
+    private final RoundContext load;
     private final int index;
     private final Semaphore window;
     private final boolean delayed;
     private volatile boolean broken;
 
-    JmsProducer(Connection connection, Load load, int index) throws JMSException {
+    JmsProducer(Connection connection, RoundContext load, int index) throws JMSException {
         super("producer-" + index, load.meter());
         this.connection = connection;
         this.session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
@@ -73,7 +73,7 @@ final class JmsProducer extends ThreadWorker {
             producer.setDeliveryDelay(timing.delay().toMillis());
         }
         if (async) {
-            producer.send(message, new Confirmation(number, due));
+            producer.send(message, new SendCompletionListener(number, due));
         } else {
             producer.send(message);
             load.confirmed(index, number, due);
@@ -95,11 +95,11 @@ final class JmsProducer extends ThreadWorker {
     }
 
     /** Handles the completion of one asynchronous send. The JMS client calls it on its own thread. */
-    private final class Confirmation implements CompletionListener {
+    private final class SendCompletionListener implements CompletionListener {
         private final long number;
         private final long due;
 
-        private Confirmation(long number, long due) {
+        private SendCompletionListener(long number, long due) {
             this.number = number;
             this.due = due;
         }

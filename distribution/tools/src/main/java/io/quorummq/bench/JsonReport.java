@@ -27,7 +27,7 @@ final class JsonReport {
      *
      * @param clean whether the whole run completed without errors
      */
-    void print(List<Result> results, boolean clean) throws IOException {
+    void print(List<RoundResult> results, boolean clean) throws IOException {
         try (var json = JSON.createGenerator(out)) {
             json.writeStartObject();
             json.writeBooleanField("clean", clean);
@@ -37,7 +37,7 @@ final class JsonReport {
             }
             json.writeEndArray();
             json.writeArrayFieldStart("summary");
-            for (var summary : Summary.of(results)) {
+            for (var summary : PhaseSummary.of(results)) {
                 summary(json, summary);
             }
             json.writeEndArray();
@@ -47,7 +47,7 @@ final class JsonReport {
         out.flush();
     }
 
-    private static void round(JsonGenerator json, Result result) throws IOException {
+    private static void round(JsonGenerator json, RoundResult result) throws IOException {
         json.writeStartObject();
         json.writeStringField("target", result.target().name());
         json.writeStringField("protocol", result.target().protocol().toString());
@@ -63,8 +63,8 @@ final class JsonReport {
         delay(json, result);
         if (result.server().isPresent()) {
             json.writeObjectFieldStart("server");
-            held(json, "before", result.server().get().before());
-            held(json, "after", result.server().get().after());
+            writeServerUsage(json, "before", result.server().get().before());
+            writeServerUsage(json, "after", result.server().get().after());
             json.writeEndObject();
         }
         json.writeObjectFieldStart("failures");
@@ -82,7 +82,7 @@ final class JsonReport {
         json.writeEndObject();
     }
 
-    private static void delay(JsonGenerator json, Result result) throws IOException {
+    private static void delay(JsonGenerator json, RoundResult result) throws IOException {
         var delays = result.delays();
         if (delays.range().isEmpty()) {
             return;
@@ -104,7 +104,8 @@ final class JsonReport {
         json.writeEndObject();
     }
 
-    private static void held(JsonGenerator json, String when, ServerState state) throws IOException {
+    private static void writeServerUsage(JsonGenerator json, String when, ServerUsageSnapshot state)
+            throws IOException {
         json.writeObjectFieldStart(when);
         if (state.heapBytes().isPresent()) {
             json.writeNumberField("heapBytes", state.heapBytes().getAsLong());
@@ -116,7 +117,7 @@ final class JsonReport {
         json.writeEndObject();
     }
 
-    private static void summary(JsonGenerator json, Summary summary) throws IOException {
+    private static void summary(JsonGenerator json, PhaseSummary summary) throws IOException {
         json.writeStartObject();
         json.writeStringField("target", summary.figures().target());
         figures(json, summary.figures());
@@ -128,7 +129,7 @@ final class JsonReport {
         json.writeEndObject();
     }
 
-    private static void figures(JsonGenerator json, Figures figures) throws IOException {
+    private static void figures(JsonGenerator json, PhaseMeasurements figures) throws IOException {
         json.writeStringField("phase", figures.phase());
         json.writeNumberField("seconds", figures.seconds());
         json.writeNumberField("sends", figures.counts().confirmed());

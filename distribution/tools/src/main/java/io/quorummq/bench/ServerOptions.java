@@ -37,7 +37,7 @@ final class ServerOptions {
      * Returns the probe for a target. Throws {@code IllegalArgumentException} or {@code IOException} if a process or
      * directory cannot be inspected.
      */
-    ServerProbe probe(Target target) throws IOException {
+    ServerProbe probe(BenchTarget target) throws IOException {
         var probe = new ServerProbe(pids(target), directories(target), heap);
         if (heap && probe.pids().isEmpty()) {
             throw new IllegalArgumentException("--server-heap requires a --server-pid for target " + target.name());
@@ -47,10 +47,10 @@ final class ServerOptions {
     }
 
     /** Returns the IDs of the processes whose CPU usage is attributed to a target. */
-    private List<Long> pids(Target target) {
+    private List<Long> pids(BenchTarget target) {
         var own = new ArrayList<Long>();
         for (var text : pids) {
-            var pid = ForTarget.of(text);
+            var pid = PerTargetOption.of(text);
             if (!PID.matcher(pid.value()).matches()) {
                 throw new IllegalArgumentException("--server-pid=" + text + ", allowed: PID or NAME=PID");
             }
@@ -61,10 +61,10 @@ final class ServerOptions {
         return own;
     }
 
-    private List<Path> directories(Target target) {
+    private List<Path> directories(BenchTarget target) {
         var own = new ArrayList<Path>();
         for (var text : directories) {
-            var directory = ForTarget.of(text);
+            var directory = PerTargetOption.of(text);
             if (!Files.isDirectory(Path.of(directory.value()))) {
                 throw new IllegalArgumentException("--server-data=" + text + ", allowed: a directory, or NAME=DIR");
             }

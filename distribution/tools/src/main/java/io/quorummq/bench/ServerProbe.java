@@ -26,7 +26,7 @@ record ServerProbe(List<Long> pids, List<Path> directories, boolean heap) {
      * Returns the server's current usage, or empty if only CPU usage was requested. Measuring the heaps pauses the
      * server for a garbage collection.
      */
-    Optional<ServerState> look() throws IOException, InterruptedException {
+    Optional<ServerUsageSnapshot> sample() throws IOException, InterruptedException {
         if (!heap && directories.isEmpty()) {
             return Optional.empty();
         }
@@ -38,8 +38,8 @@ record ServerProbe(List<Long> pids, List<Path> directories, boolean heap) {
             }
             heapBytes = OptionalLong.of(sum);
         }
-        return Optional.of(
-                new ServerState(heapBytes, diskBytes(), ProcessUsage.of(pids).residentKilobytes()));
+        return Optional.of(new ServerUsageSnapshot(
+                heapBytes, diskBytes(), ProcessUsage.of(pids).residentKilobytes()));
     }
 
     private OptionalLong diskBytes() throws IOException {

@@ -55,10 +55,10 @@ final class TargetOptions {
      * Returns the targets. Throws {@code IllegalArgumentException} or {@code CredentialException} if a target or its
      * credential is invalid.
      */
-    List<Target> targets() {
+    List<BenchTarget> targets() {
         var chosen = chosen();
         for (var target : chosen) {
-            if (target.protocol() == Target.Protocol.CMQ && target.login().isEmpty()) {
+            if (target.protocol() == BenchTarget.Protocol.CMQ && target.login().isEmpty()) {
                 throw new IllegalArgumentException("target " + target.name()
                         + " uses CMQ, which requires signed requests: specify --user and --password, --home, or"
                         + " QUORUMMQ_SECRET_ID and QUORUMMQ_SECRET_KEY");
@@ -67,7 +67,7 @@ final class TargetOptions {
         return chosen;
     }
 
-    private List<Target> chosen() {
+    private List<BenchTarget> chosen() {
         var credential = credential();
         if (targets.isEmpty()) {
             return List.of(single(credential));
@@ -75,26 +75,27 @@ final class TargetOptions {
         if (protocol != null || endpoint != null) {
             throw new IllegalArgumentException("--target cannot be combined with --protocol or --endpoint");
         }
-        var parsed =
-                targets.stream().map(text -> Target.parse(text, credential)).toList();
-        if (parsed.stream().map(Target::name).distinct().count() < parsed.size()) {
+        var parsed = targets.stream()
+                .map(text -> BenchTarget.parse(text, credential))
+                .toList();
+        if (parsed.stream().map(BenchTarget::name).distinct().count() < parsed.size()) {
             throw new IllegalArgumentException("--target: each target needs a unique name");
         }
         return parsed;
     }
 
-    private Target single(Optional<Credential> credential) {
+    private BenchTarget single(Optional<Credential> credential) {
         var named = Optional.ofNullable(protocol).map(TargetOptions::protocol);
         if (endpoint != null) {
-            return Target.of("server", endpoint, named, credential);
+            return BenchTarget.of("server", endpoint, named, credential);
         }
-        var chosen = named.orElse(Target.Protocol.CMQ);
-        return Target.of("server", chosen.defaultUri(), Optional.of(chosen), credential);
+        var chosen = named.orElse(BenchTarget.Protocol.CMQ);
+        return BenchTarget.of("server", chosen.defaultUri(), Optional.of(chosen), credential);
     }
 
-    private static Target.Protocol protocol(String name) {
+    private static BenchTarget.Protocol protocol(String name) {
         try {
-            return Target.Protocol.valueOf(name.toUpperCase(Locale.ROOT));
+            return BenchTarget.Protocol.valueOf(name.toUpperCase(Locale.ROOT));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("--protocol=" + name + ", allowed: cmq, core, amqp", e);
         }

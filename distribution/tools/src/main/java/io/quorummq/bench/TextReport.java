@@ -23,7 +23,7 @@ final class TextReport {
         this.out = out;
     }
 
-    void print(List<Result> results) {
+    void print(List<RoundResult> results) {
         out.printf(
                 ROW,
                 "target",
@@ -40,7 +40,7 @@ final class TextReport {
         for (var result : results) {
             result.figures().forEach(figures -> row(Integer.toString(result.round()), figures));
         }
-        var summaries = Summary.of(results);
+        var summaries = PhaseSummary.of(results);
         if (results.size() > 1) {
             out.println();
             out.println("all rounds of a target together");
@@ -52,11 +52,11 @@ final class TextReport {
         lateness(results);
         out.println();
         out.println("server us, client us: CPU microseconds per message sent (drain, due: per message received)");
-        results.forEach(this::account);
+        results.forEach(this::printRoundTotals);
         out.flush();
     }
 
-    private void row(String round, Figures figures) {
+    private void row(String round, PhaseMeasurements figures) {
         out.printf(
                 ROW,
                 figures.target(),
@@ -72,7 +72,7 @@ final class TextReport {
                 micros(figures.clientMicrosPerMessage()));
     }
 
-    private void lateness(List<Result> results) {
+    private void lateness(List<RoundResult> results) {
         var awaited = results.stream()
                 .filter(result -> result.drained() && result.delays().range().isPresent())
                 .toList();
@@ -106,7 +106,7 @@ final class TextReport {
                 + text(" / %.1f", micros.getMaxValue() / 1e3);
     }
 
-    private void comparison(List<Summary> summaries) {
+    private void comparison(List<PhaseSummary> summaries) {
         out.println();
         out.println("beside the first target");
         out.printf(SUMMARY, "target", "phase", "messages/s", "ratio", "p99 ms", "ratio", "server us", "ratio");
@@ -125,7 +125,7 @@ final class TextReport {
         }
     }
 
-    private void account(Result result) {
+    private void printRoundTotals(RoundResult result) {
         out.printf(
                 Locale.ROOT,
                 "%s round %d: %,d confirmed%s%s%s%s%n",
@@ -138,24 +138,24 @@ final class TextReport {
                 result.delays().range().map(range -> delayed(result, range)).orElse(""),
                 result.foreign() == 0 ? "" : count(", %,d messages of others", result.foreign()),
                 result.isClean() ? "" : "  FAILED");
-        result.server().ifPresent(change -> held(change, result.confirmed()));
+        result.server().ifPresent(change -> printServerUsage(change, result.confirmed()));
         result.failures().forEach((text, times) -> out.printf("  %d times: %s%n", times, text));
     }
 
-    private static String delayed(Result result, DelayRange range) {
+    private static String delayed(RoundResult result, DelayRange range) {
         var lateness = result.lateness();
         return ", delayed " + range + " from "
-                + (result.delays().countedFrom() == Delays.From.SEND ? "the send" : "the start")
+                + (result.delays().countedFrom() == DelayGenerator.DelayOrigin.SEND ? "the send" : "the start")
                 + " (seed " + result.delays().seed() + ")"
                 + (result.drained() ? count(", %,d early", lateness.early()) : "")
                 + (lateness.overdue() == 0 ? "" : count(", %,d already due when sent", lateness.overdue()));
     }
 
-    private void held(ServerState.Change change, long messages) {
+    private void printServerUsage(ServerUsageSnapshot.Change change, long messages) {
         var before = change.before();
         var after = change.after();
-        held("heap after a collection", before.heapBytes(), after.heapBytes(), messages);
-        held("data directory", before.diskBytes(), after.diskBytes(), messages);
+        printServerUsage("heap after a collection", before.heapBytes(), after.heapBytes(), messages);
+        printServerUsage("data directory", before.diskBytes(), after.diskBytes(), messages);
         if (after.residentKilobytes() > 0) {
             out.printf(
                     Locale.ROOT,
@@ -165,7 +165,7 @@ final class TextReport {
         }
     }
 
-    private void held(String what, OptionalLong before, OptionalLong after, long messages) {
+    private void printServerUsage(String what, OptionalLong before, OptionalLong after, long messages) {
         if (before.isPresent() && after.isPresent()) {
             out.printf(
                     Locale.ROOT,

@@ -2,17 +2,17 @@
 package io.quorummq.bench;
 
 /** A benchmark worker that runs on its own thread. */
-abstract class ThreadWorker implements Worker {
+abstract class ThreadWorker implements BenchWorker {
     private static final long JOIN_MILLIS = 10_000;
 
     private final Thread thread;
-    private final Meter meter;
+    private final RoundMetrics meter;
     private final String name;
 
-    ThreadWorker(String name, Meter meter) {
+    ThreadWorker(String name, RoundMetrics meter) {
         this.name = name;
         this.meter = meter;
-        this.thread = new Thread(this::guarded, name);
+        this.thread = new Thread(this::runAndRecordFailure, name);
         thread.setDaemon(true);
     }
 
@@ -23,10 +23,10 @@ abstract class ThreadWorker implements Worker {
     abstract void release() throws Exception;
 
     final void failed(Throwable failure) {
-        meter.failed(name.replaceAll("-\\d+$", "") + ": " + Failures.text(failure));
+        meter.failed(name.replaceAll("-\\d+$", "") + ": " + FailureFormatter.text(failure));
     }
 
-    private void guarded() {
+    private void runAndRecordFailure() {
         try {
             work();
         } catch (InterruptedException e) {

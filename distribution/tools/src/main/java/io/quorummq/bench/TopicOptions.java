@@ -26,13 +26,13 @@ final class TopicOptions {
     private String topic = "";
 
     /** Throws {@code IllegalArgumentException} if these options cannot be used with the given targets and settings. */
-    void check(List<Target> targets, BenchSettings settings) {
-        subscriptions.forEach(text -> ForTarget.of(text).check("--subscriptions", targets));
+    void check(List<BenchTarget> targets, BenchSettings settings) {
+        subscriptions.forEach(text -> PerTargetOption.of(text).check("--subscriptions", targets));
         for (var target : targets) {
             if (subscriptions(target).isEmpty()) {
                 continue;
             }
-            if (target.protocol() != Target.Protocol.CMQ) {
+            if (target.protocol() != BenchTarget.Protocol.CMQ) {
                 throw new IllegalArgumentException(
                         "--subscriptions requires CMQ, which target " + target.name() + " does not use");
             }
@@ -43,8 +43,8 @@ final class TopicOptions {
     }
 
     /** Returns the number of topic subscriptions for the given target, or empty if its messages are sent to a queue. */
-    OptionalInt subscriptions(Target target) {
-        return ForTarget.value(subscriptions, target)
+    OptionalInt subscriptions(BenchTarget target) {
+        return PerTargetOption.value(subscriptions, target)
                 .map(TopicOptions::number)
                 .map(OptionalInt::of)
                 .orElseGet(OptionalInt::empty);

@@ -12,13 +12,13 @@ import java.time.Duration;
  * A transport that makes one call at a time on the caller's thread, using the JDK HTTP client that loads the fewest
  * classes.
  */
-record BlockingTransport(Endpoint endpoint, Duration connectTimeout) implements Transport {
+record BlockingTransport(CmqClientEndpoint endpoint, Duration connectTimeout) implements CmqClientTransport {
     private static final int BUFFER_BYTES = 16 << 10;
 
     @Override
-    public void post(Call call) {
+    public void post(CmqClientCall call) {
         try {
-            var http = opened(call);
+            var http = openConnection(call);
             try (var out = http.getOutputStream()) {
                 out.write(call.form());
             }
@@ -36,11 +36,11 @@ record BlockingTransport(Endpoint endpoint, Duration connectTimeout) implements 
         }
     }
 
-    private HttpURLConnection opened(Call call) throws IOException {
+    private HttpURLConnection openConnection(CmqClientCall call) throws IOException {
         var http = (HttpURLConnection)
                 endpoint.uri().resolve(endpoint.path()).toURL().openConnection(Proxy.NO_PROXY);
         http.setDoOutput(true);
-        http.setRequestProperty("Content-Type", Call.CONTENT_TYPE);
+        http.setRequestProperty("Content-Type", CmqClientCall.CONTENT_TYPE);
         http.setInstanceFollowRedirects(false);
         http.setConnectTimeout((int) connectTimeout.toMillis());
         http.setReadTimeout((int) call.timeout().toMillis());
@@ -49,7 +49,7 @@ record BlockingTransport(Endpoint endpoint, Duration connectTimeout) implements 
         return http;
     }
 
-    private static void read(HttpURLConnection http, Call call) throws IOException {
+    private static void read(HttpURLConnection http, CmqClientCall call) throws IOException {
         try (var in = http.getInputStream()) {
             var buffer = new byte[BUFFER_BYTES];
             for (var length = in.read(buffer); length >= 0; length = in.read(buffer)) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * of keep-alive connections, and no call holds a thread, not even a long poll.
  *
  * <p>Every method returns immediately. Its future completes on one of the client's few threads, so dependent stages
- * must not block. The future fails with {@link CmqRefusal} if the server rejected the request, and with
+ * must not block. The future fails with {@link CmqErrorResponseException} if the server rejected the request, and with
  * {@link CmqTransportException} if no CMQ response was received. Calls are never retried, because a send whose response
  * was lost may have succeeded.
  */
@@ -42,10 +42,10 @@ public final class CmqClient implements AutoCloseable {
     private static final int PARTIAL_DELETE = 6010;
     private static final int DELETE_FAILED = 6020;
     private static final Set<Integer> REPORTS_EACH_HANDLE = Set.of(0, PARTIAL_DELETE, DELETE_FAILED);
-    private final Endpoint endpoint;
+    private final CmqClientEndpoint endpoint;
     private final Duration timeout;
-    private final SignedForm form;
-    private final Transport transport;
+    private final SignedFormBuilder form;
+    private final CmqClientTransport transport;
 
     /**
      * Creates and starts a client, which must be stopped with {@link #close}. No connection is opened before the first
@@ -60,7 +60,7 @@ public final class CmqClient implements AutoCloseable {
             InstantSource clock,
             RandomGenerator random) {
         this(
-                Endpoint.of(endpoint),
+                CmqClientEndpoint.of(endpoint),
                 credential,
                 settings.timeout(),
                 clock,
@@ -69,15 +69,15 @@ public final class CmqClient implements AutoCloseable {
     }
 
     private CmqClient(
-            Endpoint endpoint,
+            CmqClientEndpoint endpoint,
             Credential credential,
             Duration timeout,
             InstantSource clock,
             RandomGenerator random,
-            Function<Endpoint, Transport> transport) {
+            Function<CmqClientEndpoint, CmqClientTransport> transport) {
         this.endpoint = endpoint;
         this.timeout = timeout;
-        this.form = new SignedForm(endpoint, credential, clock, random.nextInt(1 << 30));
+        this.form = new SignedFormBuilder(endpoint, credential, clock, random.nextInt(1 << 30));
         this.transport = transport.apply(endpoint);
     }
 
@@ -88,12 +88,17 @@ public final class CmqClient implements AutoCloseable {
     public static CmqClient blocking(URI endpoint, Credential credential, InstantSource clock, RandomGenerator random) {
         var timeout = CmqClientSettings.DEFAULT.timeout();
         return new CmqClient(
-                Endpoint.of(endpoint), credential, timeout, clock, random, to -> new BlockingTransport(to, timeout));
+                CmqClientEndpoint.of(endpoint),
+                credential,
+                timeout,
+                clock,
+                random,
+                to -> new BlockingTransport(to, timeout));
     }
 
     /** Creates a queue with the given attributes, keyed by their CMQ names, and returns its ID. */
     public CompletableFuture<String> createQueue(String queue, Map<String, String> attributes) {
-        return call("CreateQueue", named(queue, attributes)).thenApply(reply -> reply.text("queueId"));
+        return call("CreateQueue", queueParameters(queue, attributes)).thenApply(reply -> reply.text("queueId"));
     }
 
     /** Lists the queues whose names contain the search word, or all queues if the word is empty. */
@@ -109,12 +114,12 @@ public final class CmqClient implements AutoCloseable {
 
     /** Returns a queue's attributes and message counts. */
     public CompletableFuture<QueueDescription> queueAttributes(String queue) {
-        return call("GetQueueAttributes", named(queue)).thenApply(QueueDescription::of);
+        return call("GetQueueAttributes", queueParameters(queue)).thenApply(QueueDescription::of);
     }
 
     /** Updates the given attributes and returns the server's description of the queue after the change. */
     public CompletableFuture<QueueDescription> setQueueAttributes(String queue, Map<String, String> attributes) {
-        return call("SetQueueAttributes", named(queue, attributes)).thenApply(QueueDescription::of);
+        return call("SetQueueAttributes", queueParameters(queue, attributes)).thenApply(QueueDescription::of);
     }
 
     /**
@@ -122,17 +127,18 @@ public final class CmqClient implements AutoCloseable {
      * number of messages that would be lost.
      */
     public CompletableFuture<QueueDescription> previewQueueAttributes(String queue, Map<String, String> attributes) {
-        return call("PreviewQueueAttributes", named(queue, attributes)).thenApply(QueueDescription::of);
+        return call("PreviewQueueAttributes", queueParameters(queue, attributes))
+                .thenApply(QueueDescription::of);
     }
 
     /** Deletes a queue and its messages. */
     public CompletableFuture<CmqReply> deleteQueue(String queue) {
-        return call("DeleteQueue", named(queue));
+        return call("DeleteQueue", queueParameters(queue));
     }
 
     /** Deletes all messages of a queue. */
     public CompletableFuture<CmqReply> clearQueue(String queue) {
-        return call("ClearQueue", named(queue));
+        return call("ClearQueue", queueParameters(queue));
     }
 
     /**
@@ -140,7 +146,7 @@ public final class CmqClient implements AutoCloseable {
      * it durably.
      */
     public CompletableFuture<String> sendMessage(String queue, String body, Duration delay) {
-        var parameters = named(queue);
+        var parameters = queueParameters(queue);
         parameters.put("msgBody", body);
         delay(parameters, delay);
         return call("SendMessage", parameters).thenApply(reply -> reply.text("msgId"));
@@ -148,8 +154,8 @@ public final class CmqClient implements AutoCloseable {
 
     /** Atomically sends up to 16 messages and returns their IDs in the same order. */
     public CompletableFuture<List<String>> batchSendMessage(String queue, List<String> bodies, Duration delay) {
-        var parameters = named(queue);
-        numbered(parameters, "msgBody", bodies);
+        var parameters = queueParameters(queue);
+        putNumbered(parameters, "msgBody", bodies);
         delay(parameters, delay);
         return call("BatchSendMessage", parameters)
                 .thenApply(reply -> reply.objects("msgList").stream()
@@ -159,9 +165,9 @@ public final class CmqClient implements AutoCloseable {
 
     /** Receives one message, waiting up to the given time (0 to 30 s). The result is empty if no message arrived. */
     public CompletableFuture<Optional<ReceivedMessage>> receiveMessage(String queue, Duration wait) {
-        var parameters = named(queue);
+        var parameters = queueParameters(queue);
         parameters.put("pollingWaitSeconds", Long.toString(wait.toSeconds()));
-        return orWhenNothing(
+        return mapOrDefault(
                 exchange("ReceiveMessage", parameters, wait),
                 "ReceiveMessage",
                 reply -> Optional.of(received(reply.members())),
@@ -173,10 +179,10 @@ public final class CmqClient implements AutoCloseable {
      * no message arrived.
      */
     public CompletableFuture<List<ReceivedMessage>> batchReceiveMessage(String queue, int max, Duration wait) {
-        var parameters = named(queue);
+        var parameters = queueParameters(queue);
         parameters.put("numOfMsg", Integer.toString(max));
         parameters.put("pollingWaitSeconds", Long.toString(wait.toSeconds()));
-        return orWhenNothing(
+        return mapOrDefault(
                 exchange("BatchReceiveMessage", parameters, wait),
                 "BatchReceiveMessage",
                 reply -> reply.objects("msgInfoList").stream()
@@ -187,7 +193,7 @@ public final class CmqClient implements AutoCloseable {
 
     /** Deletes the message that was received with the given receipt handle. */
     public CompletableFuture<CmqReply> deleteMessage(String queue, String receiptHandle) {
-        var parameters = named(queue);
+        var parameters = queueParameters(queue);
         parameters.put("receiptHandle", receiptHandle);
         return call("DeleteMessage", parameters);
     }
@@ -197,13 +203,13 @@ public final class CmqClient implements AutoCloseable {
      * succeeded.
      */
     public CompletableFuture<List<DeleteFailure>> batchDeleteMessage(String queue, List<String> receiptHandles) {
-        var parameters = named(queue);
-        numbered(parameters, "receiptHandle", receiptHandles);
+        var parameters = queueParameters(queue);
+        putNumbered(parameters, "receiptHandle", receiptHandles);
         return exchange("BatchDeleteMessage", parameters, Duration.ZERO).thenApply(reply -> {
             if (!REPORTS_EACH_HANDLE.contains(reply.code())
                     || (reply.code() == DELETE_FAILED
                             && reply.objects("errorList").isEmpty())) {
-                throw new CmqRefusal("BatchDeleteMessage", reply);
+                throw new CmqErrorResponseException("BatchDeleteMessage", reply);
             }
             return reply.objects("errorList").stream()
                     .map(failure -> new DeleteFailure(
@@ -222,7 +228,7 @@ public final class CmqClient implements AutoCloseable {
         return exchange(action, parameters, QUICK.contains(action) ? Duration.ZERO : QUEUE_WAIT_MAX)
                 .thenApply(reply -> {
                     if (reply.code() != 0) {
-                        throw new CmqRefusal(action, reply);
+                        throw new CmqErrorResponseException(action, reply);
                     }
                     return reply;
                 });
@@ -232,8 +238,8 @@ public final class CmqClient implements AutoCloseable {
      * Runs {@link #call} and waits for the response. A failure is thrown as the cause of a
      * {@link java.util.concurrent.CompletionException}.
      */
-    public Row answer(String action, Map<String, String> parameters) {
-        return new Row(call(action, parameters).join().members());
+    public ResponseRow callAndWait(String action, Map<String, String> parameters) {
+        return new ResponseRow(call(action, parameters).join().members());
     }
 
     /** Stops the client. In-flight calls fail and connections are closed. */
@@ -243,37 +249,37 @@ public final class CmqClient implements AutoCloseable {
     }
 
     private CompletableFuture<CmqReply> exchange(String action, Map<String, String> parameters, Duration wait) {
-        var call = new Call(action, endpoint.uri(), form.of(action, parameters), timeout.plus(wait));
+        var call = new CmqClientCall(action, endpoint.uri(), form.of(action, parameters), timeout.plus(wait));
         transport.post(call);
         return call.reply();
     }
 
-    private static <T> CompletableFuture<T> orWhenNothing(
+    private static <T> CompletableFuture<T> mapOrDefault(
             CompletableFuture<CmqReply> answer, String action, Function<CmqReply, T> something, T nothing) {
         return answer.thenApply(reply -> {
             if (reply.code() == NO_MESSAGE) {
                 return nothing;
             }
             if (reply.code() != 0) {
-                throw new CmqRefusal(action, reply);
+                throw new CmqErrorResponseException(action, reply);
             }
             return something.apply(reply);
         });
     }
 
-    private static Map<String, String> named(String queue) {
+    private static Map<String, String> queueParameters(String queue) {
         var parameters = new HashMap<String, String>();
         parameters.put("queueName", queue);
         return parameters;
     }
 
-    private static Map<String, String> named(String queue, Map<String, String> attributes) {
+    private static Map<String, String> queueParameters(String queue, Map<String, String> attributes) {
         var parameters = new HashMap<>(attributes);
         parameters.put("queueName", queue);
         return parameters;
     }
 
-    private static void numbered(Map<String, String> parameters, String name, List<String> values) {
+    private static void putNumbered(Map<String, String> parameters, String name, List<String> values) {
         int n = 0;
         for (var value : values) {
             parameters.put(name + "." + ++n, value);

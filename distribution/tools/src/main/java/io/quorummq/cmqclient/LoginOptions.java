@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cmqclient;
 
-import io.quorummq.config.Home;
-import io.quorummq.config.Overrides;
+import io.quorummq.config.ConfigOverrides;
+import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.Port;
-import io.quorummq.config.Ports;
-import io.quorummq.config.ShellWord;
+import io.quorummq.config.PortSettings;
+import io.quorummq.config.ShellQuoter;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.core.credential.CredentialFile;
@@ -64,7 +64,7 @@ public final class LoginOptions {
         if (!Files.exists(chosen.brokerXml())) {
             return Optional.empty();
         }
-        var port = new Overrides(Ports.USUAL, environment, Map.of()).port(chosen, Port.CMQ);
+        var port = new ConfigOverrides(PortSettings.USUAL, environment, Map.of()).port(chosen, Port.CMQ);
         if (port == 0) {
             // The port is chosen at each start, so any server on the default port would be a different one.
             throw new IllegalStateException(howToStart());
@@ -80,13 +80,13 @@ public final class LoginOptions {
         }
         return "no node is running in " + chosen.directory() + "; to start it: "
                 + (Files.exists(chosen.launcher())
-                        ? ShellWord.of(chosen.launcher()) + " run"
-                        : "quorummq run --home " + ShellWord.of(chosen.directory()));
+                        ? ShellQuoter.of(chosen.launcher()) + " run"
+                        : "quorummq run --home " + ShellQuoter.of(chosen.directory()));
     }
 
     /** Returns the selected instance directory, which may not exist. */
-    public Home chosenHome() {
-        return Home.at(home != null ? home : defaultHome());
+    public InstanceDirectory chosenHome() {
+        return InstanceDirectory.at(home != null ? home : defaultHome());
     }
 
     private Path defaultHome() {
@@ -108,14 +108,14 @@ public final class LoginOptions {
      */
     public Optional<Credential> find() {
         if (home != null) {
-            return Optional.of(firstThatSigns(home));
+            return Optional.of(firstSigningCredential(home));
         }
         if (environment.containsKey(ID) || environment.containsKey(KEY)) {
             return Optional.of(new Credential(variable(ID), variable(KEY)));
         }
         var defaultHome = defaultHome();
-        return Files.exists(Home.at(defaultHome).credentials())
-                ? Optional.of(firstThatSigns(defaultHome))
+        return Files.exists(InstanceDirectory.at(defaultHome).credentials())
+                ? Optional.of(firstSigningCredential(defaultHome))
                 : Optional.empty();
     }
 
@@ -128,12 +128,12 @@ public final class LoginOptions {
         return value.strip();
     }
 
-    private static Credential firstThatSigns(Path home) {
-        var file = Home.at(home).credentials();
+    private static Credential firstSigningCredential(Path home) {
+        var file = InstanceDirectory.at(home).credentials();
         if (!Files.exists(file)) {
             throw new CredentialException(
-                    "no instance directory at " + Home.at(home).directory() + ": specify one with --home or " + HOME
-                            + ", or create one with 'quorummq create'");
+                    "no instance directory at " + InstanceDirectory.at(home).directory()
+                            + ": specify one with --home or " + HOME + ", or create one with 'quorummq create'");
         }
         return CredentialFile.open(file, System::nanoTime).list().stream()
                 .filter(Credential::canSign)

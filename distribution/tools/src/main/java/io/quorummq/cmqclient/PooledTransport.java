@@ -18,12 +18,12 @@ import org.eclipse.jetty.io.ClientConnector;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 
 /** A transport that runs many concurrent calls over a bounded connection pool, without a thread per call. */
-final class PooledTransport implements Transport {
-    private final Endpoint endpoint;
+final class PooledTransport implements CmqClientTransport {
+    private final CmqClientEndpoint endpoint;
     private final HttpField host;
     private final HttpClient http;
 
-    PooledTransport(Endpoint endpoint, CmqClientSettings settings) {
+    PooledTransport(CmqClientEndpoint endpoint, CmqClientSettings settings) {
         this.endpoint = endpoint;
         this.host = new PreEncodedHttpField(HttpHeader.HOST, endpoint.host());
         this.http = started(settings);
@@ -57,14 +57,14 @@ final class PooledTransport implements Transport {
     }
 
     @Override
-    public void post(Call call) {
+    public void post(CmqClientCall call) {
         http.newRequest(endpoint.uri())
                 .method(HttpMethod.POST)
                 .path(endpoint.path())
                 .headers(headers -> headers.put(host))
-                .body(new BytesRequestContent(Call.CONTENT_TYPE, call.form()))
+                .body(new BytesRequestContent(CmqClientCall.CONTENT_TYPE, call.form()))
                 .timeout(call.timeout().toMillis(), TimeUnit.MILLISECONDS)
-                .send(new Answer(call));
+                .send(new CallResponseListener(call));
     }
 
     @Override
@@ -76,7 +76,7 @@ final class PooledTransport implements Transport {
         }
     }
 
-    private record Answer(Call call) implements Response.Listener {
+    private record CallResponseListener(CmqClientCall call) implements Response.Listener {
         @Override
         public void onContent(Response response, ByteBuffer content) {
             try {

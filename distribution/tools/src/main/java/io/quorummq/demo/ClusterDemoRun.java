@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.demo;
 
-import io.quorummq.config.Installation;
+import io.quorummq.config.InstallationDirectory;
 import io.quorummq.torture.cluster.ClusterSettings;
 import io.quorummq.torture.cluster.LocalCluster;
 import java.io.PrintWriter;
@@ -44,8 +44,9 @@ public final class ClusterDemoRun {
      */
     public void run(boolean isLogShown) throws Exception {
         var begun = nanoTime.getAsLong();
-        var steps = new Steps(out, nanoTime);
-        var settings = ClusterSettings.plain(Installation.ofThisProcess(), Files.createTempDirectory("quorummq-demo-"))
+        var steps = new DemoStepRunner(out, nanoTime);
+        var settings = ClusterSettings.plain(
+                        InstallationDirectory.ofThisProcess(), Files.createTempDirectory("quorummq-demo-"))
                 .withJavaOptions(System.getenv().getOrDefault("QUORUMMQ_JAVA_OPTS", ""))
                 .withProperties(Map.of(HttpReceiver.ALLOWED, HttpReceiver.HOST))
                 .withLogShown(isLogShown);
@@ -56,14 +57,14 @@ public final class ClusterDemoRun {
         try (cluster) {
             var leader = steps.step("three processes start and form a cluster", cluster::stages, () -> {
                 // Keep the warm-up short, because the machine has three nodes to start and a user is waiting.
-                cluster.rehearse(1);
+                cluster.setWarmUps(1);
                 cluster.startAll();
                 cluster.awaitStarted(STILL_MAX);
                 return cluster.awaitLeader(STILL_MAX);
             });
-            steps.tell(leader.label() + " is the leader; CMQ HTTP at "
+            steps.print(leader.label() + " is the leader; CMQ HTTP at "
                     + cluster.access().cmq().stream().map(Object::toString).collect(Collectors.joining(", ")));
-            new Demo(cluster.access(), steps, clock, nanoTime, random).run();
+            new FeatureDemo(cluster.access(), steps, clock, nanoTime, random).run();
             new FailoverDemo(cluster, steps, clock, nanoTime, random).run(leader);
             steps.step("the nodes stop and their files are deleted", () -> {
                 cluster.close();

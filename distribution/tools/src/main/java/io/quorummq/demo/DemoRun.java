@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.demo;
 
-import io.quorummq.config.Home;
+import io.quorummq.config.InstanceDirectory;
 import io.quorummq.core.credential.Credential;
-import io.quorummq.endpoints.Access;
+import io.quorummq.endpoints.ClusterEndpoints;
 import io.quorummq.node.Node;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -38,10 +38,10 @@ public final class DemoRun {
      *
      * @param beforeLogging receives the node's instance directory before anything is logged
      */
-    public void run(Consumer<Home> beforeLogging) throws Exception {
+    public void run(Consumer<InstanceDirectory> beforeLogging) throws Exception {
         var begun = nanoTime.getAsLong();
-        var steps = new Steps(out, nanoTime);
-        var temporary = TemporaryNode.make(random, beforeLogging);
+        var steps = new DemoStepRunner(out, nanoTime);
+        var temporary = TemporaryNode.create(random, beforeLogging);
         var interrupted = new Thread(() -> closeQuietly(temporary), "demo-interrupted");
         Runtime.getRuntime().addShutdownHook(interrupted);
         try (temporary) {
@@ -49,8 +49,9 @@ public final class DemoRun {
             var node = steps.step(
                     "a node starts in " + temporary.directory() + ", on free ports of this machine",
                     () -> temporary.start(clock, random));
-            steps.tell("CMQ HTTP at " + node.cmqEndpoints().get(0) + ", health and metrics at " + node.adminEndpoint());
-            new Demo(access(node, temporary.credential()), steps, clock, nanoTime, random).run();
+            steps.print(
+                    "CMQ HTTP at " + node.cmqEndpoints().get(0) + ", health and metrics at " + node.adminEndpoint());
+            new FeatureDemo(access(node, temporary.credential()), steps, clock, nanoTime, random).run();
             steps.step("the node stops and its files are deleted", () -> {
                 LogManager.shutdown();
                 temporary.close();
@@ -62,11 +63,15 @@ public final class DemoRun {
         out.printf("All %d steps passed in %.1f s.%n", steps.done(), took.toMillis() / 1000.0);
     }
 
-    private static Access access(Node node, Credential credential) {
-        return new Access(List.of(node.cmqEndpoints().get(0)), places(node, "core"), places(node, "amqp"), credential);
+    private static ClusterEndpoints access(Node node, Credential credential) {
+        return new ClusterEndpoints(
+                List.of(node.cmqEndpoints().get(0)),
+                acceptorEndpoints(node, "core"),
+                acceptorEndpoints(node, "amqp"),
+                credential);
     }
 
-    private static List<String> places(Node node, String acceptor) {
+    private static List<String> acceptorEndpoints(Node node, String acceptor) {
         return node.acceptors().stream()
                 .filter(found -> found.name().equals(acceptor))
                 .map(found -> found.host() + ":" + found.port())

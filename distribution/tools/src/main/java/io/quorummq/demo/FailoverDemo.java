@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.demo;
 
-import static io.quorummq.demo.Steps.expect;
+import static io.quorummq.demo.DemoStepRunner.expect;
 
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqClientSettings;
@@ -31,13 +31,17 @@ final class FailoverDemo {
     private static final Duration DRAIN_WAIT = Duration.ofSeconds(1);
 
     private final LocalCluster cluster;
-    private final Steps steps;
+    private final DemoStepRunner steps;
     private final InstantSource clock;
     private final LongSupplier nanoTime;
     private final RandomGenerator random;
 
     FailoverDemo(
-            LocalCluster cluster, Steps steps, InstantSource clock, LongSupplier nanoTime, RandomGenerator random) {
+            LocalCluster cluster,
+            DemoStepRunner steps,
+            InstantSource clock,
+            LongSupplier nanoTime,
+            RandomGenerator random) {
         this.cluster = cluster;
         this.steps = steps;
         this.clock = clock;
@@ -49,26 +53,27 @@ final class FailoverDemo {
         var access = cluster.access();
         var clients = new ArrayList<CmqClient>();
         steps.title("The leader fails while messages are being sent over all protocols");
-        try (var core = steps.step("core: a producer logs in", () -> JmsClient.core(access));
-                var amqp = steps.step("AMQP: a producer logs in", () -> JmsClient.amqp(access))) {
+        try (var core = steps.step("core: a producer logs in", () -> DemoJmsClient.core(access));
+                var amqp = steps.step("AMQP: a producer logs in", () -> DemoJmsClient.amqp(access))) {
             for (var endpoint : access.cmq()) {
                 clients.add(new CmqClient(endpoint, access.credential(), CmqClientSettings.DEFAULT, clock, random));
             }
-            var flow = new Flow(nanoTime);
+            var flow = new DemoTraffic(nanoTime);
             try (flow) {
-                loseTheLeader(leader, flow, clients, core, amqp);
+                killLeader(leader, flow, clients, core, amqp);
             }
-            nothingIsLost(flow, clients.get(0));
+            verifyNoMessageLoss(flow, clients.get(0));
         } finally {
             clients.forEach(CmqClient::close);
         }
     }
 
-    private void loseTheLeader(LocalNode leader, Flow flow, List<CmqClient> clients, JmsClient core, JmsClient amqp)
+    private void killLeader(
+            LocalNode leader, DemoTraffic flow, List<CmqClient> clients, DemoJmsClient core, DemoJmsClient amqp)
             throws Exception {
         steps.step(MESSAGES + " messages are acknowledged over CMQ, core and AMQP", () -> {
             clients.get(0).createQueue(QUEUE, Map.of()).get();
-            flow.add("CMQ", Flow.byAnyOf(clients, QUEUE));
+            flow.add("CMQ", DemoTraffic.failoverSender(clients, QUEUE));
             flow.add("core", text -> core.send(QUEUE, text));
             flow.add("AMQP", text -> amqp.send(QUEUE, text));
             return flow.awaitAcknowledged(MESSAGES, FLOW_MAX);
@@ -86,7 +91,7 @@ final class FailoverDemo {
             flow.awaitAcknowledged(1, FLOW_MAX);
             return true;
         });
-        steps.tell("sending was interrupted for "
+        steps.print("sending was interrupted for "
                 + Duration.ofNanos(flow.lastAcknowledgement() - killed).toMillis() + " ms");
         steps.step(
                 MESSAGES + " more messages are acknowledged while " + leader.label() + " is down",
@@ -98,10 +103,10 @@ final class FailoverDemo {
         });
     }
 
-    private void nothingIsLost(Flow flow, CmqClient cmq) throws Exception {
+    private void verifyNoMessageLoss(DemoTraffic flow, CmqClient cmq) throws Exception {
         steps.title("Nothing was lost");
         var acknowledged = flow.acknowledged();
-        var received = steps.step("CMQ:  all messages in the queue are received and deleted", () -> drained(cmq));
+        var received = steps.step("CMQ:  all messages in the queue are received and deleted", () -> drain(cmq));
         steps.step("all " + acknowledged.size() + " acknowledged messages are among them", () -> {
             var lost = new TreeSet<>(acknowledged);
             lost.removeAll(received.keySet());
@@ -111,7 +116,7 @@ final class FailoverDemo {
         var more = new TreeSet<>(received.keySet());
         more.removeAll(acknowledged);
         var twice = received.values().stream().filter(times -> times > 1).count();
-        steps.tell("of " + flow.unknown() + " interrupted sends, " + more.size() + " were stored anyway; " + twice
+        steps.print("of " + flow.unknown() + " interrupted sends, " + more.size() + " were stored anyway; " + twice
                 + " messages were duplicated because a client resent them");
         steps.step("CMQ:  DeleteQueue " + QUEUE, () -> cmq.deleteQueue(QUEUE).get());
     }
@@ -120,12 +125,12 @@ final class FailoverDemo {
      * Drains the queue and returns how often each body was received. The leader may change in the meantime, so
      * interrupted requests are retried.
      */
-    private Map<String, Integer> drained(CmqClient cmq) throws Exception {
+    private Map<String, Integer> drain(CmqClient cmq) throws Exception {
         var received = new HashMap<String, Integer>();
         var end = nanoTime.getAsLong() + WHOLE_MAX.toNanos();
         while (true) {
             try {
-                if (!takesABatch(cmq, received) && isEmpty(cmq)) {
+                if (!consumeBatch(cmq, received) && isEmpty(cmq)) {
                     return received;
                 }
                 expect("the queue is drained in time", nanoTime.getAsLong() < end);
@@ -137,7 +142,7 @@ final class FailoverDemo {
         }
     }
 
-    private static boolean takesABatch(CmqClient cmq, Map<String, Integer> received) throws Exception {
+    private static boolean consumeBatch(CmqClient cmq, Map<String, Integer> received) throws Exception {
         var batch = cmq.batchReceiveMessage(QUEUE, BATCH, DRAIN_WAIT).get();
         if (batch.isEmpty()) {
             return false;

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.demo;
 
-import io.quorummq.config.FirstCredential;
-import io.quorummq.config.Home;
-import io.quorummq.config.HomeMaker;
-import io.quorummq.config.Installation;
-import io.quorummq.config.Overrides;
+import io.quorummq.config.ConfigOverrides;
+import io.quorummq.config.InitialCredentialProvider;
+import io.quorummq.config.InstallationDirectory;
+import io.quorummq.config.InstanceDirectory;
+import io.quorummq.config.InstanceDirectoryInitializer;
 import io.quorummq.config.Port;
-import io.quorummq.config.Ports;
+import io.quorummq.config.PortSettings;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.node.Node;
 import java.io.IOException;
@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
 
 /** A temporary node on free ports, whose instance directory is deleted when the node is closed. */
 final class TemporaryNode implements AutoCloseable {
-    private final Home home;
+    private final InstanceDirectory home;
     private final Credential credential;
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private @Nullable Node node;
 
-    private TemporaryNode(Home home, Credential credential) {
+    private TemporaryNode(InstanceDirectory home, Credential credential) {
         this.home = home;
         this.credential = credential;
     }
@@ -38,16 +38,17 @@ final class TemporaryNode implements AutoCloseable {
      * Creates an instance directory in the system's temporary directory, and passes it to the callback before anything
      * is logged.
      */
-    static TemporaryNode make(SecureRandom random, Consumer<Home> beforeLogging) throws IOException {
-        var home = Home.at(Files.createTempDirectory("quorummq-demo-"));
-        var maker = new HomeMaker(Installation.ofThisProcess(), new FirstCredential(Map.of(), random));
-        maker.complete(home);
+    static TemporaryNode create(SecureRandom random, Consumer<InstanceDirectory> beforeLogging) throws IOException {
+        var home = InstanceDirectory.at(Files.createTempDirectory("quorummq-demo-"));
+        var maker = new InstanceDirectoryInitializer(
+                InstallationDirectory.ofThisProcess(), new InitialCredentialProvider(Map.of(), random));
+        maker.createMissingFiles(home);
         var free = new EnumMap<Port, Integer>(Port.class);
         for (var port : Port.values()) {
             free.put(port, 0);
         }
-        new Overrides(
-                        new Ports(0, free),
+        new ConfigOverrides(
+                        new PortSettings(0, free),
                         Map.of(),
                         Map.of("quorummq.host", "127.0.0.1", HttpReceiver.ALLOWED, HttpReceiver.HOST))
                 .systemProperties(home)

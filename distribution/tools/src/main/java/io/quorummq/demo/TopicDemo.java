@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.demo;
 
-import static io.quorummq.demo.Demo.received;
-import static io.quorummq.demo.Steps.expect;
+import static io.quorummq.demo.DemoStepRunner.expect;
+import static io.quorummq.demo.FeatureDemo.received;
 
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqReply;
@@ -20,7 +20,7 @@ final class TopicDemo {
     private static final String TOPIC = "demo-news";
     private static final Duration LONG = Duration.ofSeconds(30);
 
-    private final Steps steps;
+    private final DemoStepRunner steps;
     private final CmqClient cmq;
     private final String queue;
 
@@ -29,13 +29,13 @@ final class TopicDemo {
      *
      * @param queue an existing empty queue, which is empty again afterward
      */
-    TopicDemo(Steps steps, CmqClient cmq, String queue) {
+    TopicDemo(DemoStepRunner steps, CmqClient cmq, String queue) {
         this.steps = steps;
         this.cmq = cmq;
         this.queue = queue;
     }
 
-    void run(JmsClient jms) throws Exception {
+    void run(DemoJmsClient jms) throws Exception {
         steps.title("A topic: one published message reaches a queue, a JMS subscriber and an HTTP endpoint");
         steps.step("CMQ:  CreateTopic " + TOPIC, () -> call("CreateTopic", Map.of()));
         steps.step(
@@ -57,13 +57,13 @@ final class TopicDemo {
             });
             steps.step("HTTP: the endpoint received 'goal'", () -> received("goal", endpoint.next(LONG)));
             steps.step("CMQ:  ReceiveMessage from " + queue + " returns only 'goal'", () -> {
-                var found = Demo.of(cmq.receiveMessage(queue, LONG));
+                var found = FeatureDemo.await(cmq.receiveMessage(queue, LONG));
                 received("goal", found.map(ReceivedMessage::body));
-                Demo.of(cmq.deleteMessage(queue, found.orElseThrow().receiptHandle()));
+                FeatureDemo.await(cmq.deleteMessage(queue, found.orElseThrow().receiptHandle()));
                 expect(
                         "remaining messages",
                         0L,
-                        Demo.of(cmq.queueAttributes(queue)).activeMessages());
+                        FeatureDemo.await(cmq.queueAttributes(queue)).activeMessages());
                 return true;
             });
             steps.step("CMQ:  Unsubscribe both", () -> {
@@ -88,6 +88,6 @@ final class TopicDemo {
     private CmqReply call(String action, Map<String, String> parameters) {
         var all = new HashMap<>(parameters);
         all.put("topicName", TOPIC);
-        return Demo.of(cmq.call(action, all));
+        return FeatureDemo.await(cmq.call(action, all));
     }
 }

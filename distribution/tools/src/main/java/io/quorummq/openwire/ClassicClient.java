@@ -31,7 +31,7 @@ public final class ClassicClient {
 
     private static Object factory(String kind, String uri) {
         try {
-            return JakartaView.of(
+            return JmsNamespaceProxy.of(
                     Class.forName(kind).getConstructor(String.class).newInstance(uri));
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("failed to use the ActiveMQ Classic client library", e);
@@ -39,7 +39,7 @@ public final class ClassicClient {
     }
 
     /** Returns whether the given connection, session or other JMS object belongs to the ActiveMQ Classic library. */
-    public static boolean isOneOf(Object client) {
+    public static boolean isClassicObject(Object client) {
         return Proxy.isProxyClass(client.getClass());
     }
 
@@ -49,10 +49,10 @@ public final class ClassicClient {
      * @return false if the connection belongs to another library
      */
     public static boolean onInterruption(Connection connection, Runnable interrupted) {
-        if (!isOneOf(connection)) {
+        if (!isClassicObject(connection)) {
             return false;
         }
-        var classic = JakartaView.of(connection);
+        var classic = JmsNamespaceProxy.of(connection);
         var wasLost = new AtomicBoolean();
         try {
             var kind = Class.forName(LISTENER);

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture;
 
-import io.quorummq.torture.cluster.Need;
+import io.quorummq.torture.cluster.FaultPrerequisite;
 import io.quorummq.torture.fault.Fault;
-import io.quorummq.torture.fault.Faults;
-import io.quorummq.torture.load.Outlets;
+import io.quorummq.torture.fault.FaultCatalog;
+import io.quorummq.torture.load.LoadDestinationKind;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -100,7 +100,7 @@ public final class TortureCommand implements Callable<Integer> {
             paramLabel = "KIND",
             defaultValue = "all",
             description = "Destinations to send to: queues, topic (in batches, for high rates) or all (default: all)")
-    private Outlets outlets = Outlets.ALL;
+    private LoadDestinationKind outlets = LoadDestinationKind.ALL;
 
     @Option(
             names = "--message-size",
@@ -167,7 +167,7 @@ public final class TortureCommand implements Callable<Integer> {
     private void list(PrintWriter out) {
         for (var fault : known()) {
             var missing = missing(fault);
-            out.printf("%-34s %s%n", fault.name(), fault.about());
+            out.printf("%-34s %s%n", fault.name(), fault.description());
             if (!missing.isEmpty()) {
                 out.printf("%-34s   not supported on this machine: %s%n", "", String.join("; ", missing));
             }
@@ -182,10 +182,10 @@ public final class TortureCommand implements Callable<Integer> {
         require("--message-size", messageSize, BODY_MIN, BODY_MAX);
         require("--election-timeout", electionTimeout, 100, 60_000);
         if (!heap.matches("[1-9][0-9]{0,6}[mg]")) {
-            throw wrong("--heap=" + heap, "a number followed by m or g");
+            throw invalidOption("--heap=" + heap, "a number followed by m or g");
         }
         return new TortureSettings(
-                place(),
+                clusterDirectory(),
                 seed == null ? random.nextLong(Integer.MAX_VALUE) : seed,
                 faults(out),
                 minutes == null ? Duration.ZERO : Duration.ofMinutes(minutes),
@@ -199,13 +199,13 @@ public final class TortureCommand implements Callable<Integer> {
                 electionTimeout);
     }
 
-    private Path place() throws IOException {
+    private Path clusterDirectory() throws IOException {
         var place = directory;
         if (place == null) {
             return Files.createTempDirectory("quorummq-torture-").resolve("cluster");
         }
         if (Files.exists(place)) {
-            throw wrong("--directory=" + place, "a directory that does not exist yet");
+            throw invalidOption("--directory=" + place, "a directory that does not exist yet");
         }
         return place.toAbsolutePath().normalize();
     }
@@ -220,7 +220,7 @@ public final class TortureCommand implements Callable<Integer> {
             } else if (isAll && !"true".equals(environment.get("CI"))) {
                 out.println("*** " + fault.name() + " is SKIPPED: " + String.join("; ", missing) + " ***");
             } else {
-                throw wrong("--faults: " + fault.name(), String.join("; ", missing));
+                throw invalidOption("--faults: " + fault.name(), String.join("; ", missing));
             }
         }
         return chosen;
@@ -228,7 +228,8 @@ public final class TortureCommand implements Callable<Integer> {
 
     private List<Fault> known() {
         try {
-            return Faults.upTo(Duration.ofSeconds(longest), backlog.size()).all();
+            return FaultCatalog.upTo(Duration.ofSeconds(longest), backlog.size())
+                    .all();
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }
@@ -240,7 +241,7 @@ public final class TortureCommand implements Callable<Integer> {
         for (var name : names) {
             var fault = known.get(name);
             if (fault == null) {
-                throw wrong(
+                throw invalidOption(
                         "--faults=" + name,
                         "all, or some of "
                                 + String.join(
@@ -252,20 +253,20 @@ public final class TortureCommand implements Callable<Integer> {
     }
 
     private static List<String> missing(Fault fault) {
-        return fault.needs().stream()
+        return fault.prerequisites().stream()
                 .sorted()
-                .map(Need::missing)
+                .map(FaultPrerequisite::missing)
                 .flatMap(Optional::stream)
                 .toList();
     }
 
     private void require(String option, int value, int least, int most) {
         if (value < least || value > most) {
-            throw wrong(option + "=" + value, least + " to " + most);
+            throw invalidOption(option + "=" + value, least + " to " + most);
         }
     }
 
-    private ParameterException wrong(String what, String allowed) {
+    private ParameterException invalidOption(String what, String allowed) {
         return new ParameterException(spec.commandLine(), what + ", allowed: " + allowed);
     }
 }

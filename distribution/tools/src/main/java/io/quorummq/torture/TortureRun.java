@@ -1,18 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture;
 
-import io.quorummq.config.Installation;
-import io.quorummq.replication.identity.Pause;
+import io.quorummq.config.InstallationDirectory;
+import io.quorummq.replication.identity.RetrySleeper;
 import io.quorummq.torture.cluster.ClusterFailure;
 import io.quorummq.torture.cluster.ClusterSettings;
+import io.quorummq.torture.cluster.FaultPrerequisite;
 import io.quorummq.torture.cluster.LocalCluster;
-import io.quorummq.torture.cluster.Need;
 import io.quorummq.torture.fault.FaultFailure;
-import io.quorummq.torture.history.History;
-import io.quorummq.torture.load.HalfCounts;
-import io.quorummq.torture.load.Load;
+import io.quorummq.torture.history.ClientHistory;
+import io.quorummq.torture.load.HalfMessageCounts;
 import io.quorummq.torture.load.LoadFailure;
 import io.quorummq.torture.load.LoadSettings;
+import io.quorummq.torture.load.TortureLoad;
 import java.io.PrintWriter;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -59,7 +59,7 @@ public final class TortureRun {
     private final LongSupplier nanoTime;
     private final InstantSource clock;
     private final SecureRandom secrets;
-    private final Strikes strikes = new Strikes();
+    private final FaultStatistics strikes = new FaultStatistics();
     private final long begun;
 
     /**
@@ -87,23 +87,23 @@ public final class TortureRun {
      * kept.
      */
     boolean run() throws Exception {
-        tell("seed %d, faults: %s".formatted(settings.seed(), names()));
+        print("seed %d, faults: %s".formatted(settings.seed(), names()));
         try (var cluster = LocalCluster.create(clusterSettings(), secrets, nanoTime)) {
             var isSound = false;
             try {
-                cluster.rehearse(REHEARSALS);
+                cluster.setWarmUps(REHEARSALS);
                 cluster.startAll();
                 cluster.awaitStarted(WHOLE_MAX);
-                tell(cluster.awaitLeader(WHOLE_MAX).label() + " is the leader");
+                print(cluster.awaitLeader(WHOLE_MAX).label() + " is the leader");
                 isSound = torture(cluster, baseline(cluster))
                         && cluster.outOfMemoryErrors().isEmpty();
             } finally {
                 if (!isSound) {
-                    cluster.outOfMemoryErrors().forEach(error -> tell("FAILED: " + error));
+                    cluster.outOfMemoryErrors().forEach(error -> print("FAILED: " + error));
                     var logs = settings.directory()
                             .resolveSibling(settings.directory().getFileName() + "-logs");
                     cluster.keepLogs(logs);
-                    tell("the nodes' logs are kept in " + logs);
+                    print("the nodes' logs are kept in " + logs);
                 }
             }
             return isSound;
@@ -111,7 +111,7 @@ public final class TortureRun {
     }
 
     private ClusterSettings clusterSettings() {
-        return ClusterSettings.plain(Installation.ofThisProcess(), settings.directory())
+        return ClusterSettings.plain(InstallationDirectory.ofThisProcess(), settings.directory())
                 .withNeeds(needs())
                 .withJavaOptions("-Xmx" + settings.heap() + (settings.usesOptimizingCompiler() ? "" : SHORT_LIVED))
                 .withProperties(Map.of(
@@ -123,9 +123,9 @@ public final class TortureRun {
                         LocalCluster.NETWORKS));
     }
 
-    private Set<Need> needs() {
-        var needs = EnumSet.noneOf(Need.class);
-        settings.faults().forEach(fault -> needs.addAll(fault.needs()));
+    private Set<FaultPrerequisite> needs() {
+        var needs = EnumSet.noneOf(FaultPrerequisite.class);
+        settings.faults().forEach(fault -> needs.addAll(fault.prerequisites()));
         return needs;
     }
 
@@ -138,65 +138,67 @@ public final class TortureRun {
                 .to(settings.outlets());
     }
 
-    private Load load(LocalCluster cluster, History history) {
+    private TortureLoad load(LocalCluster cluster, ClientHistory history) {
         return load(cluster, history, loadSettings());
     }
 
-    private Load load(LocalCluster cluster, History history, LoadSettings load) {
-        return new Load(cluster.access(), history, load, nanoTime, clock, new SplittableRandom(settings.seed()));
+    private TortureLoad load(LocalCluster cluster, ClientHistory history, LoadSettings load) {
+        return new TortureLoad(cluster.access(), history, load, nanoTime, clock, new SplittableRandom(settings.seed()));
     }
 
     /**
      * Measures the baseline after a short period of load, because a node that has not served any client has not even
      * loaded its classes.
      */
-    private Baseline baseline(LocalCluster cluster) throws Exception {
-        var history = new History(nanoTime);
+    private ResourceBaseline baseline(LocalCluster cluster) throws Exception {
+        var history = new ClientHistory(nanoTime);
         try (var load = load(cluster, history, loadSettings().withDelaysTo(1))) {
             load.start();
-            Pause.real().of(WARM_UP);
+            RetrySleeper.real().sleep(WARM_UP);
             load.stopSending();
             load.drain(DRAIN_MAX);
         }
-        requireSoundAtRest(history);
-        var baseline = Baseline.of(cluster.nodes());
-        tell("baseline with empty queues: " + baseline);
+        requireValidWithoutFaults(history);
+        var baseline = ResourceBaseline.of(cluster.nodes());
+        print("baseline with empty queues: " + baseline);
         return baseline;
     }
 
-    private static void requireSoundAtRest(History history) {
-        var verdict = history.verdict();
-        if (!verdict.isSound()) {
-            throw new FaultFailure("guarantees were violated before any fault was injected: " + verdict.complaint());
+    private static void requireValidWithoutFaults(ClientHistory history) {
+        var verdict = history.check();
+        if (!verdict.isValid()) {
+            throw new FaultFailure(
+                    "guarantees were violated before any fault was injected: " + verdict.describeViolations());
         }
     }
 
-    private boolean torture(LocalCluster cluster, Baseline baseline) throws Exception {
-        var history = new History(nanoTime);
+    private boolean torture(LocalCluster cluster, ResourceBaseline baseline) throws Exception {
+        var history = new ClientHistory(nanoTime);
         boolean isWhole;
         boolean isInTime;
-        HalfCounts halves;
+        HalfMessageCounts halves;
         try (var load = load(cluster, history)) {
-            halves = load.halves();
+            halves = load.halfMessageCounts();
             load.failEndpoint(true);
             if (settings.outlets().hasQueues()) {
                 load.keepForRewind();
             }
             load.start();
-            Pause.real().of(BEGINNING);
+            RetrySleeper.real().sleep(BEGINNING);
             var before = load.messages();
-            Pause.real().of(WARM_UP);
-            tell("%d messages per second are acknowledged".formatted((load.messages() - before) / WARM_UP.toSeconds()));
-            var ground = new StruckGround(cluster, load, settings.seed(), this::tell, nanoTime);
-            isWhole = strike(ground);
-            isInTime = !ground.hasMissed();
-            strikes.print(out, load.silences().rows());
+            RetrySleeper.real().sleep(WARM_UP);
+            print("%d messages per second are acknowledged"
+                    .formatted((load.messages() - before) / WARM_UP.toSeconds()));
+            var ground = new ClusterUnderTest(cluster, load, settings.seed(), this::print, nanoTime);
+            isWhole = injectFaults(ground);
+            isInTime = !ground.hasLimitViolation();
+            strikes.print(out, load.outages().rows());
             if (isWhole) {
-                tell("draining");
+                print("draining");
                 load.stopSending();
                 load.drain(DRAIN_MAX);
                 if (load.hasReconnected()) {
-                    tell("a JMS consumer did not receive some messages until it reconnected");
+                    print("a JMS consumer did not receive some messages until it reconnected");
                 }
                 load.failEndpoint(false);
                 if (settings.outlets().hasQueues()) {
@@ -205,18 +207,18 @@ public final class TortureRun {
                 restart(cluster, history);
             }
         }
-        var verdict = history.verdict();
-        tell(verdict.summary());
+        var verdict = history.check();
+        print(verdict.summary());
         if (settings.outlets().hasQueues()) {
-            tell((halves.arePlausible() ? "" : "FAILED: ") + halves);
+            print((halves.arePlausible() ? "" : "FAILED: ") + halves);
         }
-        if (isWhole && !verdict.isSound()) {
-            tell("FAILED: " + verdict.complaint());
+        if (isWhole && !verdict.isValid()) {
+            print("FAILED: " + verdict.describeViolations());
         }
         return isWhole
-                && areEqual(cluster)
-                && isBack(cluster, baseline)
-                && verdict.isSound()
+                && areReplicasEqual(cluster)
+                && returnsToBaseline(cluster, baseline)
+                && verdict.isValid()
                 && halves.arePlausible()
                 && isInTime;
     }
@@ -225,16 +227,16 @@ public final class TortureRun {
      * Kills and restarts all nodes, then drains again. This redelivers messages that were deleted only in memory, and
      * delivers those that were waiting for the failing push endpoint.
      */
-    private void restart(LocalCluster cluster, History history) throws Exception {
-        tell("drained; killing and restarting all nodes");
-        history.broken();
+    private void restart(LocalCluster cluster, ClientHistory history) throws Exception {
+        print("drained; killing and restarting all nodes");
+        history.faultStarted();
         cluster.killAll();
         cluster.startAll();
         cluster.awaitStarted(WHOLE_MAX);
-        history.healed();
+        history.faultEnded();
         try (var load = load(cluster, history)) {
             if (settings.outlets().hasQueues()) {
-                tell(load.takeRewound() + " messages were redelivered after a rewind");
+                print(load.consumeRewound() + " messages were redelivered after a rewind");
             }
             load.startConsumers();
             load.drain(DRAIN_MAX);
@@ -242,21 +244,21 @@ public final class TortureRun {
     }
 
     /** Injects the faults and returns whether the cluster recovered from each of them. */
-    private boolean strike(StruckGround ground) throws Exception {
-        var nemesis = new Nemesis(settings.faults(), settings.pairs(), new Random(settings.seed()));
+    private boolean injectFaults(ClusterUnderTest ground) throws Exception {
+        var nemesis = new FaultScheduler(settings.faults(), settings.pairs(), new Random(settings.seed()));
         for (var rounds = 0; isTimeLeft(rounds); rounds += nemesis.isRoundOver() ? 1 : 0) {
             var fault = nemesis.next();
-            tell(fault.name());
+            print(fault.name());
             try {
-                strikes.add(fault.name(), ground.struckBy(fault));
+                strikes.add(fault.name(), ground.inject(fault));
                 if (!ground.cluster().outOfMemoryErrors().isEmpty()) {
                     throw new FaultFailure("a node ran out of memory");
                 }
             } catch (FaultFailure | ClusterFailure | LoadFailure e) {
-                tell("FAILED: " + fault.name() + ": " + e.getMessage());
+                print("FAILED: " + fault.name() + ": " + e.getMessage());
                 ground.cluster().nodes().stream()
                         .filter(node -> !node.isAlive())
-                        .forEach(ended -> tell(ended.lastWords()));
+                        .forEach(ended -> print(ended.recentOutput()));
                 return false;
             }
         }
@@ -269,29 +271,29 @@ public final class TortureRun {
                 : nanoTime.getAsLong() - begun < settings.time().toNanos();
     }
 
-    private boolean areEqual(LocalCluster cluster) throws Exception {
+    private boolean areReplicasEqual(LocalCluster cluster) throws Exception {
         var outcome = cluster.command(cluster.awaitLeader(WHOLE_MAX), "cluster", "verify");
-        tell(
+        print(
                 outcome.exitCode() == 0
                         ? "all replicas are equal"
                         : "FAILED: the replicas differ: " + outcome.out() + outcome.err());
         return outcome.exitCode() == 0;
     }
 
-    private boolean isBack(LocalCluster cluster, Baseline baseline) throws Exception {
+    private boolean returnsToBaseline(LocalCluster cluster, ResourceBaseline baseline) throws Exception {
         var end = nanoTime.getAsLong() + DISK_BACK_MAX.toNanos();
-        var now = Baseline.of(cluster.nodes());
+        var now = ResourceBaseline.of(cluster.nodes());
         while (!baseline.excess(now).isEmpty() && nanoTime.getAsLong() < end) {
-            Pause.real().of(POLL);
-            now = Baseline.of(cluster.nodes());
+            RetrySleeper.real().sleep(POLL);
+            now = ResourceBaseline.of(cluster.nodes());
         }
         var excess = baseline.excess(now);
-        tell("drained: " + now);
-        excess.forEach(what -> tell("FAILED: " + what));
+        print("drained: " + now);
+        excess.forEach(what -> print("FAILED: " + what));
         return excess.isEmpty();
     }
 
-    private void tell(String what) {
+    private void print(String what) {
         out.printf(
                 "%6.1f s  %s%n", Duration.ofNanos(nanoTime.getAsLong() - begun).toMillis() / 1000.0, what);
         out.flush();

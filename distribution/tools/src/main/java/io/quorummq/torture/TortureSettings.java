@@ -2,7 +2,7 @@
 package io.quorummq.torture;
 
 import io.quorummq.torture.fault.Fault;
-import io.quorummq.torture.load.Outlets;
+import io.quorummq.torture.load.LoadDestinationKind;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +31,7 @@ record TortureSettings(
         int rounds,
         boolean pairs,
         int messagesPerSecond,
-        Outlets outlets,
+        LoadDestinationKind outlets,
         int bodyLength,
         String heap,
         boolean usesOptimizingCompiler,

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import io.quorummq.cmqclient.CmqServerDouble;
+import io.quorummq.cmqclient.FakeCmqServer;
 import io.quorummq.cmqclient.LoginOptions;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -31,9 +31,9 @@ import picocli.CommandLine;
 class BenchCommandTest {
     private static final Map<String, String> ENVIRONMENT = Map.of(
             "QUORUMMQ_SECRET_ID",
-            CmqServerDouble.CREDENTIAL.secretId(),
+            FakeCmqServer.CREDENTIAL.secretId(),
             "QUORUMMQ_SECRET_KEY",
-            CmqServerDouble.CREDENTIAL.secretKey());
+            FakeCmqServer.CREDENTIAL.secretKey());
 
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
@@ -117,7 +117,7 @@ class BenchCommandTest {
     @ParameterizedTest
     @ValueSource(strings = {"--batch=1", "--batch=16", "--rate=2000", "--drain"})
     void countsEveryMessageOfCmqRun(String option) throws IOException {
-        try (var server = new CmqQueueDouble().server()) {
+        try (var server = new FakeCmqQueue().server()) {
             int code = run(
                     "--endpoint=" + server.endpoint(),
                     "--messages=200",
@@ -140,8 +140,8 @@ class BenchCommandTest {
 
     @Test
     void lostMessageFailsRunAndIsReported() {
-        var queue = new CmqQueueDouble();
-        queue.losesTheNextMessage();
+        var queue = new FakeCmqQueue();
+        queue.loseNextMessage();
         try (var server = queue.server()) {
             int code = run("--endpoint=" + server.endpoint(), "--messages=20", "--poll-wait=0", "--quiet=1");
 
@@ -153,8 +153,8 @@ class BenchCommandTest {
 
     @Test
     void rejectedSendFailsRunAndIsReported() {
-        var queue = new CmqQueueDouble();
-        queue.refusesSends();
+        var queue = new FakeCmqQueue();
+        queue.rejectSends();
         try (var server = queue.server()) {
             int code = run("--endpoint=" + server.endpoint(), "--messages=20", "--no-consume");
 
@@ -166,8 +166,8 @@ class BenchCommandTest {
     @ParameterizedTest
     @CsvSource({"--repeat-throttled, 0", "--batch=1, 1"})
     void retriesThrottledSendOnlyWhenRequested(String option, int exitCode) {
-        var queue = new CmqQueueDouble();
-        queue.throttles(5);
+        var queue = new FakeCmqQueue();
+        queue.throttle(5);
         try (var server = queue.server()) {
             int code = run("--endpoint=" + server.endpoint(), "--messages=20", "--outstanding=1", "--quiet=1", option);
 
@@ -203,7 +203,7 @@ class BenchCommandTest {
     @ParameterizedTest
     @ValueSource(strings = {"--delay-from=send", "--delay-from=start"})
     void measuresLatenessOfDelayedCmqMessages(String from) {
-        try (var server = new CmqQueueDouble().server()) {
+        try (var server = new FakeCmqQueue().server()) {
             int code = run(
                     "--endpoint=" + server.endpoint(),
                     "--messages=50",
@@ -227,8 +227,8 @@ class BenchCommandTest {
 
     @Test
     void earlyMessageFailsRunAndIsReported() {
-        var queue = new CmqQueueDouble();
-        queue.deliversEarly();
+        var queue = new FakeCmqQueue();
+        queue.deliverEarly();
         try (var server = queue.server()) {
             int code = run("--endpoint=" + server.endpoint(), "--messages=20", "--delay=1h", "--poll-wait=0");
 
@@ -264,7 +264,7 @@ class BenchCommandTest {
     @ParameterizedTest
     @CsvSource({"1, PublishMessage, 20", "5, BatchPublishMessage, 4"})
     void countsPublishedMessagesAndDeletesTopicAfterwards(int batch, String action, int calls) {
-        try (var server = new CmqQueueDouble().server()) {
+        try (var server = new FakeCmqQueue().server()) {
             int code = run(
                     "--endpoint=" + server.endpoint(),
                     "--messages=20",

@@ -21,7 +21,7 @@ final class ManualClock implements NanoClock {
         now = Math.max(now, time);
     }
 
-    void passes(Duration time) {
+    void advance(Duration time) {
         now += time.toNanos();
     }
 }

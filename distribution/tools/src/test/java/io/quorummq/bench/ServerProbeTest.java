@@ -27,18 +27,19 @@ class ServerProbeTest {
         Files.write(directory.resolve("one"), new byte[1000]);
         Files.write(Files.createDirectories(directory.resolve("a/b")).resolve("two"), new byte[234]);
 
-        var state = new ServerProbe(List.of(), List.of(directory), false).look().orElseThrow();
+        var state =
+                new ServerProbe(List.of(), List.of(directory), false).sample().orElseThrow();
 
-        assertThat(state).isEqualTo(new ServerState(OptionalLong.empty(), OptionalLong.of(1234), 0));
+        assertThat(state).isEqualTo(new ServerUsageSnapshot(OptionalLong.empty(), OptionalLong.of(1234), 0));
     }
 
     @Test
     void measuresLiveHeapAfterCollection() throws Exception {
         var probe = new ServerProbe(THIS_PROCESS, List.of(), true);
-        long before = probe.look().orElseThrow().heapBytes().orElseThrow();
+        long before = probe.sample().orElseThrow().heapBytes().orElseThrow();
         var held = new byte[32 << 20];
 
-        var after = probe.look().orElseThrow();
+        var after = probe.sample().orElseThrow();
 
         assertThat(after.heapBytes().orElseThrow() - before).isBetween(24L << 20, 40L << 20);
         assertThat(after.residentKilobytes()).isPositive();
@@ -47,7 +48,7 @@ class ServerProbeTest {
 
     @Test
     void doesNotProbeServerUnlessRequested() throws Exception {
-        assertThat(new ServerProbe(THIS_PROCESS, List.of(), false).look()).isEmpty();
+        assertThat(new ServerProbe(THIS_PROCESS, List.of(), false).sample()).isEmpty();
     }
 
     @Test

@@ -32,7 +32,7 @@ class CmqClientTest {
 
     @Test
     void sendIsSignedWithCommonParametersAndReturnsMessageId() {
-        try (var server = CmqServerDouble.answering(OK + ",\"msgId\":\"42\"}");
+        try (var server = FakeCmqServer.answering(OK + ",\"msgId\":\"42\"}");
                 var client = client(server)) {
             var msgId = client.sendMessage("orders", "a b&c=d+ü€😀\n%", Duration.ofSeconds(7))
                     .join();
@@ -43,7 +43,7 @@ class CmqClientTest {
                     .containsEntry("queueName", "orders")
                     .containsEntry("msgBody", "a b&c=d+ü€😀\n%")
                     .containsEntry("delaySeconds", "7")
-                    .containsEntry("SecretId", CmqServerDouble.CREDENTIAL.secretId())
+                    .containsEntry("SecretId", FakeCmqServer.CREDENTIAL.secretId())
                     .containsEntry("SignatureMethod", "HmacSHA256")
                     .containsEntry("Timestamp", Long.toString(NOON.getEpochSecond()));
         }
@@ -51,7 +51,7 @@ class CmqClientTest {
 
     @Test
     void eachCallUsesDistinctNonce() {
-        try (var server = CmqServerDouble.answering(OK + "}");
+        try (var server = FakeCmqServer.answering(OK + "}");
                 var client = client(server)) {
             client.clearQueue("q").join();
             client.clearQueue("q").join();
@@ -62,7 +62,7 @@ class CmqClientTest {
 
     @Test
     void batchNumbersBodiesFromOneAndReturnsIdsInOrder() {
-        try (var server = CmqServerDouble.answering(OK + ",\"msgList\":[{\"msgId\":\"1\"},{\"msgId\":\"2\"}]}");
+        try (var server = FakeCmqServer.answering(OK + ",\"msgList\":[{\"msgId\":\"1\"},{\"msgId\":\"2\"}]}");
                 var client = client(server)) {
             var bodies = List.of("b1", "b2", "b3", "b4", "b5", "b6", "b7", "b8", "b9", "b10");
 
@@ -80,7 +80,7 @@ class CmqClientTest {
         var message =
                 ",\"msgBody\":\"hi \\\"you\\\"\",\"msgId\":\"5\",\"receiptHandle\":\"99\",\"enqueueTime\":1795521600,"
                         + "\"firstDequeueTime\":1795521601,\"nextVisibleTime\":1795521631,\"dequeueCount\":2}";
-        try (var server = CmqServerDouble.answering(OK + message);
+        try (var server = FakeCmqServer.answering(OK + message);
                 var client = client(server)) {
             var received = client.receiveMessage("q", Duration.ofSeconds(3)).join();
 
@@ -93,7 +93,7 @@ class CmqClientTest {
 
     @Test
     void noMessageResponseYieldsEmptyResult() {
-        try (var server = CmqServerDouble.answering(
+        try (var server = FakeCmqServer.answering(
                         "{\"code\":7000,\"message\":\"(10200)no message\",\"requestId\":\"1\"}");
                 var client = client(server)) {
             assertThat(client.receiveMessage("q", Duration.ZERO).join()).isEmpty();
@@ -107,7 +107,7 @@ class CmqClientTest {
         var partial = "{\"code\":6010,\"message\":\"(10150)delete message partially"
                 + " failed\",\"requestId\":\"1\",\"errorList\":[{\"code\":4430,\"message\":\"(10260)receipt handle is"
                 + " invalid\",\"receiptHandle\":\"8\"}]}";
-        try (var server = CmqServerDouble.answering(partial);
+        try (var server = FakeCmqServer.answering(partial);
                 var client = client(server)) {
             assertThat(client.batchDeleteMessage("q", List.of("7", "8")).join())
                     .containsExactly(new DeleteFailure(4430, "(10260)receipt handle is invalid", "8"));
@@ -117,7 +117,7 @@ class CmqClientTest {
     @Test
     void errorResponseHasCodeModuleCodeTextAndRequestId() {
         var refused = "{\"code\":4440,\"message\":\"(10100)queue is not existed, or deleted\",\"requestId\":\"77\"}";
-        try (var server = CmqServerDouble.answering(refused);
+        try (var server = FakeCmqServer.answering(refused);
                 var client = client(server)) {
             var refusal = refusal(client.deleteQueue("gone"));
 
@@ -130,7 +130,7 @@ class CmqClientTest {
 
     @Test
     void fakeServerRejectsWrongKey() {
-        try (var server = CmqServerDouble.answering(OK + "}");
+        try (var server = FakeCmqServer.answering(OK + "}");
                 var client = new CmqClient(
                         server.endpoint(),
                         new Credential("AKIDtest0123456789", "anotherKey"),
@@ -143,7 +143,7 @@ class CmqClientTest {
 
     @Test
     void listingContainsPageAndTotalCount() {
-        try (var server = CmqServerDouble.answering(
+        try (var server = FakeCmqServer.answering(
                         OK + ",\"totalCount\":2,\"queueList\":[{\"queueId\":\"queue-1\",\"queueName\":\"a\"}]}");
                 var client = client(server)) {
             assertThat(client.listQueue("a", 0, 1).join())
@@ -157,7 +157,7 @@ class CmqClientTest {
 
     @Test
     void queueAttributesKeepAllResponseMembers() {
-        try (var server = CmqServerDouble.answering(
+        try (var server = FakeCmqServer.answering(
                         OK
                                 + ",\"activeMsgNum\":3,\"inactiveMsgNum\":2,\"delayMsgNum\":1,\"deadLetterPolicy\":\"{}\",\"tags\":[]}");
                 var client = client(server)) {
@@ -171,7 +171,7 @@ class CmqClientTest {
 
     @Test
     void createQueueSendsGivenAttributes() {
-        try (var server = CmqServerDouble.answering(OK + ",\"queueId\":\"queue-abcdefgh\"}");
+        try (var server = FakeCmqServer.answering(OK + ",\"queueId\":\"queue-abcdefgh\"}");
                 var client = client(server)) {
             assertThat(client.createQueue("q", Map.of("visibilityTimeout", "5")).join())
                     .isEqualTo("queue-abcdefgh");
@@ -183,7 +183,7 @@ class CmqClientTest {
     void longPollMayExceedOrdinaryResponseTimeout() {
         var never = new CompletableFuture<String>();
         var quick = new CmqClientSettings(4, 4, Duration.ofMillis(200), 4);
-        try (var server = new CmqServerDouble(call -> never.completeOnTimeout(
+        try (var server = new FakeCmqServer(call -> never.completeOnTimeout(
                                 "{\"code\":7000,\"message\":\"(10200)no message\",\"requestId\":\"1\"}",
                                 900,
                                 TimeUnit.MILLISECONDS)
@@ -197,7 +197,7 @@ class CmqClientTest {
     void sendUsesOrdinaryTimeoutRatherThanLongPollTimeout() {
         var never = new CompletableFuture<String>();
         var quick = new CmqClientSettings(4, 4, Duration.ofMillis(200), 4);
-        try (var server = new CmqServerDouble(call -> never.join());
+        try (var server = new FakeCmqServer(call -> never.join());
                 var client = client(server.endpoint(), quick)) {
             // With the long-poll timeout, the test's own timeout would expire first.
             assertThat(failure(client.sendMessage("q", "a", Duration.ZERO))).isInstanceOf(CmqTransportException.class);
@@ -211,7 +211,7 @@ class CmqClientTest {
         try (var server = new ServerSocket(0, 2, InetAddress.getLoopbackAddress());
                 var client = CmqClient.blocking(
                         URI.create("http://127.0.0.1:" + server.getLocalPort()),
-                        CmqServerDouble.CREDENTIAL,
+                        FakeCmqServer.CREDENTIAL,
                         InstantSource.fixed(NOON),
                         new Random(1))) {
             var sent = CompletableFuture.supplyAsync(
@@ -242,13 +242,13 @@ class CmqClientTest {
 
     @Test
     void nonCmqResponseIsTransportFailure() {
-        try (var server = CmqServerDouble.answering("<html>");
+        try (var server = FakeCmqServer.answering("<html>");
                 var client = client(server)) {
             assertThat(failure(client.clearQueue("q")))
                     .isInstanceOf(CmqTransportException.class)
                     .hasMessageContaining("not a CMQ response");
 
-            server.answersStatus(413);
+            server.setHttpStatus(413);
 
             assertThat(failure(client.clearQueue("q")))
                     .isInstanceOf(CmqTransportException.class)
@@ -259,7 +259,7 @@ class CmqClientTest {
     @Test
     void callsBeyondLimitFailImmediately() {
         var hold = new CompletableFuture<String>();
-        try (var server = new CmqServerDouble(call -> hold.join());
+        try (var server = new FakeCmqServer(call -> hold.join());
                 var client = client(server.endpoint(), new CmqClientSettings(1, 1, Duration.ofSeconds(20), 4))) {
             var firstToEnd =
                     CompletableFuture.anyOf(client.clearQueue("q"), client.clearQueue("q"), client.clearQueue("q"));
@@ -278,17 +278,17 @@ class CmqClientTest {
                 .hasMessageContaining("http://HOST[:PORT]");
     }
 
-    private static CmqClient client(CmqServerDouble server) {
+    private static CmqClient client(FakeCmqServer server) {
         return client(server.endpoint(), CmqClientSettings.DEFAULT);
     }
 
     private static CmqClient client(URI endpoint, CmqClientSettings settings) {
-        return new CmqClient(endpoint, CmqServerDouble.CREDENTIAL, settings, InstantSource.fixed(NOON), new Random(1));
+        return new CmqClient(endpoint, FakeCmqServer.CREDENTIAL, settings, InstantSource.fixed(NOON), new Random(1));
     }
 
-    private static CmqRefusal refusal(CompletableFuture<?> call) {
-        assertThat(failure(call)).isInstanceOf(CmqRefusal.class);
-        return (CmqRefusal) failure(call);
+    private static CmqErrorResponseException refusal(CompletableFuture<?> call) {
+        assertThat(failure(call)).isInstanceOf(CmqErrorResponseException.class);
+        return (CmqErrorResponseException) failure(call);
     }
 
     private static Throwable failure(CompletableFuture<?> call) {

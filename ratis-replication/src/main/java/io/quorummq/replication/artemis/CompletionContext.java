@@ -24,10 +24,10 @@ final class CompletionContext extends OperationContextImpl {
 
     @Override
     public void executeOnCompletion(IOCallback completion, OperationConsistencyLevel level) {
-        super.executeOnCompletion(new UnlockedFailure(completion, executor), level);
+        super.executeOnCompletion(new AsyncFailureCallback(completion, executor), level);
     }
 
-    private record UnlockedFailure(IOCallback completion, Executor executor) implements IOCallback {
+    private record AsyncFailureCallback(IOCallback completion, Executor executor) implements IOCallback {
         @Override
         public void done() {
             completion.done();

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.artemis;
 
-import io.quorummq.core.artemis.storage.EngineCursors;
+import io.quorummq.core.artemis.storage.EnginePageCursorProvider;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import org.apache.activemq.artemis.core.io.IOCallback;
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * between, its successor would find a page on which nothing appears to be consumed, and would redeliver every message
  * on it that was sent without a transaction.
  */
-final class PageCleanup extends EngineCursors {
+final class PageCleanup extends EnginePageCursorProvider {
     private static final Logger LOG = LoggerFactory.getLogger(PageCleanup.class);
 
     private final PagingStore store;

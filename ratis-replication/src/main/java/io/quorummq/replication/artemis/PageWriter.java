@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.artemis;
 
-import io.quorummq.replication.artemis.PageAnswers.Answer;
+import io.quorummq.replication.artemis.PageWriteCompletions.ExpectedPageWrite;
 import io.quorummq.replication.leadership.FencedException;
 import io.quorummq.replication.leadership.LogCallback;
 import java.time.Duration;
@@ -51,7 +51,7 @@ final class PageWriter extends PageTimedWriter {
     private static final long LAST_COMMIT_SECONDS_MAX = 20;
 
     private final StorageManager storage;
-    private final Pages pages;
+    private final AddressPages pages;
     private final Semaphore credits;
     private final AtomicInteger pending = new AtomicInteger();
 
@@ -65,17 +65,17 @@ final class PageWriter extends PageTimedWriter {
     /** A message that is waiting to be written to a page. */
     private record Write(
             OperationContext context,
-            Answer answer,
+            ExpectedPageWrite answer,
             PagedMessage message,
             @Nullable Transaction tx,
             int credits) {}
 
     /** The writer's view of the pages of its address. */
-    interface Pages {
+    interface AddressPages {
         String name();
 
         /** Returns the tracker of the page writes that senders are waiting for, which all addresses share. */
-        PageAnswers answers();
+        PageWriteCompletions answers();
 
         /** Returns the backlog of uncommitted writes of all addresses. */
         PageWriteBacklog backlog();
@@ -104,7 +104,7 @@ final class PageWriter extends PageTimedWriter {
      * @param pages may still be under construction; it is not used before the first message arrives
      */
     PageWriter(
-            Pages pages,
+            AddressPages pages,
             int creditBytes,
             StorageManager storage,
             ScheduledExecutorService timer,
@@ -170,7 +170,7 @@ final class PageWriter extends PageTimedWriter {
             }
             pages.backlog().add(taken);
             gathered.add(new Write(context, pages.answers().expect(context), message, tx, taken));
-            book();
+            scheduleWrite();
             return true;
         } finally {
             lock.unlock();
@@ -211,7 +211,7 @@ final class PageWriter extends PageTimedWriter {
     }
 
     /** Schedules a write of the gathered messages if one is needed and allowed. The caller must hold the lock. */
-    private void book() {
+    private void scheduleWrite() {
         if (booked || gathered.isEmpty() || batchesInFlight >= BATCHES_IN_FLIGHT_MAX) {
             return;
         }
@@ -327,7 +327,7 @@ final class PageWriter extends PageTimedWriter {
         try {
             // Use another thread, because a transaction or a sender may hold a lock while it waits for the log or for
             // the storage manager.
-            executor.execute(() -> batch.forEach(write -> refuse(write, reason)));
+            executor.execute(() -> batch.forEach(write -> failWrite(write, reason)));
         } catch (RejectedExecutionException e) {
             LOG.debug(
                     "Could not report a failed page write to the senders to address {}; the broker has stopped",
@@ -337,7 +337,7 @@ final class PageWriter extends PageTimedWriter {
         end(batch);
     }
 
-    private void refuse(Write write, Throwable reason) {
+    private void failWrite(Write write, Throwable reason) {
         try {
             if (write.tx() != null) {
                 var refusal = new ActiveMQIllegalStateException(String.valueOf(reason.getMessage()));
@@ -364,7 +364,7 @@ final class PageWriter extends PageTimedWriter {
         lock.lock();
         try {
             batchesInFlight--;
-            book();
+            scheduleWrite();
             changed.signalAll();
         } finally {
             lock.unlock();
@@ -382,7 +382,7 @@ final class PageWriter extends PageTimedWriter {
         var nanosLeft = TimeUnit.SECONDS.toNanos(LAST_COMMIT_SECONDS_MAX);
         lock.lock();
         try {
-            book();
+            scheduleWrite();
             while ((booked || batchesInFlight > 0) && nanosLeft > 0) {
                 nanosLeft = changed.awaitNanos(nanosLeft);
             }

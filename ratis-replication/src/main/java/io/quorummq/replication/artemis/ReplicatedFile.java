@@ -2,11 +2,11 @@
 package io.quorummq.replication.artemis;
 
 import io.quorummq.core.artemis.storage.DeletedWhileReadException;
-import io.quorummq.replication.artemis.ReplicatedFiles.Writing;
+import io.quorummq.replication.artemis.ReplicatedFileFactory.WritePolicy;
 import io.quorummq.replication.leadership.FencedException;
 import io.quorummq.replication.leadership.LeaderFile;
 import io.quorummq.replication.leadership.LogCallback;
-import io.quorummq.replication.leadership.ReadAhead;
+import io.quorummq.replication.leadership.ReadAheadBuffer;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -42,13 +42,13 @@ final class ReplicatedFile implements SequentialFile {
 
     private static final int PIECES_IN_A_TURN = 4;
 
-    private final ReplicatedFiles directory;
+    private final ReplicatedFileFactory directory;
     private String name;
     private @Nullable LeaderFile file;
-    private @Nullable ReadAhead readAhead;
+    private @Nullable ReadAheadBuffer readAhead;
     private long position;
 
-    ReplicatedFile(ReplicatedFiles directory, String name) {
+    ReplicatedFile(ReplicatedFileFactory directory, String name) {
         this.directory = directory;
         this.name = name;
     }
@@ -75,7 +75,7 @@ final class ReplicatedFile implements SequentialFile {
             readAhead = null;
             position = 0;
         } catch (IOException e) {
-            throw reported(e);
+            throw reportFailure(e);
         }
     }
 
@@ -103,10 +103,10 @@ final class ReplicatedFile implements SequentialFile {
     @Override
     public synchronized void fill(int size) throws IOException {
         try {
-            required().fill(size);
+            requireOpen().fill(size);
             position = 0;
         } catch (IOException e) {
-            throw reported(e);
+            throw reportFailure(e);
         }
     }
 
@@ -164,10 +164,10 @@ final class ReplicatedFile implements SequentialFile {
     @Override
     public void writeDirect(ByteBuffer bytes, boolean sync, IOCallback callback) {
         try {
-            put(bytes, new Confirmation(callback, sync || !directory.isMessageJournal()));
+            put(bytes, new WriteCallbackAdapter(callback, sync || !directory.isMessageJournal()));
         } catch (IOException e) {
             directory.onIOError(e, name);
-            Confirmation.fail(callback, e);
+            WriteCallbackAdapter.fail(callback, e);
         }
     }
 
@@ -176,14 +176,14 @@ final class ReplicatedFile implements SequentialFile {
         try {
             put(bytes, LeaderFile.UNHEARD);
         } catch (IOException e) {
-            throw reported(e);
+            throw reportFailure(e);
         }
     }
 
     @Override
     public void blockingWriteDirect(ByteBuffer bytes, boolean sync, boolean releaseBuffer) throws IOException {
         if (directory.isJournal()) {
-            writeInTurns(bytes);
+            writeInChunks(bytes);
         } else {
             writeDirect(bytes, sync);
         }
@@ -193,7 +193,7 @@ final class ReplicatedFile implements SequentialFile {
      * Writes the bytes one megabyte at a time and waits for each commit, so that producers' writes can get in between.
      * Journal compaction writes whole files, and producers would otherwise wait for all of that data.
      */
-    private void writeInTurns(ByteBuffer bytes) throws IOException {
+    private void writeInChunks(ByteBuffer bytes) throws IOException {
         while (bytes.hasRemaining()) {
             for (var pieces = 0; pieces < PIECES_IN_A_TURN && bytes.hasRemaining(); pieces++) {
                 var count = Math.min(bytes.remaining(), PIECE_BYTES);
@@ -206,10 +206,10 @@ final class ReplicatedFile implements SequentialFile {
 
     private synchronized void put(ByteBuffer bytes, LogCallback callback) throws IOException {
         var size = bytes.remaining();
-        if (directory.writing() == Writing.ESSENTIAL) {
-            required().write(position, bytes, callback);
+        if (directory.writing() == WritePolicy.ESSENTIAL) {
+            requireOpen().write(position, bytes, callback);
         } else {
-            required().offer(position, bytes, callback);
+            requireOpen().offer(position, bytes, callback);
         }
         position += size;
         bytes.position(bytes.limit());
@@ -231,22 +231,22 @@ final class ReplicatedFile implements SequentialFile {
             return read;
         } catch (IOException e) {
             if (callback != null) {
-                Confirmation.fail(callback, e);
+                WriteCallbackAdapter.fail(callback, e);
             }
-            throw file != null && file.isDeleted() ? new DeletedWhileReadException(name) : reported(e);
+            throw file != null && file.isDeleted() ? new DeletedWhileReadException(name) : reportFailure(e);
         }
     }
 
     private int fill(ByteBuffer bytes) throws IOException {
-        var source = required();
+        var source = requireOpen();
         var available = Math.min(bytes.remaining(), source.length() - position);
         if (available <= 0) {
             return bytes.hasRemaining() ? -1 : 0;
         }
         var count = (int) available;
         var wanted = bytes.slice(bytes.position(), count);
-        if (count < ReadAhead.BYTES) {
-            readAhead = readAhead == null ? new ReadAhead(source) : readAhead;
+        if (count < ReadAheadBuffer.BYTES) {
+            readAhead = readAhead == null ? new ReadAheadBuffer(source) : readAhead;
             readAhead.read(position, wanted);
         } else {
             source.read(position, wanted);
@@ -259,7 +259,7 @@ final class ReplicatedFile implements SequentialFile {
     @Override
     public synchronized ByteBuffer map(int from, long size) throws IOException {
         var bytes = ByteBuffer.allocate(Math.toIntExact(size));
-        required().read(from, bytes);
+        requireOpen().read(from, bytes);
         return bytes.flip();
     }
 
@@ -279,7 +279,7 @@ final class ReplicatedFile implements SequentialFile {
      */
     @Override
     public void sync() throws IOException {
-        if (directory.writing() == Writing.ESSENTIAL) {
+        if (directory.writing() == WritePolicy.ESSENTIAL) {
             directory.sync();
         }
     }
@@ -311,7 +311,7 @@ final class ReplicatedFile implements SequentialFile {
                     .rename(directory.name(newName));
             name = newName;
         } catch (IOException e) {
-            throw reported(e);
+            throw reportFailure(e);
         }
     }
 
@@ -348,22 +348,22 @@ final class ReplicatedFile implements SequentialFile {
         return directory.name(name).value();
     }
 
-    private LeaderFile required() throws ClosedChannelException {
+    private LeaderFile requireOpen() throws ClosedChannelException {
         if (file == null) {
             throw new ClosedChannelException();
         }
         return file;
     }
 
-    private synchronized IOException reported(IOException failure) {
-        if (!(failure instanceof ClosedChannelException) && directory.writing() == Writing.ESSENTIAL) {
+    private synchronized IOException reportFailure(IOException failure) {
+        if (!(failure instanceof ClosedChannelException) && directory.writing() == WritePolicy.ESSENTIAL) {
             directory.onIOError(failure, name);
         }
         return failure;
     }
 
     /** Reports the outcome of a write to Artemis' I/O callback. */
-    private record Confirmation(IOCallback callback, boolean isAwaited) implements LogCallback {
+    private record WriteCallbackAdapter(IOCallback callback, boolean isAwaited) implements LogCallback {
 
         @Override
         public void committed() {

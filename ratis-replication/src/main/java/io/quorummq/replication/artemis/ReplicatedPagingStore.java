@@ -19,17 +19,17 @@ import org.jspecify.annotations.Nullable;
  * The paging store of one address, backed by replicated files. A paged message is acknowledged to its sender, and
  * becomes visible to consumers, only once its write is committed.
  */
-final class ReplicatedPagingStore extends EnginePagingStore implements PageWriter.Pages {
+final class ReplicatedPagingStore extends EnginePagingStore implements PageWriter.AddressPages {
     private final LeaderFiles files;
-    private final PageAnswers answers;
+    private final PageWriteCompletions answers;
     private final PageWriteBacklog backlog;
-    private final PageCommits commits = new PageCommits(getExecutor());
+    private final PageCommitTracker commits = new PageCommitTracker(getExecutor());
 
     ReplicatedPagingStore(
             Storage.Engine engine,
-            ReplicatedPages factory,
+            ReplicatedPagingStoreFactory factory,
             LeaderFiles files,
-            PageAnswers answers,
+            PageWriteCompletions answers,
             SimpleString address,
             AddressSettings settings,
             @Nullable SequentialFileFactory directory,
@@ -46,7 +46,7 @@ final class ReplicatedPagingStore extends EnginePagingStore implements PageWrite
     }
 
     @Override
-    public PageAnswers answers() {
+    public PageWriteCompletions answers() {
         return answers;
     }
 
@@ -80,7 +80,7 @@ final class ReplicatedPagingStore extends EnginePagingStore implements PageWrite
 
     @Override
     public void batchCommitted() {
-        commits.reached();
+        commits.markOldestCommitted();
         if (!hasPendingIO() && getCursorProvider() instanceof PageCleanup cleanup) {
             cleanup.resume();
         }
@@ -92,26 +92,26 @@ final class ReplicatedPagingStore extends EnginePagingStore implements PageWrite
     }
 
     /** Returns the position of the next message, or an earlier position if that message opens a new page. */
-    private PageCommits.Position nextPosition() {
+    private PageCommitTracker.Position nextPosition() {
         var page = getCurrentPage();
         return page == null
-                ? new PageCommits.Position(getCurrentWritingPage() + 1, 0)
-                : new PageCommits.Position(page.getPageId(), page.getNumberOfMessages());
+                ? new PageCommitTracker.Position(getCurrentWritingPage() + 1, 0)
+                : new PageCommitTracker.Position(page.getPageId(), page.getNumberOfMessages());
     }
 
     @Override
     public boolean isCommitted(PagedReference ref) {
-        return commits.contain(position(ref));
+        return commits.isCommitted(position(ref));
     }
 
     @Override
     public boolean runWhenCommitted(PagedReference ref, Runnable task) {
-        return commits.runWhenReached(position(ref), task);
+        return commits.runWhenCommitted(position(ref), task);
     }
 
-    private static PageCommits.Position position(PagedReference ref) {
+    private static PageCommitTracker.Position position(PagedReference ref) {
         var message = ref.getPagedMessage();
-        return new PageCommits.Position(message.getPageNumber(), message.getMessageNumber());
+        return new PageCommitTracker.Position(message.getPageNumber(), message.getMessageNumber());
     }
 
     /** Creates the page writer. This is called from the superclass constructor. */

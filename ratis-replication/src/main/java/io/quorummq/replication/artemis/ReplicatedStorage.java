@@ -42,9 +42,9 @@ public final class ReplicatedStorage implements Storage {
     @Override
     public StorageManager storageManager(Engine engine) {
         var config = engine.server().getConfiguration();
-        settle(config);
+        enforceReplicationSettings(config);
         requireSameFileSize(config.getJournalFileSize());
-        var journals = new ReplicatedJournals(engine, errors, disk.toFile());
+        var journals = new ReplicatedStorageManager(engine, errors, disk.toFile());
         engine.server().getCriticalAnalyzer().add(journals);
         return journals;
     }
@@ -53,7 +53,7 @@ public final class ReplicatedStorage implements Storage {
      * Overrides or rejects the settings that do not work with replication. In particular, Artemis must never
      * acknowledge a write before it is committed.
      */
-    private static void settle(Configuration config) {
+    private static void enforceReplicationSettings(Configuration config) {
         if (config.getJournalRetentionLocation() != null) {
             throw new ConfigurationException(
                     "journal-retention-directory cannot be used in a cluster, because it keeps journal"
@@ -69,7 +69,7 @@ public final class ReplicatedStorage implements Storage {
     /** Rejects a changed journal file size. Artemis would treat files of another size as damaged and remove them. */
     private void requireSameFileSize(int bytes) {
         var files = errors.files();
-        for (var name : files.list(ReplicatedJournals.MESSAGES + "/")) {
+        for (var name : files.list(ReplicatedStorageManager.MESSAGES + "/")) {
             var length = files.find(name).map(file -> file.length()).orElse((long) bytes);
             if (name.value().endsWith(".amq") && length != bytes) {
                 throw new ConfigurationException(
@@ -81,16 +81,17 @@ public final class ReplicatedStorage implements Storage {
 
     @Override
     public PagingStoreFactory pagingStoreFactory(Engine engine) {
-        return new ReplicatedPages(engine, errors);
+        return new ReplicatedPagingStoreFactory(engine, errors);
     }
 
     @Override
     public SequentialFileFactory traceFiles(Engine engine) {
-        return new ReplicatedFiles(errors, "trace", disk.toFile(), ReplicatedFiles.Writing.OF_ONE_SENDER);
+        return new ReplicatedFileFactory(
+                errors, "trace", disk.toFile(), ReplicatedFileFactory.WritePolicy.OF_ONE_SENDER);
     }
 
     @Override
     public NodeManager nodeManager(Engine engine, File directory) {
-        return new FixedNode(group);
+        return new FixedIdNodeManager(group);
     }
 }

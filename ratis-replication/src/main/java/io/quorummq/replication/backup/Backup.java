@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.backup;
 
-import io.quorummq.core.file.OwnerOnly;
+import io.quorummq.core.file.OwnerOnlyFiles;
 import io.quorummq.core.file.SyncedFiles;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.replication.consensus.CommittedLog;
@@ -12,7 +12,7 @@ import io.quorummq.replication.store.LocalDisk;
 import io.quorummq.replication.store.LogPosition;
 import io.quorummq.replication.store.SnapshotImport;
 import io.quorummq.replication.store.Store;
-import io.quorummq.replication.store.StoreFailure;
+import io.quorummq.replication.store.StoreFailureException;
 import io.quorummq.replication.store.StoreSettings;
 import io.quorummq.replication.store.TableHash;
 import java.io.IOException;
@@ -70,15 +70,16 @@ public final class Backup {
      * @param directory the target directory; must be absent or empty
      * @throws IOException if no backup was created; the message gives the reason
      */
-    public BackupNote write(LogPosition barrier, Duration limit, Path directory)
+    public BackupMetadata write(LogPosition barrier, Duration limit, Path directory)
             throws IOException, InterruptedException {
         requireEmpty(directory);
         awaitApplied(barrier, limit);
         var existed = Files.exists(directory);
-        OwnerOnly.makeDirectory(directory);
+        OwnerOnlyFiles.createDirectory(directory);
         var whole = false;
         try {
-            var note = new BackupNote(cluster, shard, copy(directory.resolve(FILES), barrier.index()), wall.instant());
+            var note =
+                    new BackupMetadata(cluster, shard, copy(directory.resolve(FILES), barrier.index()), wall.instant());
             note.write(directory);
             var parent = directory.toAbsolutePath().getParent();
             if (parent != null) {
@@ -87,7 +88,7 @@ public final class Backup {
             whole = true;
             LOG.info("Shard {}: backup of {} written to {}", shard, note.state().position(), directory);
             return note;
-        } catch (DamageException | StoreFailure | IllegalStateException e) {
+        } catch (DamageException | StoreFailureException | IllegalStateException e) {
             throw new IOException("the backup failed: " + e.getMessage(), e);
         } finally {
             if (!whole) {

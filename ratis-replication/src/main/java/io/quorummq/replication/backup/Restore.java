@@ -6,7 +6,7 @@ import io.quorummq.replication.store.FormatException;
 import io.quorummq.replication.store.LocalDisk;
 import io.quorummq.replication.store.SnapshotImport;
 import io.quorummq.replication.store.Store;
-import io.quorummq.replication.store.StoreFailure;
+import io.quorummq.replication.store.StoreFailureException;
 import io.quorummq.replication.store.StoreSettings;
 import io.quorummq.replication.store.StoredBackup;
 import java.io.IOException;
@@ -32,8 +32,8 @@ public final class Restore {
      * @throws IOException if the backup is incomplete, damaged or from a newer version, or the directory already
      *     contains files; no partial copy is left behind
      */
-    public static BackupNote into(Path files, Path backup) throws IOException {
-        var note = BackupNote.read(backup);
+    public static BackupMetadata into(Path files, Path backup) throws IOException {
+        var note = BackupMetadata.read(backup);
         try (var stored = StoredBackup.open(new LocalDisk(backup.resolve(Backup.FILES)))) {
             if (!stored.hash().equals(note.state())) {
                 throw new IOException("the backup in " + backup + " is damaged: its files have state " + stored.hash()
@@ -42,13 +42,13 @@ public final class Restore {
             copy(files, stored.restoredManifest(), stored::read);
             LOG.info("Restored the backup of cluster {}, taken at {}, to {}", note.cluster(), note.taken(), files);
             return note;
-        } catch (DamageException | FormatException | StoreFailure e) {
+        } catch (DamageException | FormatException | StoreFailureException e) {
             throw new IOException("the backup in " + backup + " cannot be restored: " + e.getMessage(), e);
         }
     }
 
     /** Creates the files of a node that has none. If the copy fails, the partial output is removed. */
-    static void copy(Path files, ByteBuffer manifest, Blocks source) throws IOException {
+    static void copy(Path files, ByteBuffer manifest, BlockSource source) throws IOException {
         Backup.requireEmpty(files);
         var existed = Files.exists(files);
         var whole = false;
@@ -70,7 +70,7 @@ public final class Restore {
     }
 
     /** Supplies the blocks to copy. */
-    interface Blocks {
+    interface BlockSource {
         ByteBuffer read(SnapshotImport.Block block) throws IOException;
     }
 }

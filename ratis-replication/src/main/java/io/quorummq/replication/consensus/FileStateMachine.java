@@ -48,10 +48,10 @@ final class FileStateMachine extends BaseStateMachine {
     private final String shard;
     private final ReplicatedState state;
     private final ClusterClock clock;
-    private final Halt halt;
+    private final HaltHandler halt;
     private final LogRecovery recovery;
     private final ClientId writer;
-    private final GroupEvents events;
+    private final GroupEventListener events;
     private final StateCheckpoints checkpoints;
     private final AtomicLong installationAsked = new AtomicLong(-1);
     private volatile boolean closing;
@@ -67,10 +67,10 @@ final class FileStateMachine extends BaseStateMachine {
             String shard,
             ReplicatedState state,
             ClusterClock clock,
-            Halt halt,
+            HaltHandler halt,
             LogRecovery recovery,
             ClientId writer,
-            GroupEvents events) {
+            GroupEventListener events) {
         this.shard = shard;
         this.state = state;
         this.clock = clock;
@@ -85,7 +85,7 @@ final class FileStateMachine extends BaseStateMachine {
     @Override
     public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage storage) throws IOException {
         super.initialize(server, groupId, storage);
-        VoteDurability.install(storage, (reason, failure) -> halt.halt(Halt.LOG_FAILED, reason, failure));
+        VoteDurability.install(storage, (reason, failure) -> halt.halt(HaltHandler.LOG_FAILED, reason, failure));
         var current = storage.getStorageDir().getCurrentDir().toPath();
         currentDirectory = current;
         getLifeCycle()
@@ -183,7 +183,7 @@ final class FileStateMachine extends BaseStateMachine {
      */
     private IllegalStateException applyFailed(long index, long term, Throwable failure) {
         halt.halt(
-                Halt.APPLY_FAILED,
+                HaltHandler.APPLY_FAILED,
                 "shard " + shard + ": committed entry " + index + " of term " + term + " could not be applied: "
                         + failure,
                 failure);
@@ -196,7 +196,7 @@ final class FileStateMachine extends BaseStateMachine {
 
     @Override
     public long takeSnapshot() throws IOException {
-        checkpoints.beginIfWanted();
+        checkpoints.beginIfRequested();
         // Ratis would purge the log up to the returned index. We purge it ourselves once the entries are no longer
         // needed.
         return RaftLog.INVALID_LOG_INDEX;
@@ -214,7 +214,7 @@ final class FileStateMachine extends BaseStateMachine {
         var directory = currentDirectory;
         if (directory != null) {
             try {
-                ConfigurationFiles.makeDurable(
+                RaftConfigurationFiles.makeDurable(
                         directory,
                         LogEntryProto.newBuilder()
                                 .setTerm(term)
@@ -223,7 +223,7 @@ final class FileStateMachine extends BaseStateMachine {
                                 .build());
             } catch (IOException e) {
                 halt.halt(
-                        Halt.LOG_FAILED,
+                        HaltHandler.LOG_FAILED,
                         "shard " + shard + ": failed to persist the membership configuration: " + e,
                         e);
             }
@@ -236,7 +236,7 @@ final class FileStateMachine extends BaseStateMachine {
      */
     @Override
     public void notifyLeaderReady() {
-        events.ready(lastConfigurationTerm);
+        events.leaderReady(lastConfigurationTerm);
     }
 
     @Override
@@ -246,13 +246,13 @@ final class FileStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyNotLeader(Collection<TransactionContext> pending) {
-        events.lost();
+        events.leadershipLost();
     }
 
     @Override
     public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto failedEntry) {
         halt.halt(
-                Halt.LOG_FAILED,
+                HaltHandler.LOG_FAILED,
                 "shard " + shard + ": the Raft log could not be written"
                         + (failedEntry == null ? "" : " at index " + failedEntry.getIndex()) + ": " + cause,
                 cause);
@@ -274,14 +274,14 @@ final class FileStateMachine extends BaseStateMachine {
                     getLastAppliedTermIndex(),
                     firstInLog);
         }
-        return events.installationNeeded(
+        return events.snapshotTransferNeeded(
                 role.getFollowerInfo().getLeaderInfo().getId().getAddress(), firstInLog.getIndex());
     }
 
     /**
      * Returns the first index that the leader still has, if this node's log ends before that index, or -1 otherwise.
      */
-    long installationAsked() {
+    long requestedSnapshotIndex() {
         return installationAsked.get();
     }
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.consensus;
 
-import io.quorummq.replication.leadership.Ballot;
+import io.quorummq.replication.leadership.LeadershipControl;
 import io.quorummq.replication.leadership.LogSink;
 import io.quorummq.replication.ratis.FollowerLag;
 import io.quorummq.replication.state.ReplicatedState.Outcome;
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * Submits this node's own requests to its Raft group in process, without using the network: log entries, checkpoints,
  * membership changes and leadership transfers.
  */
-final class GroupClient implements LogSink, Ballot {
+final class GroupClient implements LogSink, LeadershipControl {
     private static final Logger LOG = LoggerFactory.getLogger(GroupClient.class);
     private static final long CHECKPOINT_REQUEST_MILLIS_MAX = 60_000;
     private static final long STEP_DOWN_MILLIS_MAX = 3_000;
@@ -47,12 +47,12 @@ final class GroupClient implements LogSink, Ballot {
     private final RaftServer.Division division;
     private final RaftGroupId group;
     private final Membership membership;
-    private final Figures figures;
+    private final ReplicationMetrics figures;
     private final FollowerLag lag;
     private final LongSupplier nanoTicker;
     private final AtomicLong calls = new AtomicLong();
 
-    GroupClient(ClientId id, LastingParts lasting, RaftServer server, RaftServer.Division division, FollowerLag lag) {
+    GroupClient(ClientId id, ShardResources lasting, RaftServer server, RaftServer.Division division, FollowerLag lag) {
         this.lag = lag;
         this.id = id;
         this.server = server;
@@ -60,7 +60,7 @@ final class GroupClient implements LogSink, Ballot {
         figures = lasting.figures();
         nanoTicker = lasting.node().nanoTicker();
         var member = lasting.node().self().id();
-        self = Members.peerId(member);
+        self = RaftPeerConverter.peerId(member);
         group = division.getGroup().getGroupId();
         membership = new Membership(lasting.shard().name(), member, server, division, id, calls::incrementAndGet);
     }
@@ -117,19 +117,21 @@ final class GroupClient implements LogSink, Ballot {
     }
 
     @Override
-    public boolean leads(long term) {
+    public boolean isLeaderInTerm(long term) {
         var info = division.getInfo();
         return info.isLeader() && info.getCurrentTerm() == term;
     }
 
     @Override
     public CompletableFuture<Void> stepDown(long term) {
-        return leads(term) ? moveLeadership(null, STEP_DOWN_MILLIS_MAX) : CompletableFuture.completedFuture(null);
+        return isLeaderInTerm(term)
+                ? moveLeadership(null, STEP_DOWN_MILLIS_MAX)
+                : CompletableFuture.completedFuture(null);
     }
 
     @Override
     public CompletableFuture<Void> transfer(UUID member, Duration limit) {
-        var moved = moveLeadership(Members.peerId(member), limit.toMillis());
+        var moved = moveLeadership(RaftPeerConverter.peerId(member), limit.toMillis());
         lag.suspendUntil(moved);
         return moved;
     }
@@ -142,7 +144,7 @@ final class GroupClient implements LogSink, Ballot {
                 .filter(follower -> follower.getLastRpcElapsedTimeMs() < silenceMillisMax)
                 .map(follower -> RaftPeerId.valueOf(follower.getId().getId()))
                 .filter(membership::includes)
-                .map(Members::uuid)
+                .map(RaftPeerConverter::uuid)
                 .sorted()
                 .toList();
         if (answering.isEmpty()) {
@@ -155,7 +157,7 @@ final class GroupClient implements LogSink, Ballot {
     }
 
     /** Stops this node from starting elections until its Raft server closes. The node still votes. */
-    void standNoMore() {
+    void pauseElections() {
         var request = LeaderElectionManagementRequest.newPause(id, self, group, calls.incrementAndGet());
         try {
             successful(server.leaderElectionManagement(request));

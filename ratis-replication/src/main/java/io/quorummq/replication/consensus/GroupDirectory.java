@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.consensus;
 
-import io.quorummq.core.file.OwnerOnly;
+import io.quorummq.core.file.OwnerOnlyFiles;
 import io.quorummq.core.file.SyncedFiles;
-import io.quorummq.replication.consensus.RaftMember.Formation;
+import io.quorummq.replication.consensus.RaftMember.StartupMode;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.peer.NodeAddress;
 import java.io.IOException;
@@ -18,7 +18,7 @@ import java.util.Set;
  * participate with that data.
  */
 final class GroupDirectory {
-    private final LocalNode node;
+    private final LocalNodeContext node;
     private final ShardId shard;
     private final Member self;
     private final List<Member> members;
@@ -31,7 +31,7 @@ final class GroupDirectory {
      * @param members the members of a group that is being formed; empty if this node is to be admitted to an
      *     existing group
      */
-    GroupDirectory(LocalNode node, ShardId shard, List<Member> members) {
+    GroupDirectory(LocalNodeContext node, ShardId shard, List<Member> members) {
         this.node = node;
         this.shard = shard;
         this.members = List.copyOf(members);
@@ -52,22 +52,22 @@ final class GroupDirectory {
      * @param first the initial members of the group
      * @param last the members as of the last change that this node knows of
      */
-    record Contents(LogTail.Extent log, List<Member> first, List<Member> last) {}
+    record StoredGroupState(RaftLogValidator.Extent log, List<Member> first, List<Member> last) {}
 
     /** Validates and prepares the directory. Throws if this node must not participate with its contents. */
-    Contents prepare(Formation formation) throws IOException {
+    StoredGroupState prepare(StartupMode formation) throws IOException {
         check(formation);
-        var last = ConfigurationFiles.applied(current());
-        var log = LogTail.repair(current());
+        var last = RaftConfigurationFiles.applied(current());
+        var log = RaftLogValidator.repair(current());
         node.requirePort();
-        OwnerOnly.makeDirectory(raft);
+        OwnerOnlyFiles.createDirectory(raft);
         SyncedFiles.syncDirectory(raft);
         var first = firstMembers(formation);
-        return new Contents(log, first, last.orElse(first));
+        return new StoredGroupState(log, first, last.orElse(first));
     }
 
     /** Returns the endpoints of the other members, as far as this node knows them. */
-    List<NodeAddress> others(Contents contents) {
+    List<NodeAddress> others(StoredGroupState contents) {
         return (contents.last().isEmpty() ? members : contents.last())
                 .stream()
                         .filter(member -> !member.id().equals(self.id()))
@@ -86,10 +86,10 @@ final class GroupDirectory {
     }
 
     /** Rejects a directory that belongs to another cluster, and a restart without a persisted vote. */
-    private void check(Formation formation) throws IOException {
+    private void check(StartupMode formation) throws IOException {
         checkGroup();
         var vote = current().resolve("raft-meta");
-        if (formation == Formation.RESTART && !Files.exists(vote)) {
+        if (formation == StartupMode.RESTART && !Files.exists(vote)) {
             throw new IOException("there is no vote in " + vote + ": member " + self.id() + " (node " + self.label()
                     + ") lost its data and must not vote under its old identity. Admit it as a new member with:"
                     + " quorummq cluster replace " + self.label());
@@ -115,18 +115,18 @@ final class GroupDirectory {
      * Returns the initial members of the group, which are recorded at the first start. The list is empty for a node
      * that was or will be admitted later.
      */
-    private List<Member> firstMembers(Formation formation) throws IOException {
-        if (formation == Formation.FIRST_START && members.isEmpty()) {
+    private List<Member> firstMembers(StartupMode formation) throws IOException {
+        if (formation == StartupMode.FIRST_START && members.isEmpty()) {
             throw new IllegalArgumentException("cannot form a Raft group without members");
         }
-        if (formation == Formation.RESTART) {
-            return ConfigurationFiles.first(directory);
+        if (formation == StartupMode.RESTART) {
+            return RaftConfigurationFiles.readInitialMembers(directory);
         }
-        var wanted = formation == Formation.JOINING ? List.<Member>of() : members;
-        if (!ConfigurationFiles.firstKnown(directory)) {
-            ConfigurationFiles.writeFirst(directory, wanted);
+        var wanted = formation == StartupMode.JOINING ? List.<Member>of() : members;
+        if (!RaftConfigurationFiles.hasInitialMembers(directory)) {
+            RaftConfigurationFiles.writeInitialMembers(directory, wanted);
         }
-        var first = ConfigurationFiles.first(directory);
+        var first = RaftConfigurationFiles.readInitialMembers(directory);
         if (!Set.copyOf(first).equals(Set.copyOf(wanted))) {
             throw new IOException(directory + " belongs to a group that was formed with " + first + ", not with "
                     + wanted + "; a new node must start with an empty directory");
@@ -136,6 +136,6 @@ final class GroupDirectory {
 
     /** Adopts the configuration received in a snapshot transfer, unless it is older than the current one. */
     void advance(ByteBuffer configuration) throws IOException {
-        ConfigurationFiles.advance(current(), configuration);
+        RaftConfigurationFiles.advance(current(), configuration);
     }
 }

@@ -20,7 +20,7 @@ final class LogRecovery {
 
     private final String shard;
     private final ReplicatedState state;
-    private final LogTail.Extent log;
+    private final RaftLogValidator.Extent log;
     private final LongSupplier lastLogIndex;
     private boolean over;
     private long redoUntil;
@@ -30,7 +30,7 @@ final class LogRecovery {
      *
      * @param lastLogIndex supplies the current last index of the log
      */
-    LogRecovery(String shard, ReplicatedState state, LogTail.Extent log, LongSupplier lastLogIndex) {
+    LogRecovery(String shard, ReplicatedState state, RaftLogValidator.Extent log, LongSupplier lastLogIndex) {
         this.shard = shard;
         this.state = state;
         this.log = log;
@@ -63,7 +63,7 @@ final class LogRecovery {
         over = !log.isEmpty() && (position.index() > log.last() || log.contradicts(position.index(), position.term()));
         if (over) {
             redoUntil = Math.min(redoUntil, position.index());
-            state.logCutAfter(position.index());
+            state.logTruncatedAfter(position.index());
         }
         return position;
     }
@@ -72,7 +72,7 @@ final class LogRecovery {
      * Returns whether the log does not continue from the files, because it ends before their position or has a
      * different entry at that position.
      */
-    boolean logIsOver() {
+    boolean isLogObsolete() {
         return over;
     }
 
@@ -84,7 +84,7 @@ final class LogRecovery {
                     shard,
                     log.last(),
                     applied);
-            LogTail.removeCovered(directory);
+            RaftLogValidator.removeCovered(directory);
         }
     }
 
@@ -98,7 +98,7 @@ final class LogRecovery {
             var end = log.contradicts(index, term) ? index - 1 : lastLogIndex.getAsLong();
             if (end < redoUntil) {
                 redoUntil = end;
-                state.logCutAfter(end);
+                state.logTruncatedAfter(end);
             }
         }
     }

@@ -52,7 +52,7 @@ public final class Membership {
      * configuration.
      */
     public List<Member> members() {
-        return Members.members(division.getRaftConf().getCurrentPeers());
+        return RaftPeerConverter.members(division.getRaftConf().getCurrentPeers());
     }
 
     /** Returns the member with the given label, if there is one. */
@@ -70,7 +70,7 @@ public final class Membership {
 
     /** Returns whether this node is a member. During a change, both the old and the new configuration count. */
     public boolean includesSelf() {
-        return division.getRaftConf().getPeer(Members.peerId(self)) != null;
+        return division.getRaftConf().getPeer(RaftPeerConverter.peerId(self)) != null;
     }
 
     boolean includes(RaftPeerId peer) {
@@ -89,7 +89,7 @@ public final class Membership {
      * still take effect.
      */
     public CompletableFuture<Void> change(List<Member> now, List<Member> next) {
-        var refusal = refusal(now, next);
+        var refusal = validateChange(now, next);
         if (refusal.isPresent()) {
             return CompletableFuture.failedFuture(new IOException("shard " + shard + ": " + refusal.get()));
         }
@@ -101,8 +101,8 @@ public final class Membership {
                 calls.getAsLong(),
                 SetConfigurationRequest.Arguments.newBuilder()
                         .setMode(Mode.COMPARE_AND_SET)
-                        .setServersInCurrentConf(Members.peers(now))
-                        .setServersInNewConf(Members.peers(next))
+                        .setServersInCurrentConf(RaftPeerConverter.peers(now))
+                        .setServersInNewConf(RaftPeerConverter.peers(next))
                         .build());
         CompletableFuture<Void> changed;
         try {
@@ -120,7 +120,7 @@ public final class Membership {
         });
     }
 
-    private Optional<String> refusal(List<Member> now, List<Member> next) {
+    private Optional<String> validateChange(List<Member> now, List<Member> next) {
         var ids = new HashSet<UUID>();
         var labels = new HashSet<String>();
         var addresses = new HashSet<String>();

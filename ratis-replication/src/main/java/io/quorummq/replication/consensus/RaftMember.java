@@ -1,20 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.consensus;
 
+import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureFailure;
-import io.quorummq.core.thread.Unattended;
-import io.quorummq.replication.consensus.Standing.Closed;
-import io.quorummq.replication.consensus.Standing.Installing;
-import io.quorummq.replication.consensus.Standing.Open;
-import io.quorummq.replication.consensus.Standing.Removed;
-import io.quorummq.replication.consensus.Standing.Stuck;
+import io.quorummq.replication.consensus.MemberState.Closed;
+import io.quorummq.replication.consensus.MemberState.Installing;
+import io.quorummq.replication.consensus.MemberState.Open;
+import io.quorummq.replication.consensus.MemberState.Removed;
+import io.quorummq.replication.consensus.MemberState.Stuck;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.identity.MemberIdentity;
-import io.quorummq.replication.installation.Fetch.Fetched;
-import io.quorummq.replication.installation.Installer;
-import io.quorummq.replication.leadership.Lag;
+import io.quorummq.replication.installation.SnapshotDownload.DownloadedSnapshot;
+import io.quorummq.replication.installation.SnapshotReceiver;
 import io.quorummq.replication.leadership.LeaderRole;
 import io.quorummq.replication.leadership.LeadershipHandler;
+import io.quorummq.replication.leadership.ReplicaLag;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.ratis.CloseTimeoutException;
 import io.quorummq.replication.state.ReplicatedState;
@@ -42,18 +42,18 @@ public final class RaftMember implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftMember.class);
     private static final Duration FOR_EVER = Duration.ofDays(10_000);
 
-    private final LocalNode node;
+    private final LocalNodeContext node;
     private final ShardId shard;
     private final GroupDirectory directory;
-    private final LastingParts lasting;
-    private final Optional<Installer> installer;
-    private volatile Standing standing = new Closed();
+    private final ShardResources lasting;
+    private final Optional<SnapshotReceiver> installer;
+    private volatile MemberState standing = new Closed();
 
     /**
      * How a member is opened. A node may start without a persisted vote only while the group is being formed, or under
      * a new UUID.
      */
-    public enum Formation {
+    public enum StartupMode {
         /** The group is being formed by all of its initial members. */
         FIRST_START,
         /**
@@ -65,7 +65,7 @@ public final class RaftMember implements AutoCloseable {
         RESTART;
 
         /** Returns how a member in this state must be opened. */
-        public static Formation of(MemberIdentity.State state) {
+        public static StartupMode of(MemberIdentity.State state) {
             if (!state.mayBeginEmpty()) {
                 return RESTART;
             }
@@ -76,13 +76,13 @@ public final class RaftMember implements AutoCloseable {
          * Returns the mode for reopening. A first start becomes a restart, and a node that is waiting to be admitted
          * keeps waiting.
          */
-        Formation again() {
+        StartupMode forReopening() {
             return this == FIRST_START ? RESTART : this;
         }
     }
 
     /** Whether and how this node participates in its Raft group. */
-    public enum Part {
+    public enum Participation {
         /** The node does not participate, because it has not been opened or has been closed. */
         CLOSED,
         /** The node is running and waiting to be admitted. It neither votes nor serves clients. */
@@ -101,7 +101,7 @@ public final class RaftMember implements AutoCloseable {
      *     member is closed
      */
     public RaftMember(
-            LocalNode node,
+            LocalNodeContext node,
             ShardId shard,
             List<Member> members,
             ReplicatedState state,
@@ -110,7 +110,7 @@ public final class RaftMember implements AutoCloseable {
         this.node = node;
         this.shard = shard;
         directory = new GroupDirectory(node, shard, members);
-        lasting = LastingParts.of(node, shard, directory, state, clock, handler);
+        lasting = ShardResources.of(node, shard, directory, state, clock, handler);
         installer = lasting.installer();
         node.port()
                 .services()
@@ -122,33 +122,34 @@ public final class RaftMember implements AutoCloseable {
     /**
      * Checks the log, truncates a torn tail, and starts participating in the group. If there is a gap between the files
      * and the log, the member stays closed until it has received a snapshot from another node, and then opens by
-     * itself; see {@link #isInstalling}.
+     * itself; see {@link #isReceivingSnapshot}.
      *
      * @throws CorruptLogException if the log is damaged, in which case nothing was modified
      * @throws IOException if the vote file is missing on a restart, the directory belongs to another cluster, the
      *     port is in use, or the disk fails
      */
-    public synchronized void open(Formation formation) throws IOException {
+    public synchronized void open(StartupMode formation) throws IOException {
         standing.requireClosed(shard);
-        if (isInstalling()) {
+        if (isReceivingSnapshot()) {
             throw new IllegalStateException("shard " + shard.name() + " is receiving a snapshot from another node");
         }
         openNow(formation);
     }
 
-    private void openNow(Formation formation) throws IOException {
+    private void openNow(StartupMode formation) throws IOException {
         var contents = directory.prepare(formation);
-        var opened = new RunningMember(lasting, contents, new Ending());
+        var opened = new RunningMember(lasting, contents, new MemberLifecycleHandler());
         try {
             opened.start();
         } catch (CompletionException e) {
             opened.close();
             var missing = MissingEntriesException.in(e);
             var others = directory.others(contents);
-            if (missing.isPresent() && installer.isPresent() && !isInstalling() && !others.isEmpty()) {
+            if (missing.isPresent() && installer.isPresent() && !isReceivingSnapshot() && !others.isEmpty()) {
                 LOG.error("{}", missing.get().getMessage());
-                Unattended.logFailure(
-                        installClosed(formation.again(), others, missing.get().indexWanted(), FOR_EVER),
+                BackgroundTasks.logFailure(
+                        transferSnapshotWhileClosed(
+                                formation.forReopening(), others, missing.get().indexWanted(), FOR_EVER),
                         "opening with the files of another node");
                 return;
             }
@@ -158,15 +159,15 @@ public final class RaftMember implements AutoCloseable {
             opened.close();
             throw e;
         }
-        standing = new Open(opened, formation.again());
-        installer.ifPresent(Installer::start);
+        standing = new Open(opened, formation.forReopening());
+        installer.ifPresent(SnapshotReceiver::start);
     }
 
     /**
      * Returns whether this node is receiving a snapshot from another node. The member may be open or closed in the
      * meantime.
      */
-    public boolean isInstalling() {
+    public boolean isReceivingSnapshot() {
         return installer.isPresent() && installer.get().running();
     }
 
@@ -180,7 +181,7 @@ public final class RaftMember implements AutoCloseable {
                 .orElseThrow(() -> new IllegalStateException("shard " + shard.name() + " has no files"))
                 .stop();
         synchronized (this) {
-            if (isInstalling()) {
+            if (isReceivingSnapshot()) {
                 throw new IOException("shard " + shard.name() + ": another snapshot transfer is still in progress");
             }
             if (!(standing instanceof Open open)) {
@@ -190,7 +191,7 @@ public final class RaftMember implements AutoCloseable {
             var indexMin = last.indexBeforeLog();
             var others = last.others();
             closeNow();
-            return installClosed(open.again(), others, indexMin, limit);
+            return transferSnapshotWhileClosed(open.again(), others, indexMin, limit);
         }
     }
 
@@ -198,10 +199,10 @@ public final class RaftMember implements AutoCloseable {
      * Runs a snapshot transfer while the member is closed. The log and the vote are left unchanged. The transferred
      * state may extend beyond the log, but there must never be a gap between the state and the start of the log.
      */
-    private CompletableFuture<Void> installClosed(
-            Formation again, List<NodeAddress> others, long indexMin, Duration limit) {
+    private CompletableFuture<Void> transferSnapshotWhileClosed(
+            StartupMode again, List<NodeAddress> others, long indexMin, Duration limit) {
         standing = new Installing(again);
-        return installer.orElseThrow().installClosed(() -> others, indexMin, limit, fetched -> {
+        return installer.orElseThrow().transferWhileClosed(() -> others, indexMin, limit, fetched -> {
             openWith(fetched);
             if (fetched == null) {
                 throw new IOException("no node sent its files within " + limit);
@@ -209,7 +210,7 @@ public final class RaftMember implements AutoCloseable {
         });
     }
 
-    private synchronized void openWith(@Nullable Fetched fetched) throws IOException {
+    private synchronized void openWith(@Nullable DownloadedSnapshot fetched) throws IOException {
         if (fetched != null) {
             directory.advance(fetched.configuration());
             forgetDamage();
@@ -220,10 +221,10 @@ public final class RaftMember implements AutoCloseable {
     }
 
     private void forgetDamage() {
-        lasting.state().replica().ifPresent(replica -> replica.damage().forget());
+        lasting.state().replica().ifPresent(replica -> replica.damage().clear());
     }
 
-    private void openAgain(Formation formation) {
+    private void openAgain(StartupMode formation) {
         standing = new Closed();
         try {
             openNow(formation);
@@ -233,7 +234,7 @@ public final class RaftMember implements AutoCloseable {
     }
 
     private void halt(String what, Exception failure) {
-        node.halt().halt(Halt.LOG_FAILED, "shard " + shard.name() + ": " + what + ": " + failure, failure);
+        node.halt().halt(HaltHandler.LOG_FAILED, "shard " + shard.name() + ": " + what + ": " + failure, failure);
     }
 
     /**
@@ -249,7 +250,7 @@ public final class RaftMember implements AutoCloseable {
             standing = standing.closing();
         }
         // Do not hold the lock here, because a snapshot transfer may be waiting for it.
-        installer.ifPresent(Installer::stop);
+        installer.ifPresent(SnapshotReceiver::stop);
         closeNow();
     }
 
@@ -270,7 +271,7 @@ public final class RaftMember implements AutoCloseable {
      * Closes the running member at its own request, and reopens it unless it was closed by someone else in the
      * meantime.
      */
-    private final class Ending implements RunningMember.Ending {
+    private final class MemberLifecycleHandler implements RunningMember.MemberLifecycle {
         @Override
         public void reopen(RunningMember last) {
             synchronized (RaftMember.this) {
@@ -291,18 +292,18 @@ public final class RaftMember implements AutoCloseable {
         @Override
         public void leave(RunningMember last, boolean wasMember) {
             // Do not hold the lock here, because a snapshot transfer may be waiting for it.
-            installer.ifPresent(Installer::stop);
+            installer.ifPresent(SnapshotReceiver::stop);
             synchronized (RaftMember.this) {
                 if (standing.running().equals(Optional.of(last))) {
                     leaveNow(standing, wasMember);
                 } else if (isOpen()) {
-                    installer.ifPresent(Installer::start);
+                    installer.ifPresent(SnapshotReceiver::start);
                 }
             }
         }
     }
 
-    private void leaveNow(Standing before, boolean wasMember) {
+    private void leaveNow(MemberState before, boolean wasMember) {
         try {
             closeNow();
             if (wasMember) {
@@ -347,20 +348,20 @@ public final class RaftMember implements AutoCloseable {
      * created each time the member is opened.
      */
     public LeaderRole leaderRole() {
-        return opened().leaderRole();
+        return requireRunning().leaderRole();
     }
 
     public RaftStatus status() {
-        return opened().status();
+        return requireRunning().status();
     }
 
     /** Returns the membership of the group. A new instance is created each time the member is opened. */
     public Membership membership() {
-        return opened().membership();
+        return requireRunning().membership();
     }
 
     /** Returns how this node participates in the group, without contacting any other node. */
-    public Part part() {
+    public Participation part() {
         return standing.part();
     }
 
@@ -369,7 +370,7 @@ public final class RaftMember implements AutoCloseable {
      * finished.
      */
     public void checkpointSoon() {
-        opened().checkpoints().request();
+        requireRunning().checkpoints().request();
     }
 
     /**
@@ -377,36 +378,36 @@ public final class RaftMember implements AutoCloseable {
      * Must be called on the leader. The hashes have to be requested from the individual replicas.
      */
     public CompletableFuture<LogPosition> verify() {
-        return opened().client().send(VerificationEntry.encode()).thenApply(FileStateMachine::position);
+        return requireRunning().client().send(VerificationEntry.encode()).thenApply(FileStateMachine::position);
     }
 
     /** Returns the committed log entries of the currently open group. */
     public CommittedLog committedLog() {
-        return opened().entries();
+        return requireRunning().entries();
     }
 
     /** Returns the current replication metrics. They are also available while the member is closed. */
-    public ReplicationFigures figures() {
+    public ReplicationMetricsSnapshot figures() {
         return standing.running()
                 .map(RunningMember::figures)
                 .orElseGet(() -> lasting.figures().closed());
     }
 
     /** Returns how far each follower is behind this leader, or an empty list if this node is not the leader. */
-    public List<Lag> lags() {
+    public List<ReplicaLag> lags() {
         return standing.running().map(RunningMember::lags).orElse(List.of());
     }
 
     /** Submits an entry directly, bypassing the leader's writer, to simulate a late submission from an earlier term. */
     CompletableFuture<Outcome> submit(ByteBuffer entry) {
-        return opened().client().submit(entry);
+        return requireRunning().client().submit(entry);
     }
 
     private long currentTerm() {
         return standing.running().map(RunningMember::currentTerm).orElse(0L);
     }
 
-    private RunningMember opened() {
+    private RunningMember requireRunning() {
         return standing.running().orElseThrow(this::closed);
     }
 

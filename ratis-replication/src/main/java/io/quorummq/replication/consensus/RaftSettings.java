@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.consensus;
 
-import io.quorummq.replication.leadership.WritingLimits;
+import io.quorummq.replication.leadership.LogWriterLimits;
 import io.quorummq.replication.ratis.PacedGrpc;
 import io.quorummq.replication.store.Entry;
 import java.nio.file.Path;
@@ -46,7 +46,7 @@ public record RaftSettings(
         int keptCheckpoints,
         long checkpointLogBytes,
         Duration checkpointInterval,
-        WritingLimits writing,
+        LogWriterLimits writing,
         Duration followerLag) {
 
     /** The largest entry that Ratis accepts, including its own envelope. */
@@ -95,7 +95,7 @@ public record RaftSettings(
             int keptCheckpoints,
             long checkpointLogBytes,
             Duration checkpointInterval,
-            WritingLimits writing) {
+            LogWriterLimits writing) {
         this(
                 electionTimeoutMin,
                 electionTimeoutMax,
@@ -122,7 +122,7 @@ public record RaftSettings(
                 1,
                 64L << 20,
                 Duration.ofMinutes(1),
-                WritingLimits.DEFAULT);
+                LogWriterLimits.DEFAULT);
     }
 
     /**
@@ -178,7 +178,7 @@ public record RaftSettings(
     }
 
     /** Returns a copy with the given limits for the log writer. */
-    public RaftSettings withWriting(WritingLimits limits) {
+    public RaftSettings withWriting(LogWriterLimits limits) {
         return new RaftSettings(
                 electionTimeoutMin,
                 electionTimeoutMax,
@@ -231,7 +231,7 @@ public record RaftSettings(
         RaftServerConfigKeys.Rpc.setRequestTimeout(p, time(requestTimeout));
         RaftServerConfigKeys.LeaderElection.setPreVote(p, true);
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(p, time(stepDownWait));
-        RaftServerConfigKeys.setStagingTimeout(p, time(newMemberSilenceMax()));
+        RaftServerConfigKeys.setStagingTimeout(p, time(newMemberTimeout()));
         RaftServerConfigKeys.setCloseThreshold(p, TimeDuration.valueOf(300, TimeUnit.SECONDS));
 
         Log.setAsyncFlushEnabled(p, false);
@@ -267,7 +267,7 @@ public record RaftSettings(
      * Returns how long a node that is being admitted may be unresponsive before the admission is abandoned. The node
      * closes and reopens after a snapshot transfer, and does not respond during that time.
      */
-    private Duration newMemberSilenceMax() {
+    private Duration newMemberTimeout() {
         var elections = electionTimeoutMax.multipliedBy(3);
         return elections.compareTo(NEW_MEMBER_SILENCE_MIN) > 0 ? elections : NEW_MEMBER_SILENCE_MIN;
     }

@@ -1,24 +1,24 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.consensus;
 
-import io.quorummq.core.thread.DaemonThreads;
-import io.quorummq.core.thread.Unattended;
-import io.quorummq.replication.consensus.RaftMember.Part;
+import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.replication.consensus.RaftMember.Participation;
 import io.quorummq.replication.leadership.DamageCheckHandler;
-import io.quorummq.replication.leadership.Lag;
+import io.quorummq.replication.leadership.DamagedLeaderMonitor;
 import io.quorummq.replication.leadership.LeaderRole;
 import io.quorummq.replication.leadership.LogWriter;
-import io.quorummq.replication.leadership.UnsoundLeader;
+import io.quorummq.replication.leadership.ReplicaLag;
 import io.quorummq.replication.ratis.CloseTimeoutException;
-import io.quorummq.replication.ratis.Contact;
 import io.quorummq.replication.ratis.ElectionTimeouts;
 import io.quorummq.replication.ratis.FollowerLag;
+import io.quorummq.replication.ratis.LeaderContact;
 import io.quorummq.replication.ratis.PacedGrpc;
-import io.quorummq.replication.ratis.ProcessPauses;
-import io.quorummq.replication.ratis.ServerClosing;
-import io.quorummq.replication.time.Timekeeping;
+import io.quorummq.replication.ratis.ProcessPauseMonitor;
+import io.quorummq.replication.ratis.RaftServerCloser;
+import io.quorummq.replication.time.ClusterTimeKeeper;
+import io.quorummq.replication.time.LeaderClockMonitor;
 import io.quorummq.replication.time.TimekeepingHandler;
-import io.quorummq.replication.time.WrongClock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -47,31 +47,31 @@ final class RunningMember {
     private static final Duration LOOKUP_PERIOD = Duration.ofSeconds(2);
     private static final Duration CLOSE_TIME_MAX = Duration.ofSeconds(60);
 
-    private final LocalNode node;
+    private final LocalNodeContext node;
     private final String shard;
-    private final LastingParts lasting;
-    private final Ending ending;
+    private final ShardResources lasting;
+    private final MemberLifecycle ending;
     private final FileStateMachine machine;
     private final RaftServer server;
     private final RaftServer.Division division;
     private final ElectionTimeouts timeouts;
-    private final ProcessPauses pauses;
+    private final ProcessPauseMonitor pauses;
     private final GroupClient client;
     private final Membership membership;
-    private final Timekeeping time;
+    private final ClusterTimeKeeper time;
     private final LeaderRole leaderRole;
-    private final UnsoundLeader unsound;
-    private final Checkpoints checkpoints;
-    private final RedoneLog entries;
-    private final LogPurge purge;
-    private final InstallationPart installation;
+    private final DamagedLeaderMonitor unsound;
+    private final CheckpointScheduler checkpoints;
+    private final RatisCommittedLog entries;
+    private final LogPurger purge;
+    private final SnapshotTransferHandler installation;
     private final ScheduledExecutorService ticks;
     private final ScheduledExecutorService lookups;
-    private final GroupEnd end = new GroupEnd();
-    private GroupEnd.Verdict verdict = GroupEnd.Verdict.GOING_ON;
+    private final GroupCloseDetector end = new GroupCloseDetector();
+    private GroupCloseDetector.CloseReason verdict = GroupCloseDetector.CloseReason.GOING_ON;
 
     /** Closes the running member on its behalf in the cases where it cannot close itself. */
-    interface Ending {
+    interface MemberLifecycle {
         /** Closes and reopens the member after a snapshot from another node has been put in place. */
         void reopen(RunningMember last);
 
@@ -79,7 +79,8 @@ final class RunningMember {
         void leave(RunningMember last, boolean wasMember);
     }
 
-    RunningMember(LastingParts lasting, GroupDirectory.Contents contents, Ending ending) throws IOException {
+    RunningMember(ShardResources lasting, GroupDirectory.StoredGroupState contents, MemberLifecycle ending)
+            throws IOException {
         this.lasting = lasting;
         this.ending = ending;
         node = lasting.node();
@@ -94,50 +95,55 @@ final class RunningMember {
                 node.halt(),
                 new LogRecovery(shard, state, contents.log(), this::lastLogIndex),
                 writer,
-                new Events());
-        var group = RaftGroup.valueOf(RaftGroupId.valueOf(lasting.shard().groupId()), Members.peers(contents.first()));
+                new GroupEventHandler());
+        var group = RaftGroup.valueOf(
+                RaftGroupId.valueOf(lasting.shard().groupId()), RaftPeerConverter.peers(contents.first()));
         var last = contents.last();
         var alone = last.size() == 1 && last.get(0).id().equals(node.self().id());
         var lag = new FollowerLag(node.settings().followerLag(), ticker);
         server = node.server(group, machine, lasting.directory().raft(), alone, lag);
         division = server.getDivision(group.getGroupId());
         timeouts = ElectionTimeouts.install(shard, division, ticker);
-        pauses = new ProcessPauses(server, timeouts);
+        pauses = new ProcessPauseMonitor(server, timeouts);
         client = new GroupClient(writer, lasting, server, division, lag);
         membership = client.membership();
         time = timekeeping();
         leaderRole = newLeaderRole();
-        unsound = new UnsoundLeader(shard, leaderRole, state::damaged);
-        checkpoints = new Checkpoints(shard, node.settings(), machine.checkpoints(), client, ticker);
-        entries = new RedoneLog(division::getRaftLog, node.data());
-        purge = new LogPurge(
+        unsound = new DamagedLeaderMonitor(shard, leaderRole, state::damaged);
+        checkpoints = new CheckpointScheduler(shard, node.settings(), machine.checkpoints(), client, ticker);
+        entries = new RatisCommittedLog(division::getRaftLog, node.data());
+        purge = new LogPurger(
                 shard,
                 this::purgeLog,
                 machine.checkpoints()::index,
                 node.settings().keptCheckpoints(),
                 lasting.holds(),
                 entries);
-        installation = new InstallationPart(
+        installation = new SnapshotTransferHandler(
                 state, division, machine, checkpoints, purge, lasting.installer(), () -> ending.reopen(this));
-        ticks = Executors.newSingleThreadScheduledExecutor(new DaemonThreads("raft-ticks-" + shard));
-        lookups = Executors.newSingleThreadScheduledExecutor(new DaemonThreads("raft-lookups-" + shard));
+        ticks = Executors.newSingleThreadScheduledExecutor(new DaemonThreadFactory("raft-ticks-" + shard));
+        lookups = Executors.newSingleThreadScheduledExecutor(new DaemonThreadFactory("raft-lookups-" + shard));
     }
 
-    private Timekeeping timekeeping() {
+    private ClusterTimeKeeper timekeeping() {
         var clock = lasting.clock();
-        var wrongClock = new WrongClock(shard, clock, this::lags, this::handOver, node.nanoTicker());
-        return new Timekeeping(
+        var wrongClock = new LeaderClockMonitor(shard, clock, this::lags, this::handOver, node.nanoTicker());
+        return new ClusterTimeKeeper(
                 shard, node.self().id(), clock, membership::members, node.peers(), wrongClock, node.nanoTicker());
     }
 
     private void handOver(UUID successor, Duration limit) {
-        Unattended.logFailure(leaderRole.handOver(successor, limit), "transferring leadership");
+        BackgroundTasks.logFailure(leaderRole.transferLeadership(successor, limit), "transferring leadership");
     }
 
     private LeaderRole newLeaderRole() {
         var clock = lasting.clock();
-        var around = new LogWriter.Surroundings(
-                shard, client, clock::millis, node.nanoTicker(), IdleThreads.one("log-callbacks-" + shard));
+        var around = new LogWriter.WriterEnvironment(
+                shard,
+                client,
+                clock::millis,
+                node.nanoTicker(),
+                OnDemandExecutors.singleThread("log-callbacks-" + shard));
         var sound = new DamageCheckHandler(new TimekeepingHandler(lasting.handler(), time), lasting.state());
         return new LeaderRole(shard, node.self().id(), client, sound, (term, onFenced) -> {
             clock.lead();
@@ -155,22 +161,22 @@ final class RunningMember {
                     shard,
                     node.self().label());
         }
-        lasting.snapshots().offer(installation);
-        lasting.leaderWatch().watchFor(new FollowingNode(PacedGrpc.guarded(server), division, membership));
-        Unattended.every(ticks, TICK, this::tick);
+        lasting.snapshots().setSource(installation);
+        lasting.leaderWatch().setFollower(new RatisFollowerView(PacedGrpc.guarded(server), division, membership));
+        BackgroundTasks.every(ticks, TICK, this::tick);
         // Warm up protobuf's text formatting. Ratis formats the last request when the connection to a leader breaks,
         // and the first such call takes a tenth of a second.
         if (membership.members().size() > 1) {
             lookups.execute(
                     () -> LOG.trace("{}", RaftPeerProto.getDefaultInstance().toString()));
         }
-        var moved = MovedMembers.of(server);
-        Unattended.every(lookups, LOOKUP_PERIOD, () -> moved.look(membership.members()));
+        var moved = MemberAddressMonitor.of(server);
+        BackgroundTasks.every(lookups, LOOKUP_PERIOD, () -> moved.checkAddresses(membership.members()));
     }
 
     void close() throws IOException {
-        lasting.snapshots().offer(null);
-        lasting.leaderWatch().watchFor(null);
+        lasting.snapshots().setSource(null);
+        lasting.leaderWatch().setFollower(null);
         machine.expectClose();
         ticks.shutdownNow();
         lookups.shutdownNow();
@@ -178,7 +184,7 @@ final class RunningMember {
         leaderRole.close();
         lasting.clock().follow();
         try {
-            ServerClosing.close(server, division, CLOSE_TIME_MAX);
+            RaftServerCloser.close(server, division, CLOSE_TIME_MAX);
         } catch (CloseTimeoutException e) {
             throw e;
         } catch (IOException e) {
@@ -194,17 +200,17 @@ final class RunningMember {
     }
 
     private void purgeLog(long index) {
-        Unattended.logFailure(division.getRaftLog().purge(index), "purging the log");
+        BackgroundTasks.logFailure(division.getRaftLog().purge(index), "purging the log");
     }
 
     private void tick() {
         try {
             checkEnd();
-            timeouts.look(Contact.of(division));
+            timeouts.update(LeaderContact.of(division));
             leaderRole.leadership().ifPresent(leadership -> leadership.log().fenceIfOverdue());
             leaderRole.stepDownIfStuck();
             time.tick();
-            lasting.leaderWatch().look();
+            lasting.leaderWatch().poll();
             unsound.check();
             lasting.snapshots().expire();
             purge.purge();
@@ -216,7 +222,7 @@ final class RunningMember {
     }
 
     private void checkEnd() {
-        if (verdict != GroupEnd.Verdict.GOING_ON) {
+        if (verdict != GroupCloseDetector.CloseReason.GOING_ON) {
             return;
         }
         var closed = division.getInfo().getLifeCycleState() == LifeCycle.State.CLOSED;
@@ -226,7 +232,7 @@ final class RunningMember {
             case FAILED ->
                 node.halt()
                         .halt(
-                                Halt.LOG_FAILED,
+                                HaltHandler.LOG_FAILED,
                                 "shard " + shard + ": Ratis closed the Raft group after a failure; see the earlier log"
                                         + " lines",
                                 null);
@@ -236,19 +242,19 @@ final class RunningMember {
     }
 
     private void leave(boolean wasMember) {
-        new DaemonThreads("raft-leaving-" + shard)
+        new DaemonThreadFactory("raft-leaving-" + shard)
                 .newThread(() -> ending.leave(this, wasMember))
                 .start();
     }
 
     /** Transfers leadership to another node, and stops this node from starting elections. */
     CompletableFuture<Void> retire() {
-        client.standNoMore();
+        client.pauseElections();
         return leaderRole.retire();
     }
 
-    Part part() {
-        return membership.includesSelf() ? Part.MEMBER : Part.JOINING;
+    Participation part() {
+        return membership.includesSelf() ? Participation.MEMBER : Participation.JOINING;
     }
 
     LeaderRole leaderRole() {
@@ -263,7 +269,7 @@ final class RunningMember {
         return client;
     }
 
-    Checkpoints checkpoints() {
+    CheckpointScheduler checkpoints() {
         return checkpoints;
     }
 
@@ -272,7 +278,7 @@ final class RunningMember {
         return entries;
     }
 
-    InstallationPart installation() {
+    SnapshotTransferHandler installation() {
         return installation;
     }
 
@@ -280,11 +286,11 @@ final class RunningMember {
         return division.getInfo().getCurrentTerm();
     }
 
-    ReplicationFigures figures() {
+    ReplicationMetricsSnapshot figures() {
         return lasting.figures().of(division);
     }
 
-    List<Lag> lags() {
+    List<ReplicaLag> lags() {
         return lasting.figures().lags(division);
     }
 
@@ -300,18 +306,18 @@ final class RunningMember {
                 division.getRaftLog().getLastCommittedIndex(),
                 division.getRaftLog().getFlushIndex(),
                 machine.checkpoints().index(),
-                machine.installationAsked());
+                machine.requestedSnapshotIndex());
     }
 
     /** Handles the events of the state machine. No event arrives before the member is started. */
-    private final class Events implements GroupEvents {
+    private final class GroupEventHandler implements GroupEventListener {
         @Override
-        public void ready(long term) {
+        public void leaderReady(long term) {
             leaderRole.onReady(term);
         }
 
         @Override
-        public void lost() {
+        public void leadershipLost() {
             leaderRole.onLost(currentTerm());
             lasting.clock().follow();
         }
@@ -342,8 +348,8 @@ final class RunningMember {
         }
 
         @Override
-        public CompletableFuture<@Nullable TermIndex> installationNeeded(String leaderAddress, long firstInLog) {
-            return installation.needed(leaderAddress, firstInLog);
+        public CompletableFuture<@Nullable TermIndex> snapshotTransferNeeded(String leaderAddress, long firstInLog) {
+            return installation.onTransferNeeded(leaderAddress, firstInLog);
         }
 
         @Override

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.consensus;
 
-import io.quorummq.core.thread.Unattended;
+import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.replication.state.ReplicatedState;
 import io.quorummq.replication.store.LogPosition;
 import java.io.IOException;
@@ -24,8 +24,8 @@ final class StateCheckpoints {
 
     private final String shard;
     private final ReplicatedState state;
-    private final Halt halt;
-    private final GroupEvents events;
+    private final HaltHandler halt;
+    private final GroupEventListener events;
     private final LongSupplier appliedIndex;
     private final AtomicLong bytesSince = new AtomicLong();
     private final AtomicLong entriesApplied = new AtomicLong();
@@ -34,7 +34,12 @@ final class StateCheckpoints {
     private volatile @Nullable SnapshotInfo latest;
     private volatile boolean closed;
 
-    StateCheckpoints(String shard, ReplicatedState state, Halt halt, GroupEvents events, LongSupplier appliedIndex) {
+    StateCheckpoints(
+            String shard,
+            ReplicatedState state,
+            HaltHandler halt,
+            GroupEventListener events,
+            LongSupplier appliedIndex) {
         this.shard = shard;
         this.state = state;
         this.halt = halt;
@@ -44,7 +49,7 @@ final class StateCheckpoints {
 
     /** Records the checkpoint from which the files were recovered. */
     void recovered(TermIndex end) {
-        latest = new Checkpointed(end);
+        latest = new CheckpointSnapshotInfo(end);
     }
 
     void applied(int bytes) {
@@ -62,10 +67,10 @@ final class StateCheckpoints {
     }
 
     /**
-     * Requests that the next call of {@link #beginIfWanted} starts a checkpoint, unless one is running. Returns whether
+     * Requests that the next call of {@link #beginIfRequested} starts a checkpoint, unless one is running. Returns whether
      * it will.
      */
-    boolean want() {
+    boolean request() {
         wanted.set(!running.get());
         return wanted.get();
     }
@@ -79,11 +84,11 @@ final class StateCheckpoints {
     }
 
     /** Starts a requested checkpoint without waiting for it to finish. Runs on the thread that applies entries. */
-    void beginIfWanted() throws IOException {
+    void beginIfRequested() throws IOException {
         if (wanted.getAndSet(false) && running.compareAndSet(false, true)) {
             bytesSince.set(0);
             events.checkpointBegins();
-            Unattended.whenDone(state.checkpoint(), this::ended);
+            BackgroundTasks.whenDone(state.checkpoint(), this::ended);
         }
     }
 
@@ -94,13 +99,13 @@ final class StateCheckpoints {
         }
         if (failure != null || position == null) {
             halt.halt(
-                    Halt.APPLY_FAILED,
+                    HaltHandler.APPLY_FAILED,
                     "shard " + shard + ": a checkpoint could not be made durable: " + failure,
                     failure);
             return;
         }
         if (position.index() >= 0) {
-            latest = new Checkpointed(TermIndex.valueOf(position.term(), position.index()));
+            latest = new CheckpointSnapshotInfo(TermIndex.valueOf(position.term(), position.index()));
             LOG.info("Shard {}: checkpoint at index {} of term {}", shard, position.index(), position.term());
             events.checkpointEnds(position.index());
         }
@@ -124,7 +129,7 @@ final class StateCheckpoints {
     }
 
     /** Presents a checkpoint to Ratis as a snapshot without any snapshot files. */
-    private record Checkpointed(TermIndex termIndex) implements SnapshotInfo {
+    private record CheckpointSnapshotInfo(TermIndex termIndex) implements SnapshotInfo {
         @Override
         public TermIndex getTermIndex() {
             return termIndex;

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DiskGuard {
     private final LongSupplier freeBytes;
-    private final Levels levels;
+    private final DiskThresholds levels;
     private final Reserve reserve;
     private final Actions actions;
     private final Logger log;
@@ -48,11 +48,11 @@ public final class DiskGuard {
      * @param criticalBytes below this, the reserve is released; if free space falls below it again, the node closes
      * @param reserveBytes the size of the reserve
      */
-    public record Levels(long lowBytes, long criticalBytes, long reserveBytes) {
+    public record DiskThresholds(long lowBytes, long criticalBytes, long reserveBytes) {
         /** The defaults: low at 1 GiB, critical at 256 MiB, and a reserve of 128 MiB. */
-        public static final Levels DEFAULT = new Levels(1L << 30, 1L << 28, 1L << 27);
+        public static final DiskThresholds DEFAULT = new DiskThresholds(1L << 30, 1L << 28, 1L << 27);
 
-        public Levels {
+        public DiskThresholds {
             if (criticalBytes < 1 || lowBytes <= criticalBytes || reserveBytes < 0) {
                 throw new IllegalArgumentException("disk levels low " + lowBytes + ", critical " + criticalBytes
                         + ", reserve " + reserveBytes + ": low must be above critical, critical above 0");
@@ -63,7 +63,7 @@ public final class DiskGuard {
          * Returns the free space at which the disk counts as recovered. It is well above the low threshold, so that the
          * state does not flap.
          */
-        long roomyBytes() {
+        long recoveredBytes() {
             return lowBytes + lowBytes / 8;
         }
     }
@@ -71,10 +71,10 @@ public final class DiskGuard {
     /** Disk space that is set aside for emergencies. */
     public interface Reserve {
         /** Allocates the reserve if it is not allocated. Fails if there is not enough space. */
-        void take() throws IOException;
+        void allocate() throws IOException;
 
         /** Releases the reserved space for other writes. */
-        void giveUp() throws IOException;
+        void release() throws IOException;
     }
 
     /**
@@ -82,12 +82,12 @@ public final class DiskGuard {
      * at the next poll.
      */
     public interface Actions {
-        void refuseSends(String reason) throws Exception;
+        void rejectSends(String reason) throws Exception;
 
         void allowSends() throws Exception;
 
         /** Starts a checkpoint so that the log can shrink, and transfers leadership if another node can take over. */
-        void makeRoom() throws Exception;
+        void reclaimSpace() throws Exception;
 
         void close(String reason) throws Exception;
 
@@ -99,11 +99,11 @@ public final class DiskGuard {
      *
      * @param freeBytes supplies the space that this process can still use on the data disk
      */
-    public DiskGuard(LongSupplier freeBytes, Levels levels, Reserve reserve, Actions actions) {
+    public DiskGuard(LongSupplier freeBytes, DiskThresholds levels, Reserve reserve, Actions actions) {
         this(freeBytes, levels, reserve, actions, LoggerFactory.getLogger(DiskGuard.class));
     }
 
-    DiskGuard(LongSupplier freeBytes, Levels levels, Reserve reserve, Actions actions, Logger log) {
+    DiskGuard(LongSupplier freeBytes, DiskThresholds levels, Reserve reserve, Actions actions, Logger log) {
         this.freeBytes = freeBytes;
         this.levels = levels;
         this.reserve = reserve;
@@ -143,7 +143,7 @@ public final class DiskGuard {
             return;
         }
         try {
-            reserve.giveUp();
+            reserve.release();
             state = close(freeBytes.getAsLong());
         } catch (Exception e) {
             log.error("The disk is full, and this node could not be closed", e);
@@ -152,27 +152,30 @@ public final class DiskGuard {
 
     private State next(long free) throws Exception {
         return switch (state) {
-            case ROOMY -> free < levels.lowBytes() ? low(free) : roomy();
+            case ROOMY -> free < levels.lowBytes() ? enterLow(free) : stayHealthy();
             case LOW ->
-                free < levels.criticalBytes() ? shortOf(free) : free >= levels.roomyBytes() ? relax() : State.LOW;
-            case SHORT -> free < levels.criticalBytes() ? close(free) : roomWithReserve(free) ? relax() : State.SHORT;
-            case CLOSED -> roomWithReserve(free) ? reopen(free) : State.CLOSED;
+                free < levels.criticalBytes()
+                        ? enterCritical(free)
+                        : free >= levels.recoveredBytes() ? resumeSends() : State.LOW;
+            case SHORT ->
+                free < levels.criticalBytes() ? close(free) : hasSpaceForReserve(free) ? resumeSends() : State.SHORT;
+            case CLOSED -> hasSpaceForReserve(free) ? reopen(free) : State.CLOSED;
         };
     }
 
-    private boolean roomWithReserve(long free) {
-        return free >= levels.roomyBytes() + levels.reserveBytes();
+    private boolean hasSpaceForReserve(long free) {
+        return free >= levels.recoveredBytes() + levels.reserveBytes();
     }
 
     /** Allocates the reserve if needed. This also covers the first check, and not only a recovery from low space. */
-    private State roomy() {
+    private State stayHealthy() {
         takeReserve();
         return State.ROOMY;
     }
 
     private void takeReserve() {
         try {
-            reserve.take();
+            reserve.allocate();
         } catch (IOException e) {
             if (told.add("reserve")) {
                 log.warn("Failed to allocate the disk space reserve: {}", e.getMessage());
@@ -180,24 +183,24 @@ public final class DiskGuard {
         }
     }
 
-    private State low(long free) throws Exception {
+    private State enterLow(long free) throws Exception {
         var reason = "only " + megabytes(free) + " MB are free on the disk, less than " + megabytes(levels.lowBytes());
         if (told.add("low")) {
             log.warn("Low disk space: {}. Sends are rejected until space is freed", reason);
         }
-        actions.refuseSends(reason);
+        actions.rejectSends(reason);
         return State.LOW;
     }
 
-    private State shortOf(long free) throws Exception {
+    private State enterCritical(long free) throws Exception {
         if (told.add("short")) {
             log.error(
                     "Only {} MB are free on the disk; releasing the reserve of {} MB and shortening" + " the Raft log",
                     megabytes(free),
                     megabytes(levels.reserveBytes()));
         }
-        reserve.giveUp();
-        actions.makeRoom();
+        reserve.release();
+        actions.reclaimSpace();
         return State.SHORT;
     }
 
@@ -216,7 +219,7 @@ public final class DiskGuard {
         return State.SHORT;
     }
 
-    private State relax() throws Exception {
+    private State resumeSends() throws Exception {
         actions.allowSends();
         log.info("There is enough free disk space again; sends are accepted");
         takeReserve();

@@ -21,7 +21,7 @@ public final class ReserveFile implements DiskGuard.Reserve {
     }
 
     @Override
-    public void take() throws IOException {
+    public void allocate() throws IOException {
         if (Files.exists(file) && Files.size(file) == bytes) {
             return;
         }
@@ -39,7 +39,7 @@ public final class ReserveFile implements DiskGuard.Reserve {
     }
 
     @Override
-    public void giveUp() throws IOException {
+    public void release() throws IOException {
         Files.deleteIfExists(file);
     }
 }

@@ -80,7 +80,7 @@ public record AdmissionList(List<AdmissionRecord> records) {
      * admission.
      */
     public AdmissionList with(UUID member, State state) {
-        UnaryOperator<AdmissionRecord> change = old -> old.member().equals(member) ? old.in(state) : old;
+        UnaryOperator<AdmissionRecord> change = old -> old.member().equals(member) ? old.withState(state) : old;
         return new AdmissionList(records.stream().map(change).toList());
     }
 }

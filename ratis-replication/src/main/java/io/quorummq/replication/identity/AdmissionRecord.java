@@ -57,7 +57,7 @@ public record AdmissionRecord(
         return Optional.ofNullable(replaced);
     }
 
-    public AdmissionRecord in(State next) {
+    public AdmissionRecord withState(State next) {
         return new AdmissionRecord(label, member, address, replaced, next);
     }
 

@@ -4,8 +4,8 @@ package io.quorummq.replication.identity;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.core.ConfigurationException;
-import io.quorummq.replication.identity.Admissions.Answer;
-import io.quorummq.replication.peer.PeerRefusal;
+import io.quorummq.replication.identity.AdmissionLookup.AdmissionResult;
+import io.quorummq.replication.peer.PeerRejectedException;
 import io.quorummq.replication.peer.PeerService;
 import java.util.LinkedHashMap;
 import java.util.UUID;
@@ -21,9 +21,9 @@ public final class AdmissionService implements PeerService {
     private static final String MEMBER = "node.uuid";
 
     private final UUID clusterId;
-    private final Admissions admissions;
+    private final AdmissionLookup admissions;
 
-    public AdmissionService(UUID clusterId, Admissions admissions) {
+    public AdmissionService(UUID clusterId, AdmissionLookup admissions) {
         this.clusterId = clusterId;
         this.admissions = admissions;
     }
@@ -36,17 +36,17 @@ public final class AdmissionService implements PeerService {
     @Override
     public CompletableFuture<byte[]> call(byte[] request) {
         try {
-            var values = KeyValues.parse("admission request", new String(request, UTF_8));
+            var values = KeyValueParser.parse("admission request", new String(request, UTF_8));
             var asking = values.uuid(CLUSTER);
             var label = values.label(LABEL);
-            values.end();
+            values.rejectUnknownKeys();
             if (!asking.equals(clusterId)) {
-                return CompletableFuture.failedFuture(new PeerRefusal(
+                return CompletableFuture.failedFuture(new PeerRejectedException(
                         "this node belongs to cluster " + clusterId + ", node " + label + " to cluster " + asking));
             }
             return admissions.find(label).thenApply(answer -> text(answer).getBytes(UTF_8));
         } catch (ConfigurationException e) {
-            return CompletableFuture.failedFuture(new PeerRefusal(String.valueOf(e.getMessage())));
+            return CompletableFuture.failedFuture(new PeerRejectedException(String.valueOf(e.getMessage())));
         }
     }
 
@@ -54,26 +54,26 @@ public final class AdmissionService implements PeerService {
         var values = new LinkedHashMap<String, String>();
         values.put(CLUSTER, cluster.clusterId().toString());
         values.put(LABEL, cluster.self());
-        return KeyValues.text("", values);
+        return KeyValueParser.text("", values);
     }
 
-    static Answer parse(String node, String text) {
-        var values = KeyValues.parse("response of node " + node, text);
+    static AdmissionResult parse(String node, String text) {
+        var values = KeyValueParser.parse("response of node " + node, text);
         return switch (values.text(ANSWER)) {
-            case "open" -> new Answer.Open(values.uuid(MEMBER));
-            case "none" -> new Answer.None();
-            default -> new Answer.Unknown();
+            case "open" -> new AdmissionResult.Open(values.uuid(MEMBER));
+            case "none" -> new AdmissionResult.None();
+            default -> new AdmissionResult.Unknown();
         };
     }
 
-    private static String text(Answer answer) {
+    private static String text(AdmissionResult answer) {
         var values = new LinkedHashMap<String, String>();
-        if (answer instanceof Answer.Open open) {
+        if (answer instanceof AdmissionResult.Open open) {
             values.put(ANSWER, "open");
             values.put(MEMBER, open.member().toString());
         } else {
-            values.put(ANSWER, answer instanceof Answer.None ? "none" : "unknown");
+            values.put(ANSWER, answer instanceof AdmissionResult.None ? "none" : "unknown");
         }
-        return KeyValues.text("", values);
+        return KeyValueParser.text("", values);
     }
 }

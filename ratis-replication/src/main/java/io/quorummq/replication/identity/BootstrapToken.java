@@ -38,11 +38,11 @@ public record BootstrapToken(UUID clusterId, String label, Map<String, UUID> mem
     }
 
     static BootstrapToken parse(String source, String text) {
-        var values = KeyValues.parse(source, text).upToVersion(VERSION);
+        var values = KeyValueParser.parse(source, text).upToVersion(VERSION);
         var clusterId = values.uuid(CLUSTER);
         var label = values.label(LABEL);
         var members = values.byLabel(MEMBER, "a uuid", UUID::fromString);
-        values.end();
+        values.rejectUnknownKeys();
         try {
             return new BootstrapToken(clusterId, label, members);
         } catch (IllegalArgumentException e) {
@@ -51,10 +51,10 @@ public record BootstrapToken(UUID clusterId, String label, Map<String, UUID> mem
     }
 
     String text() {
-        var values = KeyValues.ofVersion(VERSION);
+        var values = KeyValueParser.ofVersion(VERSION);
         values.put(CLUSTER, clusterId.toString());
         values.put(LABEL, label);
         members.forEach((name, uuid) -> values.put(MEMBER + name, uuid.toString()));
-        return KeyValues.text(COMMENT, values);
+        return KeyValueParser.text(COMMENT, values);
     }
 }

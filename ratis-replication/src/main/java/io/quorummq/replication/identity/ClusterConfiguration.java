@@ -55,11 +55,11 @@ public record ClusterConfiguration(UUID clusterId, String self, Map<String, Node
                 .read()
                 .orElseThrow(() -> new ConfigurationException(
                         file + " is missing: restore it, or copy another node's and change " + SELF));
-        var values = KeyValues.parse(file.toString(), text).upToVersion(VERSION);
+        var values = KeyValueParser.parse(file.toString(), text).upToVersion(VERSION);
         var clusterId = values.uuid(CLUSTER);
         var self = values.label(SELF);
         var nodes = values.byLabel(NODE, "HOST:PORT with a port from 1 to 65535", NodeAddress::of);
-        values.end();
+        values.rejectUnknownKeys();
         try {
             return new ClusterConfiguration(clusterId, self, nodes);
         } catch (IllegalArgumentException e) {
@@ -69,11 +69,11 @@ public record ClusterConfiguration(UUID clusterId, String self, Map<String, Node
 
     /** Writes the configuration. The file is durable when this method returns. */
     public void write(Path file) {
-        var values = KeyValues.ofVersion(VERSION);
+        var values = KeyValueParser.ofVersion(VERSION);
         values.put(CLUSTER, clusterId.toString());
         values.put(SELF, self);
         nodes.forEach((label, address) -> values.put(NODE + label, address.toString()));
-        new DurableFile(file).write(KeyValues.text(COMMENT, values));
+        new DurableFile(file).write(KeyValueParser.text(COMMENT, values));
     }
 
     /** Returns the endpoint on which this node listens. */

@@ -14,7 +14,7 @@ import java.util.UUID;
  */
 record FormationRequest(UUID clusterId, String label, UUID member, UUID nonce, String begins, String asked) {
     static FormationRequest parse(String text) {
-        var values = KeyValues.parse("cluster formation request", text);
+        var values = KeyValueParser.parse("cluster formation request", text);
         var request = new FormationRequest(
                 values.uuid("cluster.id"),
                 values.label("node.id"),
@@ -22,7 +22,7 @@ record FormationRequest(UUID clusterId, String label, UUID member, UUID nonce, S
                 values.uuid("nonce"),
                 values.text("begins"),
                 values.label("asked"));
-        values.end();
+        values.rejectUnknownKeys();
         return request;
     }
 
@@ -34,6 +34,6 @@ record FormationRequest(UUID clusterId, String label, UUID member, UUID nonce, S
         values.put("nonce", nonce.toString());
         values.put("begins", begins);
         values.put("asked", asked);
-        return KeyValues.text("", values);
+        return KeyValueParser.text("", values);
     }
 }

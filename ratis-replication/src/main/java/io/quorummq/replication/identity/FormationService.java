@@ -4,7 +4,7 @@ package io.quorummq.replication.identity;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.core.ConfigurationException;
-import io.quorummq.replication.peer.PeerRefusal;
+import io.quorummq.replication.peer.PeerRejectedException;
 import io.quorummq.replication.peer.PeerService;
 import java.util.Map;
 import java.util.UUID;
@@ -48,51 +48,53 @@ public final class FormationService implements PeerService {
                     try {
                         agree(FormationRequest.parse(new String(request, UTF_8)));
                         return new byte[0];
-                    } catch (PeerRefusal refusal) {
+                    } catch (PeerRejectedException refusal) {
                         throw new CompletionException(refusal);
                     } catch (ConfigurationException e) {
-                        throw new CompletionException(new PeerRefusal(String.valueOf(e.getMessage())));
+                        throw new CompletionException(new PeerRejectedException(String.valueOf(e.getMessage())));
                     }
                 },
                 executor);
     }
 
-    private void agree(FormationRequest request) throws PeerRefusal {
+    private void agree(FormationRequest request) throws PeerRejectedException {
         var label = request.label();
         if (!request.clusterId().equals(cluster.clusterId())) {
-            throw new PeerRefusal("this node belongs to cluster " + cluster.clusterId() + ", node " + label
+            throw new PeerRejectedException("this node belongs to cluster " + cluster.clusterId() + ", node " + label
                     + " to cluster " + request.clusterId());
         }
         if (!request.asked().equals(cluster.self())) {
-            throw new PeerRefusal("this is node " + cluster.self() + ", not " + request.asked() + ": node."
+            throw new PeerRejectedException("this is node " + cluster.self() + ", not " + request.asked() + ": node."
                     + request.asked() + " in etc/cluster.properties of node " + label + " has the wrong endpoint");
         }
         if (label.equals(cluster.self())) {
-            throw new PeerRefusal("this is node " + label + " itself: two nodes have the same id");
+            throw new PeerRejectedException("this is node " + label + " itself: two nodes have the same id");
         }
         var initial = initialMembers().get(label);
         if (initial == null) {
             // A node that joined later did not witness the formation, so it must not vouch for something that it cannot
             // know.
-            throw new PeerRefusal("node " + cluster.self() + " did not take part in the formation of member " + label
-                    + " and cannot confirm that this is its first start; run: quorummq cluster replace " + label);
+            throw new PeerRejectedException("node " + cluster.self() + " did not take part in the formation of member "
+                    + label + " and cannot confirm that this is its first start; run: quorummq cluster replace "
+                    + label);
         }
         if (!initial.equals(request.member())) {
-            throw new PeerRefusal("member " + label + " is " + initial + " here, not " + request.member()
+            throw new PeerRejectedException("member " + label + " is " + initial + " here, not " + request.member()
                     + ": its instance directory was not created together with this node's");
         }
-        if (!request.begins().equals(files.begins())) {
-            throw new PeerRefusal("node " + label + " starts with " + described(request.begins()) + ", but node "
-                    + cluster.self() + " starts with " + described(files.begins())
-                    + ": either all nodes of a new cluster must be restored from the same backup, or none");
+        if (!request.begins().equals(files.initialStateHash())) {
+            throw new PeerRejectedException(
+                    "node " + label + " starts with " + describeInitialState(request.begins()) + ", but node "
+                            + cluster.self() + " starts with " + describeInitialState(files.initialStateHash())
+                            + ": either all nodes of a new cluster must be restored from the same backup, or none");
         }
         if (!formed.remember(request.member(), request.nonce())) {
-            throw new PeerRefusal(
+            throw new PeerRejectedException(
                     "member " + label + " was formed before and lost its data; run: quorummq cluster replace " + label);
         }
     }
 
-    private static String described(String begins) {
+    private static String describeInitialState(String begins) {
         return begins.equals(IdentityFiles.WITH_NOTHING) ? "nothing" : "the files of the backup " + begins;
     }
 

@@ -28,17 +28,17 @@ final class FormedMembers {
         if (before != null) {
             return before.equals(nonce);
         }
-        var values = KeyValues.ofVersion(VERSION);
+        var values = KeyValueParser.ofVersion(VERSION);
         known.forEach((uuid, earlier) -> values.put(MEMBER + uuid, earlier.toString()));
         values.put(MEMBER + member, nonce.toString());
-        file.write(KeyValues.text(COMMENT, values));
+        file.write(KeyValueParser.text(COMMENT, values));
         return true;
     }
 
     private Map<String, UUID> parse(String text) {
-        var values = KeyValues.parse(file.toString(), text).upToVersion(VERSION);
+        var values = KeyValueParser.parse(file.toString(), text).upToVersion(VERSION);
         var members = values.all(MEMBER, "a uuid", UUID::fromString);
-        values.end();
+        values.rejectUnknownKeys();
         return members;
     }
 }

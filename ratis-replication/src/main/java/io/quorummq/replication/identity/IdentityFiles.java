@@ -33,7 +33,7 @@ public final class IdentityFiles {
      * The random nonce with which a member is being formed. It distinguishes a retry from a second incarnation of the
      * member.
      */
-    record Forming(UUID member, UUID nonce) {}
+    record FormationNonce(UUID member, UUID nonce) {}
 
     public IdentityFiles(Path data) {
         this.data = data;
@@ -68,24 +68,24 @@ public final class IdentityFiles {
     /**
      * Records that the files of a node that is not yet formed were restored from a backup with the given state hash.
      */
-    public void restored(String hash) {
-        var values = KeyValues.ofVersion(FORMING_VERSION);
+    public void markRestored(String hash) {
+        var values = KeyValueParser.ofVersion(FORMING_VERSION);
         values.put(BEGINS, hash);
-        restored.write(KeyValues.text("", values));
+        restored.write(KeyValueParser.text("", values));
     }
 
     /** Undoes {@link #restored}, because the restored files are about to be deleted. */
-    public void forgetRestored() {
+    public void clearRestored() {
         restored.delete();
     }
 
     /** Returns the hash of this node's initial files, or {@value #WITH_NOTHING}. */
-    String begins() {
+    String initialStateHash() {
         return restored.read()
                 .map(text -> {
-                    var values = KeyValues.parse(restored.toString(), text).upToVersion(FORMING_VERSION);
+                    var values = KeyValueParser.parse(restored.toString(), text).upToVersion(FORMING_VERSION);
                     var hash = values.text(BEGINS);
-                    values.end();
+                    values.rejectUnknownKeys();
                     return hash;
                 })
                 .orElse(WITH_NOTHING);
@@ -126,20 +126,20 @@ public final class IdentityFiles {
         return new DurableFile(data.resolve("formed-members"));
     }
 
-    Optional<Forming> forming() {
+    Optional<FormationNonce> forming() {
         return forming.read().map(text -> {
-            var values = KeyValues.parse(forming.toString(), text).upToVersion(FORMING_VERSION);
-            var begun = new Forming(values.uuid(UUID_KEY), values.uuid(NONCE));
-            values.end();
+            var values = KeyValueParser.parse(forming.toString(), text).upToVersion(FORMING_VERSION);
+            var begun = new FormationNonce(values.uuid(UUID_KEY), values.uuid(NONCE));
+            values.rejectUnknownKeys();
             return begun;
         });
     }
 
-    void write(Forming begun) {
-        var values = KeyValues.ofVersion(FORMING_VERSION);
+    void write(FormationNonce begun) {
+        var values = KeyValueParser.ofVersion(FORMING_VERSION);
         values.put(UUID_KEY, begun.member().toString());
         values.put(NONCE, begun.nonce().toString());
-        forming.write(KeyValues.text("", values));
+        forming.write(KeyValueParser.text("", values));
     }
 
     /** Deletes the token and the formation nonce, which are no longer needed once the node has an identity. */

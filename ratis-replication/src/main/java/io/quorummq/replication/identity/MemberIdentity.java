@@ -67,19 +67,19 @@ public record MemberIdentity(UUID clusterId, String label, UUID member, State st
     }
 
     /** Returns the identity of this member once its vote is on disk. */
-    public MemberIdentity begun() {
+    public MemberIdentity asStartedMember() {
         return new MemberIdentity(clusterId, label, member, State.MEMBER, initialMembers);
     }
 
     static MemberIdentity parse(String source, String text) {
-        var values = KeyValues.parse(source, text).upToVersion(VERSION);
+        var values = KeyValueParser.parse(source, text).upToVersion(VERSION);
         var clusterId = values.uuid(CLUSTER);
         var label = values.label(LABEL);
         var member = values.uuid(MEMBER);
         var allowed = Arrays.stream(State.values()).map(State::text).collect(Collectors.joining(", "));
         var state = values.take(STATE, allowed, State::of);
         var initialMembers = values.byLabel(INITIAL, "a uuid", UUID::fromString);
-        values.end();
+        values.rejectUnknownKeys();
         if (!initialMembers.isEmpty() && !member.equals(initialMembers.get(label))) {
             throw new ConfigurationException(source + ": " + INITIAL + label + "=" + initialMembers.get(label)
                     + "; allowed: the same as " + MEMBER + ", " + member);
@@ -88,12 +88,12 @@ public record MemberIdentity(UUID clusterId, String label, UUID member, State st
     }
 
     String text() {
-        var values = KeyValues.ofVersion(VERSION);
+        var values = KeyValueParser.ofVersion(VERSION);
         values.put(CLUSTER, clusterId.toString());
         values.put(LABEL, label);
         values.put(MEMBER, member.toString());
         values.put(STATE, state.text());
         initialMembers.forEach((name, uuid) -> values.put(INITIAL + name, uuid.toString()));
-        return KeyValues.text(COMMENT, values);
+        return KeyValueParser.text(COMMENT, values);
     }
 }

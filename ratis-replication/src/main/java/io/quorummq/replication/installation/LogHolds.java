@@ -41,7 +41,7 @@ public final class LogHolds {
      * granted.
      */
     public synchronized boolean hold(UUID holder, long index, Duration lease) {
-        if (diskIsShort() || (holds.size() >= HOLDS_MAX && !holds.containsKey(holder))) {
+        if (isDiskSpaceLow() || (holds.size() >= HOLDS_MAX && !holds.containsKey(holder))) {
             return false;
         }
         holds.put(holder, new Hold(index, nanoTicker.getAsLong() + lease.toNanos()));
@@ -63,7 +63,7 @@ public final class LogHolds {
     public synchronized long limit(long wanted) {
         var now = nanoTicker.getAsLong();
         holds.values().removeIf(hold -> hold.untilNanos() - now < 0);
-        if (!holds.isEmpty() && diskIsShort()) {
+        if (!holds.isEmpty() && isDiskSpaceLow()) {
             LOG.warn(
                     "No longer retaining the Raft log for {} replicas that are catching up, because"
                             + " less than {} MB of disk space are free",
@@ -76,7 +76,7 @@ public final class LogHolds {
     }
 
     /** Returns whether disk space is too low to retain log entries that only other nodes need. */
-    public boolean diskIsShort() {
+    public boolean isDiskSpaceLow() {
         return freeBytes.getAsLong() < freeBytesMin;
     }
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.installation;
 
-import io.quorummq.replication.peer.PeerRefusal;
+import io.quorummq.replication.peer.PeerRejectedException;
 import io.quorummq.replication.peer.PeerService;
 import io.quorummq.replication.store.DamageException;
 import io.quorummq.replication.store.SnapshotExport;
@@ -73,7 +73,7 @@ public final class SnapshotService implements PeerService {
     }
 
     /** Sets the replica that other nodes may copy. Null removes it and ends all transfers in progress. */
-    public synchronized void offer(@Nullable SnapshotSource now) {
+    public synchronized void setSource(@Nullable SnapshotSource now) {
         source = now;
         if (now == null) {
             exports.values().forEach(each -> each.export.close());
@@ -84,7 +84,7 @@ public final class SnapshotService implements PeerService {
     /** Ends the exports whose lease has expired, or all of them if disk space is low. Must be called periodically. */
     public synchronized void expire() {
         var now = nanoTicker.getAsLong();
-        var diskIsShort = !exports.isEmpty() && holds.diskIsShort();
+        var diskIsShort = !exports.isEmpty() && holds.isDiskSpaceLow();
         exports.entrySet().removeIf(each -> {
             if (diskIsShort || each.getValue().untilNanos - now < 0) {
                 LOG.warn(
@@ -105,23 +105,23 @@ public final class SnapshotService implements PeerService {
         try {
             executor.execute(() -> {
                 try {
-                    answer.complete(answer(ByteBuffer.wrap(request)));
-                } catch (PeerRefusal | RuntimeException | Error e) {
+                    answer.complete(handle(ByteBuffer.wrap(request)));
+                } catch (PeerRejectedException | RuntimeException | Error e) {
                     answer.completeExceptionally(e);
                 }
             });
         } catch (RejectedExecutionException e) {
-            answer.completeExceptionally(new PeerRefusal("this node is stopping"));
+            answer.completeExceptionally(new PeerRejectedException("this node is stopping"));
         }
         return answer;
     }
 
-    private byte[] answer(ByteBuffer request) throws PeerRefusal {
+    private byte[] handle(ByteBuffer request) throws PeerRejectedException {
         try {
             var call = SnapshotCall.of(request.get());
             var asked = SnapshotCall.text(request);
             if (!asked.equals(shard)) {
-                throw new PeerRefusal("this node has no shard '" + asked + "'");
+                throw new PeerRejectedException("this node has no shard '" + asked + "'");
             }
             var target = SnapshotCall.uuid(request);
             return switch (call) {
@@ -133,19 +133,20 @@ public final class SnapshotService implements PeerService {
                 case HOLD -> hold(target, request.getLong());
             };
         } catch (BufferUnderflowException | IllegalArgumentException e) {
-            throw new PeerRefusal("the request cannot be read: " + e.getMessage());
+            throw new PeerRejectedException("the request cannot be read: " + e.getMessage());
         }
     }
 
-    private synchronized byte[] begin(UUID target, long indexMin) throws PeerRefusal {
+    private synchronized byte[] begin(UUID target, long indexMin) throws PeerRejectedException {
         if (source == null) {
-            throw new PeerRefusal("shard " + shard + " is closed on this node");
+            throw new PeerRejectedException("shard " + shard + " is closed on this node");
         }
         if (exports.size() >= TARGETS_MAX && !exports.containsKey(target)) {
-            throw new PeerRefusal("this node is already sending snapshots to " + TARGETS_MAX + " other nodes");
+            throw new PeerRejectedException(
+                    "this node is already sending snapshots to " + TARGETS_MAX + " other nodes");
         }
-        if (holds.diskIsShort()) {
-            throw new PeerRefusal("the disk of this node is nearly full");
+        if (holds.isDiskSpaceLow()) {
+            throw new PeerRejectedException("the disk of this node is nearly full");
         }
         var export = source.export(indexMin);
         var configuration = source.configuration();
@@ -156,7 +157,7 @@ public final class SnapshotService implements PeerService {
         }
         holds.hold(target, export.position().index(), LEASE);
         LOG.info("Shard {}: sending the snapshot at {} to member {}", shard, export.position(), target);
-        var manifest = required(target).manifest;
+        var manifest = requireExport(target).manifest;
         return ByteBuffer.allocate(2 * Long.BYTES + Integer.BYTES + configuration.length)
                 .putLong(export.position().term())
                 .putLong(export.position().index())
@@ -165,8 +166,8 @@ public final class SnapshotService implements PeerService {
                 .array();
     }
 
-    private byte[] manifest(UUID target, int offset) throws PeerRefusal {
-        var manifest = renewed(target).manifest.duplicate();
+    private byte[] manifest(UUID target, int offset) throws PeerRejectedException {
+        var manifest = renewLease(target).manifest.duplicate();
         var length = Math.min(SnapshotCall.BATCH_BYTES_MAX, manifest.remaining() - offset);
         var part = new byte[Math.max(0, length)];
         manifest.position(manifest.position() + Math.min(offset, manifest.remaining()))
@@ -174,12 +175,12 @@ public final class SnapshotService implements PeerService {
         return part;
     }
 
-    private byte[] blocks(UUID target, ByteBuffer request) throws PeerRefusal {
-        var export = renewed(target).export;
+    private byte[] blocks(UUID target, ByteBuffer request) throws PeerRejectedException {
+        var export = renewLease(target).export;
         var wanted = SnapshotCall.blocks(request);
         var answerBytes = SnapshotCall.answerBytes(wanted);
         if (answerBytes > SnapshotCall.ANSWER_BYTES_MAX) {
-            throw new PeerRefusal("too many blocks were requested at once: " + answerBytes + " bytes");
+            throw new PeerRejectedException("too many blocks were requested at once: " + answerBytes + " bytes");
         }
         var answer = ByteBuffer.allocate((int) answerBytes);
         for (var block : wanted) {
@@ -195,7 +196,7 @@ public final class SnapshotService implements PeerService {
         return bytes;
     }
 
-    private void refuseDamage(DamageException damage) throws PeerRefusal {
+    private void refuseDamage(DamageException damage) throws PeerRejectedException {
         SnapshotSource now;
         synchronized (this) {
             now = source;
@@ -203,11 +204,11 @@ public final class SnapshotService implements PeerService {
         if (now != null) {
             now.damaged(damage);
         }
-        throw new PeerRefusal("this node's own files are damaged: " + damage.getMessage());
+        throw new PeerRejectedException("this node's own files are damaged: " + damage.getMessage());
     }
 
-    private byte[] renew(UUID target) throws PeerRefusal {
-        renewed(target);
+    private byte[] renew(UUID target) throws PeerRejectedException {
+        renewLease(target);
         return new byte[0];
     }
 
@@ -215,8 +216,8 @@ public final class SnapshotService implements PeerService {
      * Closes the export. The log stays held until the lease expires, because the target still has to reopen with the
      * new files.
      */
-    private synchronized byte[] end(UUID target) throws PeerRefusal {
-        var last = required(target);
+    private synchronized byte[] end(UUID target) throws PeerRejectedException {
+        var last = requireExport(target);
         var redoUntil = last.export.redoUntil();
         last.export.close();
         exports.remove(target);
@@ -224,24 +225,24 @@ public final class SnapshotService implements PeerService {
         return ByteBuffer.allocate(Long.BYTES).putLong(redoUntil).array();
     }
 
-    private byte[] hold(UUID target, long index) throws PeerRefusal {
+    private byte[] hold(UUID target, long index) throws PeerRejectedException {
         if (!holds.hold(target, index, LEASE)) {
-            throw new PeerRefusal("this node currently does not retain its log for other nodes");
+            throw new PeerRejectedException("this node currently does not retain its log for other nodes");
         }
         return new byte[0];
     }
 
-    private synchronized LeasedExport renewed(UUID target) throws PeerRefusal {
-        var now = required(target);
+    private synchronized LeasedExport renewLease(UUID target) throws PeerRejectedException {
+        var now = requireExport(target);
         now.untilNanos = nanoTicker.getAsLong() + LEASE.toNanos();
         holds.renew(target, LEASE);
         return now;
     }
 
-    private synchronized LeasedExport required(UUID target) throws PeerRefusal {
+    private synchronized LeasedExport requireExport(UUID target) throws PeerRejectedException {
         var now = exports.get(target);
         if (now == null) {
-            throw new PeerRefusal(
+            throw new PeerRejectedException(
                     "this node has no snapshot transfer in progress for member " + target + "; start a new one");
         }
         return now;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.installation;
 
-import io.quorummq.replication.peer.PeerRefusal;
+import io.quorummq.replication.peer.PeerRejectedException;
 import io.quorummq.replication.store.DamageException;
 import io.quorummq.replication.store.SnapshotExport;
 
@@ -10,15 +10,15 @@ public interface SnapshotSource {
     /**
      * Starts an export at the given index or a later one.
      *
-     * @throws PeerRefusal if no export is possible now; the message gives the reason, and a later retry may succeed
+     * @throws PeerRejectedException if no export is possible now; the message gives the reason, and a later retry may succeed
      */
-    SnapshotExport export(long indexMin) throws PeerRefusal;
+    SnapshotExport export(long indexMin) throws PeerRejectedException;
 
     /**
      * Returns the group's configuration as this replica knows it, in Ratis' encoding. It is never older than an export
      * that was started earlier.
      */
-    byte[] configuration() throws PeerRefusal;
+    byte[] configuration() throws PeerRejectedException;
 
     /** Reports that a block of this replica was found to be damaged while it was being read for another node. */
     void damaged(DamageException damage);

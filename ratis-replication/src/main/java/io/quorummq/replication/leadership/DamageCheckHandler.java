@@ -20,7 +20,7 @@ public final class DamageCheckHandler implements LeadershipHandler {
     public void becomeLeader(Leadership leadership) throws Exception {
         var replica = state.replica();
         if (replica.isPresent()) {
-            var places = replica.get().damage().places();
+            var places = replica.get().damage().locations();
             if (!places.isEmpty()) {
                 throw new IllegalStateException("the files of this node are damaged: " + places.get(0)
                         + (places.size() > 1 ? " and " + (places.size() - 1) + " more" : "")
@@ -31,8 +31,8 @@ public final class DamageCheckHandler implements LeadershipHandler {
     }
 
     @Override
-    public void handOver(Leadership leadership) throws Exception {
-        handler.handOver(leadership);
+    public void prepareToStepDown(Leadership leadership) throws Exception {
+        handler.prepareToStepDown(leadership);
     }
 
     @Override

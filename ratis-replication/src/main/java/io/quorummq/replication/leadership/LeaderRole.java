@@ -2,7 +2,7 @@
 package io.quorummq.replication.leadership;
 
 import io.quorummq.core.memory.HeapTooSmallException;
-import io.quorummq.core.thread.DaemonThreads;
+import io.quorummq.core.thread.DaemonThreadFactory;
 import io.quorummq.core.thread.FutureFailure;
 import java.time.Duration;
 import java.util.Optional;
@@ -38,7 +38,7 @@ public final class LeaderRole implements AutoCloseable {
 
     private final String shard;
     private final UUID self;
-    private final Ballot ballot;
+    private final LeadershipControl ballot;
     private final LeadershipHandler handler;
     private final BiFunction<Long, Consumer<FencedException>, LogWriter> writers;
     private final ExecutorService events;
@@ -59,7 +59,7 @@ public final class LeaderRole implements AutoCloseable {
     public LeaderRole(
             String shard,
             UUID self,
-            Ballot ballot,
+            LeadershipControl ballot,
             LeadershipHandler handler,
             BiFunction<Long, Consumer<FencedException>, LogWriter> writers) {
         this(
@@ -68,7 +68,7 @@ public final class LeaderRole implements AutoCloseable {
                 ballot,
                 handler,
                 writers,
-                Executors.newSingleThreadExecutor(new DaemonThreads("leadership-" + shard)));
+                Executors.newSingleThreadExecutor(new DaemonThreadFactory("leadership-" + shard)));
     }
 
     /**
@@ -79,7 +79,7 @@ public final class LeaderRole implements AutoCloseable {
     public LeaderRole(
             String shard,
             UUID self,
-            Ballot ballot,
+            LeadershipControl ballot,
             LeadershipHandler handler,
             BiFunction<Long, Consumer<FencedException>, LogWriter> writers,
             ExecutorService events) {
@@ -106,12 +106,12 @@ public final class LeaderRole implements AutoCloseable {
      * member is the leader. If it fails, this node has stepped down and any member may be elected next, including this
      * one.
      */
-    public CompletableFuture<Void> handOver(UUID successor, Duration limit) {
+    public CompletableFuture<Void> transferLeadership(UUID successor, Duration limit) {
         if (successor.equals(self)) {
             return CompletableFuture.failedFuture(new IllegalArgumentException(
                     "cannot transfer leadership of shard " + shard + " to the node that is already the leader"));
         }
-        return onEvents(leadership -> {
+        return runOnEventThread(leadership -> {
             stopServing(leadership);
             try {
                 ballot.transfer(successor, limit).get(limit.toMillis() * 2, TimeUnit.MILLISECONDS);
@@ -130,9 +130,9 @@ public final class LeaderRole implements AutoCloseable {
 
     /** Stops serving, fences the log, and steps down, in favor of another member if one is responsive. */
     public CompletableFuture<Void> resign() {
-        return onEvents(leadership -> {
+        return runOnEventThread(leadership -> {
             stopServing(leadership);
-            passOn(leadership.term());
+            transferOrStepDown(leadership.term());
         });
     }
 
@@ -156,7 +156,7 @@ public final class LeaderRole implements AutoCloseable {
                 var leadership = leadership();
                 if (leadership.isPresent()) {
                     stopServing(leadership.get());
-                    passOn(leadership.get().term());
+                    transferOrStepDown(leadership.get().term());
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -174,7 +174,7 @@ public final class LeaderRole implements AutoCloseable {
     public void onReady(long term) {
         synchronized (this) {
             if (retired) {
-                enqueue(() -> passOn(term));
+                enqueue(() -> transferOrStepDown(term));
                 return;
             }
             if (closed || term <= lastReadyTerm || term <= lastLostTerm) {
@@ -218,11 +218,11 @@ public final class LeaderRole implements AutoCloseable {
         }
         if (stuck != null
                 && stuck.log().isFenced()
-                && ballot.leads(stuck.term())
+                && ballot.isLeaderInTerm(stuck.term())
                 && steppingDown.compareAndSet(false, true)) {
             enqueue(() -> {
                 steppingDown.set(false);
-                passOn(stuck.term());
+                transferOrStepDown(stuck.term());
             });
         }
     }
@@ -297,14 +297,14 @@ public final class LeaderRole implements AutoCloseable {
                 LOG.debug("Shard {}: stack trace of the failure to stop the broker", shard, e);
             }
         }
-        passOn(leadership.term());
+        transferOrStepDown(leadership.term());
     }
 
     private void stopServing(Leadership leadership) throws InterruptedException {
         LOG.info("Shard {}: stepping down in term {}", shard, leadership.term());
         setServing(leadership, false);
         try {
-            handler.handOver(leadership);
+            handler.prepareToStepDown(leadership);
             leadership.log().barrier().get(DRAIN_WAIT_MAX.toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             throw e;
@@ -325,8 +325,8 @@ public final class LeaderRole implements AutoCloseable {
      * successor is nearly always the first to start the next election. A node that is about to close does not step
      * down, because the others detect its shutdown sooner than they would detect a step-down.
      */
-    private void passOn(long term) {
-        if (ballot.leads(term)) {
+    private void transferOrStepDown(long term) {
+        if (ballot.isLeaderInTerm(term)) {
             ballot.successor()
                     .ifPresent(successor -> await(
                             ballot.transfer(successor, PASS_ON_WAIT_MAX),
@@ -339,7 +339,7 @@ public final class LeaderRole implements AutoCloseable {
     }
 
     private void stepDown(long term) {
-        if (ballot.leads(term)) {
+        if (ballot.isLeaderInTerm(term)) {
             await(ballot.stepDown(term), STEP_DOWN_WAIT_MAX, "stepping down from term " + term);
         }
     }
@@ -362,7 +362,7 @@ public final class LeaderRole implements AutoCloseable {
         return FutureFailure.cause(failure);
     }
 
-    private CompletableFuture<Void> onEvents(Ending step) {
+    private CompletableFuture<Void> runOnEventThread(StepDownAction step) {
         var done = new CompletableFuture<Void>();
         var accepted = enqueue(() -> {
             var leadership = leadership();
@@ -412,7 +412,7 @@ public final class LeaderRole implements AutoCloseable {
         leadership.setServing(serving);
     }
 
-    private interface Ending {
+    private interface StepDownAction {
         void end(Leadership leadership) throws Exception;
     }
 }

@@ -19,7 +19,7 @@ public interface LeadershipHandler {
      * Stops serving and finishes pending writes. Called when this node is about to step down but can still write. The
      * log is fenced when this method returns or throws.
      */
-    void handOver(Leadership leadership) throws Exception;
+    void prepareToStepDown(Leadership leadership) throws Exception;
 
     /**
      * Stops serving immediately. Called when leadership has been lost and the log is fenced, so nothing can be written

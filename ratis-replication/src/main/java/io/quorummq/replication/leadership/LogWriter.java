@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.leadership;
 
-import io.quorummq.core.thread.DaemonThreads;
-import io.quorummq.core.thread.Unattended;
+import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.thread.DaemonThreadFactory;
 import io.quorummq.replication.state.ReplicatedState.Outcome;
 import io.quorummq.replication.store.FileOperation;
 import java.util.List;
@@ -31,7 +31,7 @@ public final class LogWriter {
     private static final Logger LOG = LoggerFactory.getLogger(LogWriter.class);
 
     private final long term;
-    private final WritingLimits limits;
+    private final LogWriterLimits limits;
     private final LogSink sink;
     private final LongSupplier clockMillis;
     private final Executor callbacks;
@@ -49,7 +49,7 @@ public final class LogWriter {
     /**
      * The dependencies of a log writer that outlive its term. The fencing callback does not, and is passed separately.
      */
-    public record Surroundings(
+    public record WriterEnvironment(
             String shard, LogSink sink, LongSupplier clockMillis, LongSupplier nanoTicker, Executor callbacks) {}
 
     /**
@@ -57,8 +57,8 @@ public final class LogWriter {
      *
      * @param onFenced called once, with no lock held, on whichever thread detected the need to fence
      */
-    public LogWriter(long term, WritingLimits limits, Surroundings around, Consumer<FencedException> onFenced) {
-        this(term, limits, around, onFenced, new DaemonThreads("log-writer-" + around.shard() + "-term-" + term));
+    public LogWriter(long term, LogWriterLimits limits, WriterEnvironment around, Consumer<FencedException> onFenced) {
+        this(term, limits, around, onFenced, new DaemonThreadFactory("log-writer-" + around.shard() + "-term-" + term));
     }
 
     /**
@@ -69,8 +69,8 @@ public final class LogWriter {
      */
     public LogWriter(
             long term,
-            WritingLimits limits,
-            Surroundings around,
+            LogWriterLimits limits,
+            WriterEnvironment around,
             Consumer<FencedException> onFenced,
             ThreadFactory threads) {
         this.term = term;
@@ -112,9 +112,9 @@ public final class LogWriter {
         }
         lock.lock();
         try {
-            awaitRoom(bytes, waitNanosMax);
+            awaitCapacity(bytes, waitNanosMax);
             pending.add(operation, bytes, callback);
-            wakeIfLate();
+            wakeSubmitterIfNeeded();
         } finally {
             lock.unlock();
         }
@@ -141,7 +141,7 @@ public final class LogWriter {
                 report(List.of(callback), null);
             } else {
                 last.add(callback);
-                wakeIfLate();
+                wakeSubmitterIfNeeded();
             }
         } finally {
             lock.unlock();
@@ -198,7 +198,7 @@ public final class LogWriter {
      * does not count toward the timeout.
      */
     public void fenceIfOverdue() {
-        GatheredEntry overdue;
+        PendingEntry overdue;
         lock.lock();
         try {
             overdue = pending.overdue();
@@ -215,14 +215,14 @@ public final class LogWriter {
      * Wakes the submitting thread only if it would not wake up in time by itself, because waking a thread costs more
      * than most operations.
      */
-    private void wakeIfLate() {
-        if (pending.mayGoOut()
+    private void wakeSubmitterIfNeeded() {
+        if (pending.isReadyToSubmit()
                 || (pending.isOnlyGathering() && (!hasAlarm || pending.gatheringUntilNanos() - alarmNanos < 0))) {
             work.signal();
         }
     }
 
-    private void awaitRoom(int bytes, long waitNanosMax) throws FencedException, BacklogFullException {
+    private void awaitCapacity(int bytes, long waitNanosMax) throws FencedException, BacklogFullException {
         var nanosLeft = Math.min(waitNanosMax, limits.roomWaitNanosMax());
         while (fenced == null && pending.waitingBytes() + bytes > limits.waitingBytesMax()) {
             if (nanosLeft <= 0) {
@@ -245,7 +245,7 @@ public final class LogWriter {
 
     private void submitUntilFenced() {
         try {
-            for (GatheredEntry entry; (entry = next()) != null; ) {
+            for (PendingEntry entry; (entry = next()) != null; ) {
                 submit(entry);
             }
         } catch (RuntimeException | Error e) {
@@ -254,10 +254,10 @@ public final class LogWriter {
         }
     }
 
-    private @Nullable GatheredEntry next() {
+    private @Nullable PendingEntry next() {
         lock.lock();
         try {
-            while (fenced == null && !pending.mayGoOut()) {
+            while (fenced == null && !pending.isReadyToSubmit()) {
                 hasAlarm = pending.isOnlyGathering();
                 if (hasAlarm) {
                     alarmNanos = pending.gatheringUntilNanos();
@@ -277,10 +277,10 @@ public final class LogWriter {
 
     /** Submits the next entry if one is ready, and returns whether it did. Must be called on the submitting thread. */
     public boolean submitOne() {
-        GatheredEntry entry;
+        PendingEntry entry;
         lock.lock();
         try {
-            if (fenced != null || !pending.mayGoOut()) {
+            if (fenced != null || !pending.isReadyToSubmit()) {
                 return false;
             }
             entry = takeFirst();
@@ -291,19 +291,19 @@ public final class LogWriter {
         return true;
     }
 
-    private GatheredEntry takeFirst() {
+    private PendingEntry takeFirst() {
         room.signalAll();
         return pending.takeFirst();
     }
 
-    private void submit(GatheredEntry entry) {
+    private void submit(PendingEntry entry) {
         var reply = sink.submit(entry.finish(term, clockMillis.getAsLong()));
         // An immediate reply may be a rejection. The completion handler then runs here, before the next entry is
         // submitted.
-        Unattended.whenDone(reply, (outcome, failure) -> onReply(entry, outcome, failure));
+        BackgroundTasks.whenDone(reply, (outcome, failure) -> onReply(entry, outcome, failure));
     }
 
-    private void onReply(GatheredEntry entry, @Nullable Outcome outcome, @Nullable Throwable failure) {
+    private void onReply(PendingEntry entry, @Nullable Outcome outcome, @Nullable Throwable failure) {
         if (failure != null) {
             fence("entry " + entry.sequence() + " of term " + term + " was not confirmed: " + failure, failure);
             return;
@@ -318,8 +318,8 @@ public final class LogWriter {
             if (fenced != null) {
                 return;
             }
-            pending.returned(entry).forEach(committed -> report(committed.callbacks(), null));
-            wakeIfLate();
+            pending.onCommitted(entry).forEach(committed -> report(committed.callbacks(), null));
+            wakeSubmitterIfNeeded();
         } finally {
             lock.unlock();
         }

@@ -23,10 +23,10 @@ final class PendingEntries {
     private static final long UNAWAITED_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long LOOK_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
-    private final WritingLimits limits;
+    private final LogWriterLimits limits;
     private final LongSupplier nanoTicker;
-    private final ArrayDeque<GatheredEntry> waiting = new ArrayDeque<>();
-    private final ArrayDeque<GatheredEntry> inFlight = new ArrayDeque<>();
+    private final ArrayDeque<PendingEntry> waiting = new ArrayDeque<>();
+    private final ArrayDeque<PendingEntry> inFlight = new ArrayDeque<>();
     private long waitingBytes;
     private long lastSequence;
     private int lastEntryBytes;
@@ -40,7 +40,7 @@ final class PendingEntries {
     private long lookedAt;
     private long stoodStillNanos;
 
-    PendingEntries(WritingLimits limits, LongSupplier nanoTicker) {
+    PendingEntries(LogWriterLimits limits, LongSupplier nanoTicker) {
         this.limits = limits;
         this.nanoTicker = nanoTicker;
         lookedAt = nanoTicker.getAsLong();
@@ -59,7 +59,7 @@ final class PendingEntries {
     void add(FileOperation operation, int bytes, LogCallback callback) {
         var entry = waiting.peekLast();
         if (entry == null || entry.bytes() + bytes + OPERATION_BYTES_ROOM > limits.entryBytesFull()) {
-            entry = new GatheredEntry(Math.max(bytes, lastEntryBytes), nanoTicker.getAsLong());
+            entry = new PendingEntry(Math.max(bytes, lastEntryBytes), nanoTicker.getAsLong());
             waiting.addLast(entry);
         }
         var before = entry.bytes();
@@ -69,11 +69,11 @@ final class PendingEntries {
 
     /** Returns the last entry, whose commit implies the commit of all others, or null if nothing is pending. */
     @Nullable
-    GatheredEntry last() {
+    PendingEntry last() {
         return waiting.isEmpty() ? inFlight.peekLast() : waiting.peekLast();
     }
 
-    boolean mayGoOut() {
+    boolean isReadyToSubmit() {
         var next = waiting.peekFirst();
         if (next == null || inFlight.size() >= limits.entriesInFlightMax()) {
             return false;
@@ -103,7 +103,7 @@ final class PendingEntries {
     }
 
     /** Removes the next entry and marks it as in flight. */
-    GatheredEntry takeFirst() {
+    PendingEntry takeFirst() {
         var entry = waiting.removeFirst();
         gathering = 0;
         lastEntryBytes = Math.min(entry.bytes(), limits.entryBytesFull());
@@ -118,9 +118,9 @@ final class PendingEntries {
      * Marks an entry as committed. Returns the entries that can now be reported as committed because all earlier ones
      * are.
      */
-    List<GatheredEntry> returned(GatheredEntry entry) {
-        entry.returned();
-        var committed = new ArrayList<GatheredEntry>();
+    List<PendingEntry> onCommitted(PendingEntry entry) {
+        entry.markCommitted();
+        var committed = new ArrayList<PendingEntry>();
         while (!inFlight.isEmpty() && inFlight.getFirst().isDone()) {
             committed.add(inFlight.removeFirst());
         }
@@ -135,7 +135,7 @@ final class PendingEntries {
      * Without the delay, the senders split into two alternating groups, and each group waits for the other's entry as
      * well as its own. There is no delay if there are only a few senders.
      */
-    private void gatherAfter(GatheredEntry returned) {
+    private void gatherAfter(PendingEntry returned) {
         var senders =
                 returned.awaited() + (waiting.isEmpty() ? 0 : waiting.getFirst().awaited());
         if (senders >= GATHERING_SENDERS_MIN) {
@@ -151,7 +151,7 @@ final class PendingEntries {
      * a second. A long gap between calls means that this process was paused, and does not count toward the timeout.
      */
     @Nullable
-    GatheredEntry overdue() {
+    PendingEntry overdue() {
         var now = nanoTicker.getAsLong();
         if (now - lookedAt > LOOK_NANOS_MAX) {
             stoodStillNanos += now - lookedAt;
@@ -164,7 +164,7 @@ final class PendingEntries {
     }
 
     /** Removes all entries and returns them in order. */
-    List<GatheredEntry> dropAll() {
+    List<PendingEntry> dropAll() {
         var dropped = new ArrayList<>(inFlight);
         dropped.addAll(waiting);
         inFlight.clear();

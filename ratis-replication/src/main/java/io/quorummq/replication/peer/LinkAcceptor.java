@@ -18,14 +18,14 @@ import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Distinguishes connections of {@link Links} from gRPC connections by their first bytes, and takes them over from gRPC.
+ * Distinguishes connections of {@link LinkTransport} from gRPC connections by their first bytes, and takes them over from gRPC.
  */
 final class LinkAcceptor implements ProtocolNegotiator {
     private final @Nullable SslContext tls;
-    private final Links.Service service;
+    private final LinkTransport.LinkService service;
     private final ProtocolNegotiator grpc;
 
-    LinkAcceptor(@Nullable SslContext tls, Links.Service service) {
+    LinkAcceptor(@Nullable SslContext tls, LinkTransport.LinkService service) {
         this.tls = tls;
         this.service = service;
         grpc = tls == null ? InternalProtocolNegotiators.serverPlaintext() : InternalProtocolNegotiators.serverTls(tls);
@@ -38,7 +38,7 @@ final class LinkAcceptor implements ProtocolNegotiator {
 
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler http2) {
-        return new FirstBytes(http2);
+        return new LinkDetector(http2);
     }
 
     @Override
@@ -46,11 +46,11 @@ final class LinkAcceptor implements ProtocolNegotiator {
         grpc.close();
     }
 
-    private final class FirstBytes extends ByteToMessageDecoder {
+    private final class LinkDetector extends ByteToMessageDecoder {
         private final GrpcHttp2ConnectionHandler http2;
         private @Nullable ProtocolNegotiationEvent begin;
 
-        FirstBytes(GrpcHttp2ConnectionHandler http2) {
+        LinkDetector(GrpcHttp2ConnectionHandler http2) {
             this.http2 = http2;
         }
 
@@ -68,7 +68,7 @@ final class LinkAcceptor implements ProtocolNegotiator {
             if (in.readableBytes() < Long.BYTES) {
                 return;
             }
-            if (in.getLong(in.readerIndex()) == Links.GREETING) {
+            if (in.getLong(in.readerIndex()) == LinkTransport.GREETING) {
                 in.skipBytes(Long.BYTES);
                 accept(context);
             } else {
@@ -83,11 +83,12 @@ final class LinkAcceptor implements ProtocolNegotiator {
             var pipeline = context.pipeline();
             // Remove gRPC's handler, which would close the link for not completing an HTTP/2 handshake in time.
             pipeline.removeLast();
-            context.writeAndFlush(Unpooled.copyLong(Links.GREETING));
+            context.writeAndFlush(Unpooled.copyLong(LinkTransport.GREETING));
             if (tls != null) {
                 pipeline.addLast(tls.newHandler(context.alloc()));
             }
-            pipeline.addLast(new ReadTimeoutHandler(AcceptedLink.SILENCE_SECONDS_MAX), new AcceptedLink(service));
+            pipeline.addLast(
+                    new ReadTimeoutHandler(LinkServerHandler.SILENCE_SECONDS_MAX), new LinkServerHandler(service));
             var link = context.channel();
             var portClosed = link.parent().closeFuture();
             ChannelFutureListener closing = closed -> link.close();

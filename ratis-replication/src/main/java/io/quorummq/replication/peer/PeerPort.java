@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param tls the TLS files, or null for unencrypted connections
  */
-public record PeerPort(PeerServices services, @Nullable TlsFiles tls) {
+public record PeerPort(
+        PeerServiceRegistry services, @Nullable TlsFiles tls) {
     /**
-     * The shortest permitted keep-alive interval. It must be below the one that {@link PeerCalls} uses, or gRPC would
+     * The shortest permitted keep-alive interval. It must be below the one that {@link GrpcPeerClient} uses, or gRPC would
      * treat those keep-alives as an attack.
      */
     private static final long KEEP_ALIVE_SECONDS_MIN = 5;
@@ -31,14 +32,14 @@ public record PeerPort(PeerServices services, @Nullable TlsFiles tls) {
     public Parameters raftParameters(UUID self) throws IOException {
         var parameters = new Parameters();
         var config = tls == null ? null : tls.config();
-        var links = new Links(config);
-        parameters.put(Links.class.getName(), links, Links.class);
+        var links = new LinkTransport(config);
+        parameters.put(LinkTransport.class.getName(), links, LinkTransport.class);
         GrpcConfigKeys.Server.setServicesCustomizer(
                 parameters,
                 (builder, types) -> withServices(builder)
                         .protocolNegotiator(links.acceptor())
-                        .intercept(new AddresseeCheck(self))
-                        .callExecutor(new TakenAtOnce()));
+                        .intercept(new RecipientCheckInterceptor(self))
+                        .callExecutor(new InlineCallExecutorSupplier()));
         if (config != null) {
             GrpcConfigKeys.TLS.setConf(parameters, config);
             GrpcConfigKeys.Server.setTlsConf(parameters, config);

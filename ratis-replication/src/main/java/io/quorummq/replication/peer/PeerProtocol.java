@@ -29,8 +29,8 @@ final class PeerProtocol {
     static final MethodDescriptor<byte[], byte[]> CALL = MethodDescriptor.<byte[], byte[]>newBuilder()
             .setType(MethodDescriptor.MethodType.UNARY)
             .setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE, "call"))
-            .setRequestMarshaller(new Bytes())
-            .setResponseMarshaller(new Bytes())
+            .setRequestMarshaller(new ByteArrayMarshaller())
+            .setResponseMarshaller(new ByteArrayMarshaller())
             .build();
 
     /**
@@ -68,7 +68,7 @@ final class PeerProtocol {
      * Marshals a message as a plain byte array. The size limit is enforced here, because Ratis' own server would accept
      * messages of 64 MB.
      */
-    private static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {
+    private static final class ByteArrayMarshaller implements MethodDescriptor.Marshaller<byte[]> {
         @Override
         public InputStream stream(byte[] value) {
             return new ByteArrayInputStream(value);

@@ -12,7 +12,7 @@ public interface PeerService {
     String name();
 
     /**
-     * Executes a call without blocking. If the future fails with {@link PeerRefusal}, the caller knows that nothing was
+     * Executes a call without blocking. If the future fails with {@link PeerRejectedException}, the caller knows that nothing was
      * executed; after any other failure, the outcome is unknown to the caller. The future is canceled when the caller
      * disconnects.
      */

@@ -79,10 +79,10 @@ public record TlsFiles(Path directory) {
      * Returns a configuration for mutual TLS. Only the JDK's TLS provider is used, because it runs on every platform.
      */
     GrpcTlsConfig config() throws IOException {
-        var files = new RenewedTls(this, System::nanoTime);
+        var files = new TlsReloader(this, System::nanoTime);
         return GrpcTlsConfig.newBuilder()
-                .setKeyManager(new RenewedKeys(() -> files.now().key()))
-                .setTrustManager(new RefusalsTold(() -> files.now().trust()))
+                .setKeyManager(new ReloadingKeyManager(() -> files.current().key()))
+                .setTrustManager(new LoggingTrustManager(() -> files.current().trust()))
                 .setMutualTls(true)
                 .setSslProvider(SslProvider.JDK)
                 .setProtocols("TLSv1.3", "TLSv1.2")

@@ -33,7 +33,7 @@ public final class ElectionTimeouts implements DivisionProperties {
     private static final long MEMORY_NANOS = TimeUnit.MINUTES.toNanos(1);
     /** The number of recent elections that is considered normal, as after a few consecutive failures. */
     private static final long USUAL_ELECTIONS_MAX = 4;
-    /** The longest normal interval between two liveness reports of this process; see {@link #alive}. */
+    /** The longest normal interval between two liveness reports of this process; see {@link #reportAlive}. */
     private static final long BEAT_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     private static final long STILL_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
@@ -45,9 +45,9 @@ public final class ElectionTimeouts implements DivisionProperties {
     private final Object division;
     private final LongSupplier nanoTicker;
 
-    private @Nullable Contact last;
-    private Memory before;
-    private Memory now;
+    private @Nullable LeaderContact last;
+    private ObservationWindow before;
+    private ObservationWindow now;
     private volatile long minMillis;
     /**
      * The minimum before the last update. Ratis reads the minimum and the maximum separately, and does not wait at all
@@ -56,20 +56,20 @@ public final class ElectionTimeouts implements DivisionProperties {
     private volatile long minMillisBefore;
 
     private volatile long aliveAt;
-    private volatile Standstill standstill;
+    private volatile ProcessStall standstill;
     private long toldMillis;
 
     /** A pause of this process: its duration and the time at which it ended. */
-    private record Standstill(long millis, long endedAt) {}
+    private record ProcessStall(long millis, long endedAt) {}
 
     /** The observations made during one time window. */
-    private static final class Memory {
+    private static final class ObservationWindow {
         final long begun;
         final long firstTerm;
         long silenceMillis;
         long stillMillis;
 
-        Memory(long begun, long firstTerm) {
+        ObservationWindow(long begun, long firstTerm) {
             this.begun = begun;
             this.firstTerm = firstTerm;
         }
@@ -90,8 +90,8 @@ public final class ElectionTimeouts implements DivisionProperties {
         minMillisBefore = minMillis;
         toldMillis = minMillis;
         aliveAt = nanoTicker.getAsLong();
-        standstill = new Standstill(0, aliveAt);
-        now = new Memory(aliveAt, 0);
+        standstill = new ProcessStall(0, aliveAt);
+        now = new ObservationWindow(aliveAt, 0);
         before = now;
     }
 
@@ -126,12 +126,12 @@ public final class ElectionTimeouts implements DivisionProperties {
     }
 
     /** Updates the timeouts from the latest contact. Must be called several times a second. */
-    public synchronized void look(Contact contact) {
+    public synchronized void update(LeaderContact contact) {
         var time = nanoTicker.getAsLong();
         var known = last;
         last = contact;
         if (known == null) {
-            now = new Memory(time, contact.term());
+            now = new ObservationWindow(time, contact.term());
             before = now;
         } else if (known.term() == contact.term()
                 && known.with().equals(contact.with())
@@ -140,7 +140,7 @@ public final class ElectionTimeouts implements DivisionProperties {
         }
         if (time - now.begun > MEMORY_NANOS) {
             before = now;
-            now = new Memory(time, contact.term());
+            now = new ObservationWindow(time, contact.term());
         }
         adapt(contact.term() - before.firstTerm);
     }
@@ -149,13 +149,13 @@ public final class ElectionTimeouts implements DivisionProperties {
      * Reports that this process is running, and how long it was paused since the last report. A single pause is treated
      * as an outlier that says nothing about the machine.
      */
-    synchronized void alive(Duration stoodStill) {
+    synchronized void reportAlive(Duration stoodStill) {
         var millis = stoodStill.toMillis();
         remember(Duration.ofMillis(Math.min(millis, Math.max(now.stillMillis, before.stillMillis))));
         now.stillMillis = Math.max(now.stillMillis, millis);
         var time = nanoTicker.getAsLong();
         if (millis >= graceMillis(time)) {
-            standstill = new Standstill(Math.min(millis, GRACE_MILLIS_MAX), time);
+            standstill = new ProcessStall(Math.min(millis, GRACE_MILLIS_MAX), time);
         }
         aliveAt = time;
     }
@@ -190,7 +190,7 @@ public final class ElectionTimeouts implements DivisionProperties {
 
     @Override
     public TimeDuration maxRpcTimeout() {
-        return millis(usualMaxMillis() + (Thread.holdsLock(division) ? ownMillis() : 0));
+        return millis(usualMaxMillis() + (Thread.holdsLock(division) ? ownPauseMillis() : 0));
     }
 
     private long usualMaxMillis() {
@@ -202,7 +202,7 @@ public final class ElectionTimeouts implements DivisionProperties {
      * whether the others failed to respond. The extra time is not added to sleeps, during which a follower does not
      * check for a leader and a leader does not check for its majority.
      */
-    private long ownMillis() {
+    private long ownPauseMillis() {
         var time = nanoTicker.getAsLong();
         var stoodStill = Math.min(STILL_NANOS_MAX, time - aliveAt);
         return (stoodStill > BEAT_NANOS_MAX ? TimeUnit.NANOSECONDS.toMillis(stoodStill) : 0) + graceMillis(time);

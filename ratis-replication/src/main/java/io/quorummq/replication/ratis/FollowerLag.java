@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.ratis;
 
-import io.quorummq.core.thread.Unattended;
+import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -30,8 +30,8 @@ public final class FollowerLag {
 
     private final long lagNanos;
     private final LongSupplier nanoTicker;
-    private final List<Follower> followers = new ArrayList<>();
-    private @Nullable Follower late;
+    private final List<FollowerPacing> followers = new ArrayList<>();
+    private @Nullable FollowerPacing late;
     private long chosenAt;
     private int handOvers;
 
@@ -48,7 +48,7 @@ public final class FollowerLag {
     /** Suspends batching until the given leadership transfer has ended, because the successor needs every entry. */
     public void suspendUntil(CompletionStage<?> handOver) {
         countHandOvers(1);
-        Unattended.whenDone(handOver, (done, failure) -> countHandOvers(-1));
+        BackgroundTasks.whenDone(handOver, (done, failure) -> countHandOvers(-1));
     }
 
     private synchronized void countHandOvers(int more) {
@@ -61,8 +61,8 @@ public final class FollowerLag {
      *
      * @param wake makes the follower's log appender ask again how long to wait
      */
-    synchronized Follower join(Runnable wake) {
-        var follower = new Follower(wake);
+    synchronized FollowerPacing join(Runnable wake) {
+        var follower = new FollowerPacing(wake);
         followers.add(follower);
         beginTrial();
         return follower;
@@ -88,14 +88,14 @@ public final class FollowerLag {
     }
 
     /** The state of one follower, which its log appender updates and queries. */
-    final class Follower {
+    final class FollowerPacing {
         private final Runnable wake;
         private final ArrayDeque<Long> unansweredSince = new ArrayDeque<>();
         private long sentAt;
         private long usualNanos;
         private int answers;
 
-        private Follower(Runnable wake) {
+        private FollowerPacing(Runnable wake) {
             this.wake = wake;
         }
 
@@ -139,7 +139,7 @@ public final class FollowerLag {
          *
          * @param voters the number of voting members, including the leader
          */
-        void answered(int voters) {
+        void acknowledged(int voters) {
             synchronized (FollowerLag.this) {
                 var now = nanoTicker.getAsLong();
                 answers = Math.min(answers + 1, TRIAL_ANSWERS);
@@ -153,7 +153,7 @@ public final class FollowerLag {
         }
 
         /** Returns the number of requests with entries that are in flight. */
-        int unanswered() {
+        int inFlightCount() {
             synchronized (FollowerLag.this) {
                 return unansweredSince.size();
             }

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.ratis;
 
-import io.quorummq.core.thread.DaemonThreads;
-import io.quorummq.replication.peer.Link;
-import io.quorummq.replication.peer.Links;
+import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.replication.peer.LinkClient;
+import io.quorummq.replication.peer.LinkTransport;
 import io.quorummq.replication.peer.NodeAddress;
 import java.io.IOException;
 import java.time.Duration;
@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Maintains a {@link Link} to a follower for as long as the follower is healthy, and reads its responses. Everything
+ * Maintains a {@link LinkClient} to a follower for as long as the follower is healthy, and reads its responses. Everything
  * else is left to Ratis and gRPC: finding where the logs match, snapshot transfers, new members, and nodes that do not
  * support links.
  */
@@ -36,15 +36,15 @@ final class FollowerLink {
 
     private final LogAppenderBase appender;
     private final FollowerInfo follower;
-    private final Links links;
+    private final LinkTransport links;
     private final FollowerLag lag;
-    private volatile @Nullable Link link;
+    private volatile @Nullable LinkClient link;
     private volatile boolean isConnected;
     private volatile @Nullable LinkSender sender;
     private long retryNanos = RETRY_NANOS_MIN;
     private long triedAt = System.nanoTime();
 
-    FollowerLink(LogAppenderBase appender, Links links, FollowerLag lag) {
+    FollowerLink(LogAppenderBase appender, LinkTransport links, FollowerLag lag) {
         this.appender = appender;
         this.links = links;
         this.lag = lag;
@@ -56,7 +56,7 @@ final class FollowerLink {
      * appender's thread, between two Ratis requests.
      */
     boolean takeTurn() throws InterruptedException {
-        if (!isWell()) {
+        if (!isFollowerHealthy()) {
             return false;
         }
         var open = link;
@@ -64,7 +64,7 @@ final class FollowerLink {
             connectIfDue();
             return false;
         }
-        if (!isConnected || open.isClosed() || !awaitAnswers()) {
+        if (!isConnected || open.isClosed() || !awaitOutstandingReplies()) {
             return false;
         }
         retryNanos = RETRY_NANOS_MIN;
@@ -94,7 +94,7 @@ final class FollowerLink {
         }
     }
 
-    private boolean isWell() {
+    private boolean isFollowerHealthy() {
         return appender.isRunning()
                 && follower.getMatchIndex() >= 0
                 && follower.getLastRpcResponseTime().elapsedTimeMs()
@@ -103,7 +103,7 @@ final class FollowerLink {
     }
 
     /** Waits for the responses to Ratis' outstanding requests, because entries on the link must not overtake them. */
-    private boolean awaitAnswers() {
+    private boolean awaitOutstandingReplies() {
         while (follower.getNextIndex() != follower.getMatchIndex() + 1) {
             if (!appender.isRunning() || !appender.hasPendingDataRequests() || appender.getHeartbeatWaitTimeMs() <= 0) {
                 return false;
@@ -122,15 +122,15 @@ final class FollowerLink {
         retryNanos = Math.min(2 * retryNanos, RETRY_NANOS_MAX);
         var made = links.to(NodeAddress.of(follower.getPeer().getAddress()));
         link = made;
-        new DaemonThreads("link-answers").newThread(() -> read(made)).start();
+        new DaemonThreadFactory("link-answers").newThread(() -> read(made)).start();
     }
 
-    private void read(Link from) {
+    private void read(LinkClient from) {
         try (from) {
             from.connect(Duration.ofMillis(appender.getServer().properties().maxRpcTimeoutMs()));
             isConnected = true;
             while (appender.isRunning()) {
-                hear(AppendEntriesReplyProto.parseFrom(from.receive()));
+                handleReply(AppendEntriesReplyProto.parseFrom(from.receive()));
             }
         } catch (IOException | RuntimeException e) {
             LOG.debug("The replication link to {} has closed", follower.getName(), e);
@@ -144,7 +144,7 @@ final class FollowerLink {
         }
     }
 
-    private void hear(AppendEntriesReplyProto reply) throws IOException {
+    private void handleReply(AppendEntriesReplyProto reply) throws IOException {
         if (reply.getResult() == AppendResult.NOT_LEADER) {
             appender.onFollowerTerm(reply.getTerm());
         }

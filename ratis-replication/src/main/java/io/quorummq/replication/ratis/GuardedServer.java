@@ -68,7 +68,7 @@ final class GuardedServer {
         try {
             var reply = appendExclusively(division, RequestCorrections.withSafeCommitIndex(request));
             settledTerm = division.getInfo().getCurrentTerm();
-            return reply.thenCompose(unflushed -> FlushedAnswers.whenFlushed(division, unflushed));
+            return reply.thenCompose(unflushed -> FlushedAppendReplies.whenFlushed(division, unflushed));
         } finally {
             lock.unlock();
         }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.ratis;
 
-import io.quorummq.replication.peer.Link;
+import io.quorummq.replication.peer.LinkClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends entries and heartbeats over a {@link Link} to a follower that is keeping up. It does no error recovery: it
+ * Sends entries and heartbeats over a {@link LinkClient} to a follower that is keeping up. It does no error recovery: it
  * stops at the first unsuccessful response, and Ratis continues after the last acknowledged entry.
  */
 final class LinkSender {
@@ -32,8 +32,8 @@ final class LinkSender {
 
     private final LogAppender appender;
     private final FollowerInfo follower;
-    private final Link link;
-    private final FollowerLag.Follower lag;
+    private final LinkClient link;
+    private final FollowerLag.FollowerPacing lag;
     private final Semaphore wakes = new Semaphore(0);
     private final ReentrantLock sending = new ReentrantLock();
     private volatile long next;
@@ -47,7 +47,7 @@ final class LinkSender {
     private volatile boolean awaitsAnswer;
 
     /** Creates a sender. No entries may be in flight at this point. */
-    LinkSender(LogAppender appender, Link link, FollowerLag lags) {
+    LinkSender(LogAppender appender, LinkClient link, FollowerLag lags) {
         this.appender = appender;
         this.link = link;
         follower = appender.getFollower();
@@ -85,7 +85,7 @@ final class LinkSender {
             // Set the flags before checking the log, so that no notification is missed.
             holds = isEnding;
             awaitsAnswer = true;
-            if (isEnding && lag.unanswered() == 0) {
+            if (isEnding && lag.inFlightCount() == 0) {
                 return -1;
             }
             var holdNanos = lag.holdNanos();
@@ -93,7 +93,7 @@ final class LinkSender {
                 holds = true;
             }
             var last = appender.getRaftLog().getNextIndex() - 1;
-            while (!holds && next <= last && lag.unanswered() < UNANSWERED_MAX) {
+            while (!holds && next <= last && lag.inFlightCount() < UNANSWERED_MAX) {
                 send(entries());
             }
             awaitsAnswer = isEnding || (!holds && next <= last);
@@ -109,7 +109,7 @@ final class LinkSender {
 
     /** Signals that the log may have grown. Never blocks on the follower. */
     void appended() {
-        if (!holds && next < appender.getRaftLog().getNextIndex() && !sendsAtOnce()) {
+        if (!holds && next < appender.getRaftLog().getNextIndex() && !trySendInline()) {
             wake();
         }
     }
@@ -118,19 +118,19 @@ final class LinkSender {
      * Tries to send the new entry on the thread that appended it, which saves waking another thread. Returns whether it
      * did.
      */
-    private boolean sendsAtOnce() {
+    private boolean trySendInline() {
         if (Thread.holdsLock(appender.getServer()) || !sending.tryLock()) {
             return false;
         }
         try {
             if (holds
-                    || lag.unanswered() > 0
+                    || lag.inFlightCount() > 0
                     || lag.holdNanos() > 0
                     || next + 1 != appender.getRaftLog().getNextIndex()) {
                 return false;
             }
             var entry = entry(next);
-            if (!link.buffers(entry.getSerializedSize())) {
+            if (!link.canSendWithoutBlocking(entry.getSerializedSize())) {
                 return false;
             }
             send(List.of(entry));
@@ -175,7 +175,10 @@ final class LinkSender {
         // yet.
         var request = appender.getLeaderState()
                 .newAppendEntriesRequestProto(
-                        follower, entries, isHeartbeat && lag.unanswered() > 0 ? null : previous, appender.getCallId());
+                        follower,
+                        entries,
+                        isHeartbeat && lag.inFlightCount() > 0 ? null : previous,
+                        appender.getCallId());
         // Check after reading the log, because a deposed leader's log may contain its successor's entries.
         if (!appender.isRunning()) {
             throw new IOException("this node is no longer the leader");
@@ -195,7 +198,7 @@ final class LinkSender {
         if (follower.updateMatchIndex(matchIndex)) {
             appender.getLeaderState().onFollowerSuccessAppendEntries(follower);
         }
-        lag.answered(voters());
+        lag.acknowledged(voters());
         if (awaitsAnswer) {
             wake();
         }
@@ -217,7 +220,7 @@ final class LinkSender {
     }
 
     private void leave() {
-        if (lag.unanswered() > 0) {
+        if (lag.inFlightCount() > 0) {
             link.close();
         }
         sending.lock();

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.ratis;
 
-import io.quorummq.replication.peer.Links;
+import io.quorummq.replication.peer.LinkTransport;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -44,19 +44,19 @@ public final class PacedGrpc implements RpcType {
 
     @Override
     public RpcFactory newFactory(Parameters parameters) {
-        return new Factory(parameters);
+        return new PacedGrpcFactory(parameters);
     }
 
     /** Returns the {@link GuardedServer} of a server that uses this transport, for Raft requests that a node sends to itself. */
     public static RaftServer guarded(RaftServer server) {
-        return Objects.requireNonNull(((Factory) server.getFactory()).guarded);
+        return Objects.requireNonNull(((PacedGrpcFactory) server.getFactory()).guarded);
     }
 
-    private static final class Factory extends GrpcFactory {
+    private static final class PacedGrpcFactory extends GrpcFactory {
         private final Parameters parameters;
         private volatile @Nullable RaftServer guarded;
 
-        Factory(Parameters parameters) {
+        PacedGrpcFactory(Parameters parameters) {
             super(parameters);
             this.parameters = parameters;
         }
@@ -65,7 +65,7 @@ public final class PacedGrpc implements RpcType {
         public GrpcServices newRaftServerRpc(RaftServer server) {
             var receiver = GuardedServer.of(server);
             guarded = receiver;
-            Links.of(parameters).serve(frame -> receiver.appendEntriesAsync(requestTo(server, frame)));
+            LinkTransport.of(parameters).serve(frame -> receiver.appendEntriesAsync(requestTo(server, frame)));
             return super.newRaftServerRpc(receiver);
         }
 
@@ -82,11 +82,11 @@ public final class PacedGrpc implements RpcType {
 
         @Override
         public LogAppender newLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
-            return new Appender(server, state, follower, parameters);
+            return new PacedLogAppender(server, state, follower, parameters);
         }
     }
 
-    private static final class Appender extends GrpcLogAppender {
+    private static final class PacedLogAppender extends GrpcLogAppender {
         private static final long NOTICE_MILLIS_MAX = 500;
 
         /**
@@ -107,11 +107,13 @@ public final class PacedGrpc implements RpcType {
 
         private final int followersWaitMillisMin;
 
-        Appender(RaftServer.Division server, LeaderState state, FollowerInfo follower, Parameters parameters) {
+        PacedLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower, Parameters parameters) {
             super(server, state, follower);
             link = new FollowerLink(
-                    this, Links.of(parameters), parameters.getNonNull(FollowerLag.class.getName(), FollowerLag.class));
-            something = new SomethingToSend(this, link);
+                    this,
+                    LinkTransport.of(parameters),
+                    parameters.getNonNull(FollowerLag.class.getName(), FollowerLag.class));
+            something = new PendingWorkSignal(this, link);
             followersWaitMillisMin = RaftServerConfigKeys.Rpc.timeoutMin(
                             server.getRaftServer().getProperties())
                     .toIntExact(TimeUnit.MILLISECONDS);
@@ -161,14 +163,14 @@ public final class PacedGrpc implements RpcType {
 
         @Override
         public boolean shouldInstallSnapshot(boolean hasSnapshot) {
-            return super.shouldInstallSnapshot(hasSnapshot) && !goesOnFromItsFiles();
+            return super.shouldInstallSnapshot(hasSnapshot) && !canContinueFromSnapshot();
         }
 
         /**
          * Returns whether the follower has reported that its files end right before the start of the log. Their last
          * entry need not be in the log any more.
          */
-        private boolean goesOnFromItsFiles() {
+        private boolean canContinueFromSnapshot() {
             var follower = getFollower();
             return follower.hasAttemptedToInstallSnapshot()
                     && follower.getNextIndex() == follower.getSnapshotIndex() + 1
@@ -209,12 +211,12 @@ public final class PacedGrpc implements RpcType {
      * every commit: six signals per entry, of which only two have anything to send. Ratis also loses a signal that
      * arrives just before the wait begins.
      */
-    private static final class SomethingToSend extends AwaitForSignal {
+    private static final class PendingWorkSignal extends AwaitForSignal {
         private final LogAppender appender;
         private final FollowerLink link;
         private final Semaphore signals = new Semaphore(0);
 
-        SomethingToSend(LogAppender appender, FollowerLink link) {
+        PendingWorkSignal(LogAppender appender, FollowerLink link) {
             super("waiting for something to send");
             this.appender = appender;
             this.link = link;

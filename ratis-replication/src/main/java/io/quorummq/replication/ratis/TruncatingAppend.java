@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.ratis;
 
-import io.quorummq.core.thread.Unattended;
+import io.quorummq.core.thread.BackgroundTasks;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.Optional;
@@ -69,7 +69,7 @@ final class TruncatingAppend {
      */
     private void awaitCompletion(CompletableFuture<AppendEntriesReplyProto> reply) throws IOException {
         var completed = new CountDownLatch(1);
-        Unattended.whenDone(reply, (result, failure) -> completed.countDown());
+        BackgroundTasks.whenDone(reply, (result, failure) -> completed.countDown());
         try {
             while (!completed.await(CLOSE_CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
                 if (!division.getInfo().isAlive()) {

@@ -16,10 +16,10 @@ public final class KnownDamage {
     private static final Logger LOG = LoggerFactory.getLogger(KnownDamage.class);
     private static final int PLACES_MAX = 1_000;
 
-    private final Set<Place> places = new LinkedHashSet<>();
+    private final Set<DamageLocation> places = new LinkedHashSet<>();
 
     /** A damaged block of a file. */
-    public record Place(String file, long offset) {
+    public record DamageLocation(String file, long offset) {
         @Override
         public String toString() {
             return file + " at offset " + offset;
@@ -30,7 +30,7 @@ public final class KnownDamage {
     public void report(DamageException damage) {
         boolean fresh;
         synchronized (this) {
-            fresh = places.size() < PLACES_MAX && places.add(new Place(damage.file(), damage.offset()));
+            fresh = places.size() < PLACES_MAX && places.add(new DamageLocation(damage.file(), damage.offset()));
         }
         if (fresh) {
             LOG.error("{}; this node will not act as leader until it is repaired", damage.getMessage());
@@ -38,12 +38,12 @@ public final class KnownDamage {
     }
 
     /** Returns up to a thousand damaged locations, in the order in which they were found. */
-    public synchronized List<Place> places() {
+    public synchronized List<DamageLocation> locations() {
         return List.copyOf(places);
     }
 
     /** Clears the recorded damage, because the files have been replaced. */
-    public synchronized void forget() {
+    public synchronized void clear() {
         places.clear();
     }
 }

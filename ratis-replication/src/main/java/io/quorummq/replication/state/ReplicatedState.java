@@ -31,7 +31,7 @@ public interface ReplicatedState {
     LogPosition recover(long lastLogIndex) throws IOException;
 
     /** Reports that the local log was truncated to this index after recovery. No later entry was ever applied. */
-    void logCutAfter(long index);
+    void logTruncatedAfter(long index);
 
     /**
      * Applies one committed entry. An entry takes effect only if it carries the term {@code term} and its sequence

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.state;
 
-import io.quorummq.core.thread.DaemonThreads;
+import io.quorummq.core.thread.DaemonThreadFactory;
 import io.quorummq.replication.store.ApplyResult;
 import io.quorummq.replication.store.Checkpoint;
 import io.quorummq.replication.store.Disk;
@@ -33,9 +33,9 @@ public final class StoreState implements ReplicatedState, Replica {
     private final StoreSettings settings;
     private final Supplier<ExecutorService> backgrounds;
     private final KnownDamage damage = new KnownDamage();
-    private volatile @Nullable Opened opened;
+    private volatile @Nullable OpenStore opened;
 
-    private record Opened(Store store, ExecutorService background, Verifications verifications) {}
+    private record OpenStore(Store store, ExecutorService background, VerificationHashes verifications) {}
 
     /**
      * Creates the state of one shard.
@@ -59,7 +59,7 @@ public final class StoreState implements ReplicatedState, Replica {
     }
 
     private static ExecutorService checkpointThread(String shard) {
-        return Executors.newSingleThreadExecutor(new DaemonThreads("checkpoint-" + shard));
+        return Executors.newSingleThreadExecutor(new DaemonThreadFactory("checkpoint-" + shard));
     }
 
     @Override
@@ -74,7 +74,7 @@ public final class StoreState implements ReplicatedState, Replica {
 
     @Override
     public boolean damaged() {
-        return !damage.places().isEmpty();
+        return !damage.locations().isEmpty();
     }
 
     @Override
@@ -84,7 +84,7 @@ public final class StoreState implements ReplicatedState, Replica {
 
     @Override
     public Store store() {
-        return required().store;
+        return requireOpen().store;
     }
 
     @Override
@@ -96,13 +96,13 @@ public final class StoreState implements ReplicatedState, Replica {
         }
         store.onDamage(damage::report);
         store.recover(lastLogIndex);
-        opened = new Opened(store, backgrounds.get(), new Verifications());
+        opened = new OpenStore(store, backgrounds.get(), new VerificationHashes());
         return store.applied();
     }
 
     @Override
-    public void logCutAfter(long index) {
-        store().logCutAfter(index);
+    public void logTruncatedAfter(long index) {
+        store().logTruncatedAfter(index);
     }
 
     @Override
@@ -126,7 +126,7 @@ public final class StoreState implements ReplicatedState, Replica {
      */
     @Override
     public void verify(LogPosition position) {
-        var now = required();
+        var now = requireOpen();
         var hash = now.verifications.reached(position.index());
         now.store.skip(position);
         if (now.store.redoing()) {
@@ -149,7 +149,7 @@ public final class StoreState implements ReplicatedState, Replica {
      * fails with a {@link VerificationException} if there is no hash.
      */
     public CompletableFuture<TableHash> verification(long index) {
-        var now = required();
+        var now = requireOpen();
         return now.verifications.at(index, now.store.applied().index());
     }
 
@@ -166,7 +166,7 @@ public final class StoreState implements ReplicatedState, Replica {
 
     @Override
     public CompletableFuture<LogPosition> checkpoint() {
-        var now = required();
+        var now = requireOpen();
         if (now.store.redoing() || now.store.applied().equals(now.store.checkpointed())) {
             return CompletableFuture.completedFuture(now.store.checkpointed());
         }
@@ -174,7 +174,7 @@ public final class StoreState implements ReplicatedState, Replica {
         return CompletableFuture.supplyAsync(() -> finish(now, checkpoint), now.background);
     }
 
-    private static LogPosition finish(Opened opened, Checkpoint checkpoint) {
+    private static LogPosition finish(OpenStore opened, Checkpoint checkpoint) {
         while (checkpoint.step()) {
             if (opened.background.isShutdown()) {
                 checkpoint.cancel();
@@ -202,7 +202,7 @@ public final class StoreState implements ReplicatedState, Replica {
         }
     }
 
-    private Opened required() {
+    private OpenStore requireOpen() {
         var now = opened;
         if (now == null) {
             throw new IllegalStateException("the files are closed");

@@ -40,7 +40,7 @@ final class ChangedFiles {
     }
 
     /** Returns the changes of a checkpoint that did not complete, so that the next checkpoint includes them. */
-    synchronized void putBack(Change change) {
+    synchronized void restore(Change change) {
         written.addAll(change.written());
         written.removeAll(deleted);
         deleted.addAll(change.deleted());

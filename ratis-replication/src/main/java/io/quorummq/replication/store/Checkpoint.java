@@ -22,7 +22,7 @@ public final class Checkpoint {
         this.store = store;
         this.manifest = manifest;
         this.change = change;
-        var manifests = new Manifests(disk);
+        var manifests = new ManifestFiles(disk);
         for (var file : change.written()) {
             steps.add(() -> data.fsync(file));
         }
@@ -54,7 +54,7 @@ public final class Checkpoint {
             store.orFail("checkpoint at " + position(), next);
         }
         if (steps.isEmpty()) {
-            store.checkpointOver(this);
+            store.checkpointEnded(this);
             return false;
         }
         return true;
@@ -72,8 +72,8 @@ public final class Checkpoint {
     public void cancel() {
         if (!steps.isEmpty()) {
             steps.clear();
-            store.takeBack(durable ? new ChangedFiles.Change(Set.of(), change.deleted(), false) : change);
-            store.checkpointOver(this);
+            store.restoreChanges(durable ? new ChangedFiles.Change(Set.of(), change.deleted(), false) : change);
+            store.checkpointEnded(this);
         }
     }
 

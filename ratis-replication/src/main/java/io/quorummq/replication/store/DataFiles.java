@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Manages the files on disk that hold the data, one per file id, and keeps a limited number of them open. Every disk
- * error is turned into a {@link StoreFailure}.
+ * error is turned into a {@link StoreFailureException}.
  */
 final class DataFiles implements AutoCloseable {
     static final String DIRECTORY = "data";
@@ -24,7 +24,7 @@ final class DataFiles implements AutoCloseable {
     private final int openMax;
     private boolean closed;
     /** The failure of a write that did not reach the disk, which the operating system will not report again. */
-    private volatile @Nullable StoreFailure lost;
+    private volatile @Nullable StoreFailureException lost;
 
     private final Map<FileId, Handle> handles = new LinkedHashMap<>(64, 0.75f, true);
 
@@ -111,7 +111,7 @@ final class DataFiles implements AutoCloseable {
                 release(handle);
             }
         } catch (IOException e) {
-            throw new StoreFailure("fsync of " + path(file), e);
+            throw new StoreFailureException("fsync of " + path(file), e);
         }
     }
 
@@ -126,7 +126,7 @@ final class DataFiles implements AutoCloseable {
             forget(file);
             disk.unlink(path(file));
         } catch (IOException e) {
-            throw new StoreFailure("unlink of " + path(file), e);
+            throw new StoreFailureException("unlink of " + path(file), e);
         }
     }
 
@@ -139,7 +139,7 @@ final class DataFiles implements AutoCloseable {
                 forget(file);
             }
         } catch (IOException e) {
-            throw new StoreFailure("closing the files of " + directory, e);
+            throw new StoreFailureException("closing the files of " + directory, e);
         }
     }
 
@@ -153,7 +153,7 @@ final class DataFiles implements AutoCloseable {
                 release(handle);
             }
         } catch (IOException e) {
-            throw new StoreFailure("writing " + path(file), e);
+            throw new StoreFailureException("writing " + path(file), e);
         }
     }
 
@@ -225,7 +225,7 @@ final class DataFiles implements AutoCloseable {
         try {
             fsync(handle);
         } catch (IOException e) {
-            lost = new StoreFailure("fsync of a file of " + directory, e);
+            lost = new StoreFailureException("fsync of a file of " + directory, e);
         }
     }
 

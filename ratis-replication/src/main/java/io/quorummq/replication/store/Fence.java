@@ -16,7 +16,7 @@ sealed interface Fence {
     boolean closed();
 
     /** Decides whether to accept an entry, given the term under which it appears in the log. */
-    Judgement judge(long logTerm, Entry entry);
+    FenceDecision evaluate(long logTerm, Entry entry);
 
     /** Returns a fence that accepts no more entries of this term. */
     default Fence close() {
@@ -24,13 +24,13 @@ sealed interface Fence {
     }
 
     /** The state of the fence after an entry, and whether the entry was accepted. */
-    record Judgement(Fence next, ApplyResult result) {
-        static Judgement pass(Fence next) {
-            return new Judgement(next, ApplyResult.APPLIED);
+    record FenceDecision(Fence next, ApplyResult result) {
+        static FenceDecision pass(Fence next) {
+            return new FenceDecision(next, ApplyResult.APPLIED);
         }
 
-        static Judgement keepOut(Fence next, ApplyResult.Reason reason, long logTerm, Entry entry, Fence before) {
-            return new Judgement(
+        static FenceDecision reject(Fence next, ApplyResult.Reason reason, long logTerm, Entry entry, Fence before) {
+            return new FenceDecision(
                     next,
                     new ApplyResult.Dropped(
                             reason,
@@ -47,20 +47,20 @@ sealed interface Fence {
         }
 
         @Override
-        public Judgement judge(long logTerm, Entry entry) {
+        public FenceDecision evaluate(long logTerm, Entry entry) {
             if (entry.term() != logTerm || entry.term() < term) {
-                return Judgement.keepOut(this, ApplyResult.Reason.STALE, logTerm, entry, this);
+                return FenceDecision.reject(this, ApplyResult.Reason.STALE, logTerm, entry, this);
             }
             if (entry.term() > term) {
-                return new Open(entry.term(), 0).judge(logTerm, entry);
+                return new Open(entry.term(), 0).evaluate(logTerm, entry);
             }
             if (entry.sequence() == sequence + 1) {
-                return Judgement.pass(new Open(term, sequence + 1));
+                return FenceDecision.pass(new Open(term, sequence + 1));
             }
             if (entry.sequence() <= sequence) {
-                return Judgement.keepOut(this, ApplyResult.Reason.REPEATED, logTerm, entry, this);
+                return FenceDecision.reject(this, ApplyResult.Reason.REPEATED, logTerm, entry, this);
             }
-            return Judgement.keepOut(close(), ApplyResult.Reason.GAP, logTerm, entry, this);
+            return FenceDecision.reject(close(), ApplyResult.Reason.GAP, logTerm, entry, this);
         }
     }
 
@@ -72,14 +72,14 @@ sealed interface Fence {
         }
 
         @Override
-        public Judgement judge(long logTerm, Entry entry) {
+        public FenceDecision evaluate(long logTerm, Entry entry) {
             if (entry.term() != logTerm || entry.term() < term) {
-                return Judgement.keepOut(this, ApplyResult.Reason.STALE, logTerm, entry, this);
+                return FenceDecision.reject(this, ApplyResult.Reason.STALE, logTerm, entry, this);
             }
             if (entry.term() > term) {
-                return new Open(entry.term(), 0).judge(logTerm, entry);
+                return new Open(entry.term(), 0).evaluate(logTerm, entry);
             }
-            return Judgement.keepOut(this, ApplyResult.Reason.CLOSED, logTerm, entry, this);
+            return FenceDecision.reject(this, ApplyResult.Reason.CLOSED, logTerm, entry, this);
         }
     }
 }

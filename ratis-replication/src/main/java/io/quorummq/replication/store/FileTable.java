@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 /** Indexes the live files by name and by id. Only the apply thread modifies the table, and any thread may read it. */
 public final class FileTable {
     private final DataFiles data;
-    private final BlockSums blockSums;
+    private final BlockChecksums blockSums;
     private final ChangedFiles changed;
     private final Map<FileId, StoredFile> files = new ConcurrentHashMap<>();
     private final NavigableMap<FileName, StoredFile> names = new ConcurrentSkipListMap<>();
     private volatile FileId nextId;
     private boolean redo = true;
 
-    FileTable(FileId nextId, List<FileImage> images, DataFiles data, BlockSums blockSums, ChangedFiles changed) {
+    FileTable(FileId nextId, List<FileImage> images, DataFiles data, BlockChecksums blockSums, ChangedFiles changed) {
         this.nextId = nextId;
         this.data = data;
         this.blockSums = blockSums;
@@ -75,10 +75,11 @@ public final class FileTable {
 
     void create(FileId file, FileName name) {
         if (!file.equals(nextId)) {
-            throw new InvalidOperation("cannot create " + name + " with id " + file + ": the next id is " + nextId);
+            throw new InvalidFileOperationException(
+                    "cannot create " + name + " with id " + file + ": the next id is " + nextId);
         }
         if (names.containsKey(name)) {
-            throw new InvalidOperation(
+            throw new InvalidFileOperationException(
                     "cannot create " + name + ": file " + names.get(name).id() + " already has that name");
         }
         data.create(file);
@@ -121,7 +122,7 @@ public final class FileTable {
         names.remove(target.name());
         target.rename(name);
         if (replaced != null) {
-            bury(replaced);
+            removeFile(replaced);
         }
     }
 
@@ -129,7 +130,7 @@ public final class FileTable {
         var target = target(file, 0, 0);
         if (target != null) {
             names.remove(target.name());
-            bury(target);
+            removeFile(target);
         }
     }
 
@@ -157,7 +158,7 @@ public final class FileTable {
         names.put(file.name(), file);
     }
 
-    private void bury(StoredFile file) {
+    private void removeFile(StoredFile file) {
         file.delete();
         files.remove(file.id());
         changed.deleted(file.id());
@@ -165,10 +166,10 @@ public final class FileTable {
 
     private @Nullable StoredFile target(FileId file, long from, long to) {
         if (file.compareTo(nextId) >= 0) {
-            throw new InvalidOperation("file " + file + " was never created, the next id is " + nextId);
+            throw new InvalidFileOperationException("file " + file + " was never created, the next id is " + nextId);
         }
         if (from < 0 || to < from || to > StoredFile.LENGTH_MAX) {
-            throw new InvalidOperation("invalid byte range " + from + " to " + to + " in file " + file
+            throw new InvalidFileOperationException("invalid byte range " + from + " to " + to + " in file " + file
                     + ": must be within 0 to " + StoredFile.LENGTH_MAX);
         }
         return files.get(file);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.store;
 
-import io.quorummq.core.file.OwnerOnly;
+import io.quorummq.core.file.OwnerOnlyFiles;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -27,7 +27,7 @@ public final class LocalDisk implements Disk {
 
     public LocalDisk(Path root) throws IOException {
         this.root = root.toAbsolutePath().normalize();
-        OwnerOnly.makeDirectory(this.root);
+        OwnerOnlyFiles.createDirectory(this.root);
     }
 
     @Override
@@ -37,7 +37,7 @@ public final class LocalDisk implements Disk {
             throw new FileNotFoundException(path);
         }
         if (create) {
-            OwnerOnly.makeFile(file);
+            OwnerOnlyFiles.createFile(file);
         }
         return new LocalFile(file, new RandomAccessFile(file.toFile(), "rw"));
     }
@@ -68,7 +68,7 @@ public final class LocalDisk implements Disk {
 
     @Override
     public void makeDirectory(String directory) throws IOException {
-        OwnerOnly.makeDirectory(at(directory));
+        OwnerOnlyFiles.createDirectory(at(directory));
     }
 
     @Override

@@ -53,7 +53,7 @@ public final class SnapshotExport implements AutoCloseable {
         try {
             return data.read(block.file(), (long) block.number() * manifest.blockBytes(), into);
         } catch (IOException e) {
-            throw new StoreFailure("reading " + data.path(block.file()), e);
+            throw new StoreFailureException("reading " + data.path(block.file()), e);
         }
     }
 

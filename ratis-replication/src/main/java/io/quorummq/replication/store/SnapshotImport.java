@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  * <p>If the process is killed before {@link #complete} has returned, the old state remains. After that,
  * {@link #rollForward} reaches the new state, no matter how often it is interrupted itself.
  *
- * <p>Only one thread at a time may use an instance. A {@link StoreFailure} before {@link #complete} has returned, such
+ * <p>Only one thread at a time may use an instance. A {@link StoreFailureException} before {@link #complete} has returned, such
  * as a full disk, affects only the staging directory; the caller may {@link #abandon} the import and try again later.
  */
 public final class SnapshotImport {
@@ -29,7 +29,7 @@ public final class SnapshotImport {
 
     private final Disk disk;
     private final Manifest manifest;
-    private final BlockSums blockSums;
+    private final BlockChecksums blockSums;
     private final DataFiles side;
     private final DataFiles local;
     private final List<FileImage> built = new ArrayList<>();
@@ -56,13 +56,13 @@ public final class SnapshotImport {
     private SnapshotImport(Disk disk, Manifest manifest) {
         this.disk = disk;
         this.manifest = manifest;
-        blockSums = new BlockSums(manifest.blockBytes());
+        blockSums = new BlockChecksums(manifest.blockBytes());
         side = new DataFiles(disk, SIDE_DATA, 16);
         local = new DataFiles(disk, DataFiles.DIRECTORY, 16);
     }
 
     /**
-     * Starts an import, resuming from what an earlier attempt has {@linkplain #leave left}, and copies all identical
+     * Starts an import, resuming from what an earlier attempt has {@linkplain #suspend left}, and copies all identical
      * local blocks. This reads the whole local store once.
      */
     public static SnapshotImport begin(Disk disk, ByteBuffer manifest, LocalFiles localFiles) {
@@ -82,16 +82,16 @@ public final class SnapshotImport {
             disk.fsyncDirectory(SIDE);
             disk.fsyncDirectory("");
             for (var file : started.manifest.files()) {
-                if (localFiles == LocalFiles.AT_REST && started.isTheSame(file)) {
+                if (localFiles == LocalFiles.AT_REST && started.matchesManifest(file)) {
                     started.kept.add(file);
                 } else {
                     started.build(file);
                 }
             }
-            started.dropOthers();
+            started.deleteUnneededStagedFiles();
             return started;
         } catch (IOException e) {
-            throw new StoreFailure("beginning an import", e);
+            throw new StoreFailureException("beginning an import", e);
         }
     }
 
@@ -137,14 +137,14 @@ public final class SnapshotImport {
             local.close();
             disk.fsyncDirectory(SIDE_DATA);
             disk.fsyncDirectory(DataFiles.DIRECTORY);
-            Manifests.write(
+            ManifestFiles.write(
                     disk, SIDE_MANIFEST, manifest.withRedoUntil(redoUntil).encode());
-            Manifests.write(disk, MARKER_TEMPORARY, ByteBuffer.allocate(0));
+            ManifestFiles.write(disk, MARKER_TEMPORARY, ByteBuffer.allocate(0));
             disk.fsyncDirectory(SIDE);
             disk.rename(MARKER_TEMPORARY, MARKER);
             disk.fsyncDirectory(SIDE);
         } catch (IOException e) {
-            throw new StoreFailure("completing an import", e);
+            throw new StoreFailureException("completing an import", e);
         }
     }
 
@@ -152,7 +152,7 @@ public final class SnapshotImport {
      * Ends this attempt before {@link #complete}, keeping the received blocks so that the next attempt, from any
      * source, need not copy them again. The old state remains.
      */
-    public void leave() {
+    public void suspend() {
         // Fsync first, because closing a file can lose the error of a failed write.
         built.forEach(file -> side.fsync(file.id()));
         side.close();
@@ -162,9 +162,9 @@ public final class SnapshotImport {
     /** Deletes whatever unfinished attempts have left behind. */
     public static void drop(Disk disk) {
         try {
-            dropSide(disk);
+            deleteStagingDirectory(disk);
         } catch (IOException e) {
-            throw new StoreFailure("dropping an import", e);
+            throw new StoreFailureException("dropping an import", e);
         }
     }
 
@@ -188,12 +188,12 @@ public final class SnapshotImport {
             disk.unlink(MARKER);
             disk.fsyncDirectory(SIDE);
         }
-        dropSide(disk);
+        deleteStagingDirectory(disk);
         return complete;
     }
 
     private static void switchOver(Disk disk) throws IOException {
-        var manifest = Manifest.decode(SIDE_MANIFEST, Manifests.read(disk, SIDE_MANIFEST));
+        var manifest = Manifest.decode(SIDE_MANIFEST, ManifestFiles.read(disk, SIDE_MANIFEST));
         disk.makeDirectory(DataFiles.DIRECTORY);
         disk.fsyncDirectory("");
         for (String name : disk.list(SIDE_DATA)) {
@@ -208,8 +208,8 @@ public final class SnapshotImport {
         }
         disk.fsyncDirectory(SIDE_DATA);
         disk.fsyncDirectory(DataFiles.DIRECTORY);
-        new Manifests(disk).unlinkAll();
-        disk.rename(SIDE_MANIFEST, Manifests.fileName(manifest.position()));
+        new ManifestFiles(disk).unlinkAll();
+        disk.rename(SIDE_MANIFEST, ManifestFiles.fileName(manifest.position()));
         disk.fsyncDirectory("");
         disk.fsyncDirectory(SIDE);
     }
@@ -218,7 +218,7 @@ public final class SnapshotImport {
      * Deletes the staging directory. The completion marker is deleted first, and durably, because it declares the other
      * files valid and may exist even though {@link #complete} failed.
      */
-    private static void dropSide(Disk disk) throws IOException {
+    private static void deleteStagingDirectory(Disk disk) throws IOException {
         if (!disk.list(SIDE).isEmpty()) {
             disk.unlink(MARKER);
             disk.fsyncDirectory(SIDE);
@@ -236,7 +236,7 @@ public final class SnapshotImport {
     /**
      * Deletes staged files of an earlier attempt that the source no longer has, or whose local copy can stay in place.
      */
-    private void dropOthers() throws IOException {
+    private void deleteUnneededStagedFiles() throws IOException {
         var wanted = built.stream().map(file -> file.id().toString()).collect(Collectors.toSet());
         for (var name : disk.list(SIDE_DATA)) {
             if (!wanted.contains(name)) {
@@ -245,13 +245,13 @@ public final class SnapshotImport {
         }
     }
 
-    private boolean isTheSame(FileImage file) throws IOException {
+    private boolean matchesManifest(FileImage file) throws IOException {
         if (!disk.exists(local.path(file.id())) || local.size(file.id()) != file.length()) {
             return false;
         }
         var buffer = ByteBuffer.allocate(manifest.blockBytes());
         for (int block = 0; block < file.blocks(); block++) {
-            if (!isTheSame(local, file, block, buffer)) {
+            if (!matchesManifest(local, file, block, buffer)) {
                 return false;
             }
         }
@@ -272,10 +272,10 @@ public final class SnapshotImport {
                 side.zero(file.id(), start, file.length());
                 return;
             }
-            if (start < left && isTheSame(side, file, block, buffer)) {
+            if (start < left && matchesManifest(side, file, block, buffer)) {
                 continue;
             }
-            if (isTheSame(local, file, block, buffer)) {
+            if (matchesManifest(local, file, block, buffer)) {
                 side.write(file.id(), start, buffer);
             } else {
                 missing.add(new Block(file.id(), block, present(file, block)));
@@ -287,7 +287,7 @@ public final class SnapshotImport {
      * Returns whether the block matches the manifest, and leaves its bytes in the buffer. An unreadable block does not
      * match.
      */
-    private boolean isTheSame(DataFiles files, FileImage file, int block, ByteBuffer buffer) {
+    private boolean matchesManifest(DataFiles files, FileImage file, int block, ByteBuffer buffer) {
         int present = present(file, block);
         buffer.clear().limit(present);
         try {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The files of one replica, which form the state machine behind the Raft log.
  *
  * <p>{@link #recover}, {@link #apply}, {@link #skip}, {@link #label}, {@link #checkpoint}, {@link #tableHash} and
- * {@link #logCutAfter} must be called on the single apply thread. All other methods may be called from any thread.
+ * {@link #logTruncatedAfter} must be called on the single apply thread. All other methods may be called from any thread.
  *
  * <p>Applied bytes are only in the page cache. The state that survives a power failure is the newest finished
  * {@link Checkpoint}. At the next start, the log is replayed from the entry after it, over files that may already
@@ -70,7 +70,7 @@ public final class Store implements AutoCloseable {
                 List.of()));
         data = new DataFiles(disk, DataFiles.DIRECTORY, settings.openFilesMax());
         blockBytes = start.blockBytes();
-        table = new FileTable(start.nextId(), start.files(), data, new BlockSums(blockBytes), changed);
+        table = new FileTable(start.nextId(), start.files(), data, new BlockChecksums(blockBytes), changed);
         fence = start.fence();
         clockMillis = start.clockMillis();
         labels = start.labels();
@@ -90,7 +90,7 @@ public final class Store implements AutoCloseable {
         try {
             SnapshotImport.rollForward(disk);
             disk.makeDirectory(DataFiles.DIRECTORY);
-            var manifests = new Manifests(disk);
+            var manifests = new ManifestFiles(disk);
             var newest = manifests.newest();
             // A killed process may have left a manifest whose directory entry is not durable, and the log before it may
             // be purged from now on.
@@ -99,7 +99,7 @@ public final class Store implements AutoCloseable {
             store.unlinkLeftOvers();
             return store;
         } catch (IOException e) {
-            throw new StoreFailure("opening the store", e);
+            throw new StoreFailureException("opening the store", e);
         }
     }
 
@@ -143,16 +143,16 @@ public final class Store implements AutoCloseable {
     public void recover(long lastLogIndex) {
         redoUntil = Math.max(redoUntil, lastLogIndex);
         recoverCalled = true;
-        passRedo();
+        finishRedoIfComplete();
     }
 
     /**
      * Reports that the log was truncated after an index. No later entry was ever applied, so the replay need not wait
      * for more.
      */
-    public void logCutAfter(long index) {
+    public void logTruncatedAfter(long index) {
         redoUntil = Math.min(redoUntil, Math.max(index, copiedUntil));
-        passRedo();
+        finishRedoIfComplete();
     }
 
     /**
@@ -176,7 +176,7 @@ public final class Store implements AutoCloseable {
      */
     public ApplyResult apply(LogPosition position, Entry entry) {
         return orFail("apply at " + position, position, () -> {
-            var judgement = fence.judge(position.term(), entry);
+            var judgement = fence.evaluate(position.term(), entry);
             fence = judgement.next();
             return judgement.result() == ApplyResult.APPLIED ? applyOperations(entry) : judgement.result();
         });
@@ -187,7 +187,7 @@ public final class Store implements AutoCloseable {
         for (var operation : entry.operations()) {
             try {
                 operation.applyTo(table);
-            } catch (InvalidOperation e) {
+            } catch (InvalidFileOperationException e) {
                 fence = fence.close();
                 return new ApplyResult.Dropped(ApplyResult.Reason.INVALID, String.valueOf(e.getMessage()));
             }
@@ -249,7 +249,7 @@ public final class Store implements AutoCloseable {
      * @throws DamageException if a block differs from what was written; none of its bytes are returned as valid
      */
     public void read(FileId file, long offset, ByteBuffer into) {
-        requirePassedRedo("read");
+        requireRedoFinished("read");
         try {
             table.live(file).read(offset, into);
         } catch (DamageException e) {
@@ -265,7 +265,7 @@ public final class Store implements AutoCloseable {
 
     /** Returns a new scrub that starts at the first file. */
     public Scrub scrub() {
-        requirePassedRedo("scrub");
+        requireRedoFinished("scrub");
         return new Scrub(table, blockBytes);
     }
 
@@ -274,7 +274,7 @@ public final class Store implements AutoCloseable {
      * may be on any thread.
      */
     public Supplier<TableHash> tableHash() {
-        requirePassedRedo("hash");
+        requireRedoFinished("hash");
         var frozen = freeze();
         return () -> new TableHash(frozen.position(), HexFormat.of().formatHex(frozen.hash()));
     }
@@ -284,7 +284,7 @@ public final class Store implements AutoCloseable {
      * Only one checkpoint may run at a time.
      */
     public Checkpoint checkpoint() {
-        requirePassedRedo("checkpoint");
+        requireRedoFinished("checkpoint");
         requireHealthy();
         if (running != null) {
             throw new IllegalStateException("a checkpoint at " + running.position() + " is still running");
@@ -302,7 +302,7 @@ public final class Store implements AutoCloseable {
      * deleted file is removed from the disk. The caller must also hold back purging of the log.
      */
     public SnapshotExport export() {
-        requirePassedRedo("export");
+        requireRedoFinished("export");
         synchronized (unlinks) {
             var manifest = durable;
             if (manifest == null) {
@@ -331,7 +331,7 @@ public final class Store implements AutoCloseable {
         try {
             var result = change.get();
             applied = position;
-            passRedo();
+            finishRedoIfComplete();
             return result;
         } catch (RuntimeException | Error e) {
             failure = e;
@@ -345,7 +345,7 @@ public final class Store implements AutoCloseable {
         try {
             work.run();
         } catch (IOException e) {
-            var fatal = new StoreFailure(what, e);
+            var fatal = new StoreFailureException(what, e);
             failure = fatal;
             throw fatal;
         } catch (RuntimeException | Error e) {
@@ -360,14 +360,14 @@ public final class Store implements AutoCloseable {
         }
     }
 
-    void checkpointOver(Checkpoint checkpoint) {
+    void checkpointEnded(Checkpoint checkpoint) {
         if (running == checkpoint) {
             running = null;
         }
     }
 
-    void takeBack(ChangedFiles.Change change) {
-        changed.putBack(change);
+    void restoreChanges(ChangedFiles.Change change) {
+        changed.restore(change);
     }
 
     void unlink(Set<FileId> deleted) {
@@ -386,14 +386,14 @@ public final class Store implements AutoCloseable {
         }
     }
 
-    private void passRedo() {
+    private void finishRedoIfComplete() {
         if (redoing && recoverCalled && applied.index() >= redoUntil) {
             table.redoPassed();
             redoing = false;
         }
     }
 
-    private void requirePassedRedo(String what) {
+    private void requireRedoFinished(String what) {
         if (redoing) {
             throw new IllegalStateException(what + " is not possible until the replay has passed log entry " + redoUntil
                     + "; it is now at " + applied);

@@ -25,13 +25,13 @@ public final class StoredBackup implements AutoCloseable {
     private final Manifest manifest;
     private final Map<FileId, FileImage> images;
     private final DataFiles data;
-    private final BlockSums blockSums;
+    private final BlockChecksums blockSums;
 
     private StoredBackup(Manifest manifest, DataFiles data) {
         this.manifest = manifest;
         this.data = data;
         images = manifest.files().stream().collect(Collectors.toMap(FileImage::id, Function.identity()));
-        blockSums = new BlockSums(manifest.blockBytes());
+        blockSums = new BlockChecksums(manifest.blockBytes());
     }
 
     /**
@@ -41,13 +41,13 @@ public final class StoredBackup implements AutoCloseable {
      */
     public static StoredBackup open(Disk disk) {
         try {
-            var newest = new Manifests(disk).newest();
+            var newest = new ManifestFiles(disk).newest();
             if (newest.isEmpty()) {
                 throw new DamageException("the backup", 0, "it has no manifest");
             }
             return new StoredBackup(newest.get(), new DataFiles(disk, DataFiles.DIRECTORY, OPEN_FILES_MAX));
         } catch (IOException e) {
-            throw new StoreFailure("opening a backup", e);
+            throw new StoreFailureException("opening a backup", e);
         }
     }
 

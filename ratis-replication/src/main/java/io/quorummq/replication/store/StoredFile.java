@@ -23,7 +23,7 @@ final class StoredFile {
 
     private final FileId id;
     private final DataFiles data;
-    private final BlockSums blockSums;
+    private final BlockChecksums blockSums;
     private final int blockBytes;
     private final Object change = new Object();
     private final BitSet unsure = new BitSet();
@@ -41,7 +41,7 @@ final class StoredFile {
 
     private @Nullable FileImage image;
 
-    StoredFile(FileImage image, DataFiles data, BlockSums blockSums) {
+    StoredFile(FileImage image, DataFiles data, BlockChecksums blockSums) {
         id = image.id();
         name = image.name();
         length = image.length();
@@ -202,7 +202,7 @@ final class StoredFile {
         try {
             data.read(id, from, old);
         } catch (IOException e) {
-            throw new StoreFailure("reading " + description() + " at offset " + from, e);
+            throw new StoreFailureException("reading " + description() + " at offset " + from, e);
         }
         return blockSums.of(old.clear(), inBlock(from));
     }

@@ -23,14 +23,14 @@ final class ClockCall {
      * @param tells whether the cluster time is settled and this request announces it; if false, the leader only
      *     asks for the time
      */
-    record Question(long term, boolean tells, long clusterMillis) {
+    record ClockQuery(long term, boolean tells, long clusterMillis) {
         byte[] encode() {
             return ClockCall.encode(tells, term, clusterMillis);
         }
 
-        static Question decode(byte[] bytes) {
+        static ClockQuery decode(byte[] bytes) {
             var in = checked(bytes, QUESTION_BYTES);
-            return new Question(in.getLong(1), in.get(0) != 0, in.getLong(1 + Long.BYTES));
+            return new ClockQuery(in.getLong(1), in.get(0) != 0, in.getLong(1 + Long.BYTES));
         }
     }
 

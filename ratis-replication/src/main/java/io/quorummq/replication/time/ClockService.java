@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.time;
 
-import io.quorummq.replication.peer.PeerRefusal;
+import io.quorummq.replication.peer.PeerRejectedException;
 import io.quorummq.replication.peer.PeerService;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -30,16 +30,16 @@ public final class ClockService implements PeerService {
 
     @Override
     public CompletableFuture<byte[]> call(byte[] request) {
-        ClockCall.Question question;
+        ClockCall.ClockQuery question;
         try {
-            question = ClockCall.Question.decode(request);
+            question = ClockCall.ClockQuery.decode(request);
         } catch (IllegalArgumentException e) {
-            return CompletableFuture.failedFuture(new PeerRefusal(String.valueOf(e.getMessage())));
+            return CompletableFuture.failedFuture(new PeerRejectedException(String.valueOf(e.getMessage())));
         }
         // Build the response before applying the request, so that the leader's own time is not reported back as ours.
         var answer = new NodeTime(clock.isRunning(), clock.millis(), clock.wallMillis());
         if (question.tells() && question.term() >= currentTerm.getAsLong()) {
-            clock.hear(question.clusterMillis());
+            clock.observeLeaderTime(question.clusterMillis());
         }
         return CompletableFuture.completedFuture(ClockCall.encode(answer));
     }

@@ -37,15 +37,15 @@ public final class ClusterClock implements InstantSource {
      */
     private boolean running;
 
-    private @Nullable Walls walls;
+    private @Nullable WallClockRange walls;
 
     /**
      * The median range of the members' wall clocks, as nanoseconds ahead of this node's monotonic clock. Between the
      * two middle clocks, no majority considers the time too early or too late. With an odd number of clocks, both
      * bounds are equal.
      */
-    record Walls(long lowNanos, long highNanos) {
-        Walls {
+    record WallClockRange(long lowNanos, long highNanos) {
+        WallClockRange {
             if (lowNanos > highNanos) {
                 throw new IllegalArgumentException(
                         "the lower bound " + lowNanos + " exceeds the upper bound " + highNanos);
@@ -80,7 +80,7 @@ public final class ClusterClock implements InstantSource {
         var time = baseNanos + elapsed;
         if (leading) {
             var slewMax = elapsed / 60 * SLEW_SECONDS_PER_MINUTE;
-            time += Math.max(-slewMax, Math.min(slewMax, behindWalls(time, ticks)));
+            time += Math.max(-slewMax, Math.min(slewMax, distanceToWallClocks(time, ticks)));
             baseNanos = time;
             ticksAtBase = ticks;
         }
@@ -92,7 +92,7 @@ public final class ClusterClock implements InstantSource {
      * Returns the correction to slew toward: the distance to the nearer of the two middle wall clocks, or zero if the
      * time lies between them.
      */
-    private long behindWalls(long time, long ticks) {
+    private long distanceToWallClocks(long time, long ticks) {
         if (walls == null) {
             return 0;
         }
@@ -148,7 +148,7 @@ public final class ClusterClock implements InstantSource {
      * Handles the leader's announcement of the time. It is treated like the time of an entry, and from then on this
      * node knows the cluster time.
      */
-    synchronized void hear(long leaderMillis) {
+    synchronized void observeLeaderTime(long leaderMillis) {
         if (!leading) {
             observe(leaderMillis);
             running = true;
@@ -169,7 +169,7 @@ public final class ClusterClock implements InstantSource {
     }
 
     /** Sets the wall clock range toward which the time is slewed while this node is the leader. */
-    synchronized void drawTowards(Walls members) {
+    synchronized void slewToward(WallClockRange members) {
         if (leading) {
             // Apply the slew for the elapsed time toward the previous range first.
             millis();
@@ -196,7 +196,7 @@ public final class ClusterClock implements InstantSource {
      * Returns how far this node's wall clock is ahead of the cluster time, or empty while a restarted node is waiting
      * for a leader to announce the time.
      */
-    public synchronized OptionalLong departureMillis() {
+    public synchronized OptionalLong clockSkewMillis() {
         return running ? OptionalLong.of(wallAheadMillis()) : OptionalLong.empty();
     }
 

@@ -15,9 +15,9 @@ record MemberClock(UUID member, String label, NodeTime time, long wallOffsetNano
      * Returns the median range of the wall clocks. For an even number of clocks these are the two in the middle, and
      * between them the running cluster time breaks the tie.
      */
-    static ClusterClock.Walls middle(Collection<MemberClock> clocks) {
+    static ClusterClock.WallClockRange medianRange(Collection<MemberClock> clocks) {
         var sorted =
                 clocks.stream().mapToLong(MemberClock::wallOffsetNanos).sorted().toArray();
-        return new ClusterClock.Walls(sorted[(sorted.length - 1) / 2], sorted[sorted.length / 2]);
+        return new ClusterClock.WallClockRange(sorted[(sorted.length - 1) / 2], sorted[sorted.length / 2]);
     }
 }

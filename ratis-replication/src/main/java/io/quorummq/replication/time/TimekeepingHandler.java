@@ -7,9 +7,9 @@ import io.quorummq.replication.leadership.LeadershipHandler;
 /** A leadership handler that establishes the cluster time before the new leader starts serving. */
 public final class TimekeepingHandler implements LeadershipHandler {
     private final LeadershipHandler handler;
-    private final Timekeeping time;
+    private final ClusterTimeKeeper time;
 
-    public TimekeepingHandler(LeadershipHandler handler, Timekeeping time) {
+    public TimekeepingHandler(LeadershipHandler handler, ClusterTimeKeeper time) {
         this.handler = handler;
         this.time = time;
     }
@@ -21,8 +21,8 @@ public final class TimekeepingHandler implements LeadershipHandler {
     }
 
     @Override
-    public void handOver(Leadership leadership) throws Exception {
-        handler.handOver(leadership);
+    public void prepareToStepDown(Leadership leadership) throws Exception {
+        handler.prepareToStepDown(leadership);
     }
 
     @Override

@@ -4,9 +4,9 @@ package io.quorummq.replication.artemis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.replication.artemis.ReplicatedFiles.Writing;
+import io.quorummq.replication.artemis.ReplicatedFileFactory.WritePolicy;
 import io.quorummq.replication.leadership.HeldLog;
-import io.quorummq.replication.leadership.WritingLimits;
+import io.quorummq.replication.leadership.LogWriterLimits;
 import java.io.File;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ final class CompactionTest {
     @BeforeEach
     void fillMoreThanOneFile(@TempDir File temporary) throws Exception {
         directory = temporary;
-        log = new HeldLog(directory.toPath(), WritingLimits.DEFAULT);
+        log = new HeldLog(directory.toPath(), LogWriterLimits.DEFAULT);
         journal = startedJournal();
         journal.loadInternalOnly();
         for (var id = 0; id < RECORDS; id++) {
@@ -85,7 +85,8 @@ final class CompactionTest {
 
     private JournalImpl startedJournal() {
         var errors = new FencingErrorListener(log.files());
-        var files = new ReplicatedFiles(errors, ReplicatedJournals.MESSAGES, directory, Writing.ESSENTIAL);
+        var files =
+                new ReplicatedFileFactory(errors, ReplicatedStorageManager.MESSAGES, directory, WritePolicy.ESSENTIAL);
         var started = new JournalImpl(FILE_BYTES, 2, 2, 0, 0, files, "data", "amq", files.getMaxIO());
         started.start();
         return started;

@@ -20,7 +20,7 @@ final class CompletionContextTest {
     void failureIsReportedOnExecutorWithoutContextLock() {
         var context = new CompletionContext(tasks::add);
         context.storeLineUp();
-        context.executeOnCompletion(teller(context));
+        context.executeOnCompletion(recordingCallback(context));
 
         context.onError(6, "the leadership is over");
 
@@ -34,7 +34,7 @@ final class CompletionContextTest {
         var context = new CompletionContext(tasks::add);
         context.onError(6, "the leadership is over");
 
-        context.executeOnCompletion(teller(context));
+        context.executeOnCompletion(recordingCallback(context));
 
         tasks.remove().run();
         assertThat(told).containsExactly("failed: the leadership is over");
@@ -44,11 +44,11 @@ final class CompletionContextTest {
     void successIsReportedNormally() {
         var context = new CompletionContext(tasks::add);
         context.storeLineUp();
-        context.executeOnCompletion(teller(context));
+        context.executeOnCompletion(recordingCallback(context));
 
         context.done();
         tasks.remove().run();
-        context.executeOnCompletion(teller(context));
+        context.executeOnCompletion(recordingCallback(context));
 
         assertThat(told).containsExactly("done", "done");
     }
@@ -77,7 +77,7 @@ final class CompletionContextTest {
         assertThat(told).containsExactly("failed: the leadership is over");
     }
 
-    private IOCallback teller(CompletionContext context) {
+    private IOCallback recordingCallback(CompletionContext context) {
         return new IOCallback() {
             @Override
             public void done() {

@@ -87,7 +87,7 @@ final class PageCleanupTest {
 
     @Test
     void unreadPageIsKeptUntilPendingWriteCompletes() {
-        var pages = new WrittenPages();
+        var pages = new PendingWriteStore();
         var unread = new PageCleanup(pages.store(), storage);
 
         var unused = unread.scheduleCleanup();
@@ -125,7 +125,7 @@ final class PageCleanupTest {
     }
 
     /** A fake paging store for an address with one page that has a pending write. */
-    private static final class WrittenPages {
+    private static final class PendingWriteStore {
         private static final int REPLACED_MAX = 10;
 
         private boolean pending = true;

@@ -24,7 +24,7 @@ final class PageLoadingTest {
 
     @Test
     void newLeaderLoadsPagesOfAddressOnce(@TempDir Path directory) throws Exception {
-        try (var held = HeldEngine.start(directory)) {
+        try (var held = EngineWithHeldLog.start(directory)) {
             var fixture = held.fixture();
             try (var connection = fixture.core();
                     var session = connection.createSession()) {
@@ -37,7 +37,7 @@ final class PageLoadingTest {
             held.files().sync();
 
             try (var next =
-                    fixture.engine(notingLoads(fixture.storage(held.log().files())))) {
+                    fixture.engine(recordingLoads(fixture.storage(held.log().files())))) {
                 next.start();
                 assertThat(loaded).containsExactly(EngineFixture.PAGED);
                 try (var connection = fixture.core();
@@ -52,12 +52,12 @@ final class PageLoadingTest {
         }
     }
 
-    private Storage notingLoads(Storage storage) {
-        return withAnswers(
+    private Storage recordingLoads(Storage storage) {
+        return interceptResults(
                 Storage.class,
                 storage,
                 (method, answer) -> answer instanceof PagingStoreFactory pages
-                        ? withAnswers(PagingStoreFactory.class, pages, this::note)
+                        ? interceptResults(PagingStoreFactory.class, pages, this::note)
                         : answer);
     }
 
@@ -70,7 +70,7 @@ final class PageLoadingTest {
         return answer;
     }
 
-    private static <T> T withAnswers(Class<T> type, T real, BiFunction<String, Object, Object> change) {
+    private static <T> T interceptResults(Class<T> type, T real, BiFunction<String, Object, Object> change) {
         InvocationHandler calls =
                 (proxy, method, arguments) -> change.apply(method.getName(), method.invoke(real, arguments));
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, calls));

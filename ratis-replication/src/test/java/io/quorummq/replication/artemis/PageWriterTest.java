@@ -211,10 +211,10 @@ final class PageWriterTest {
     }
 
     /** Fake pages that record what was written, with a log that commits on demand. */
-    private static final class FakePages implements PageWriter.Pages {
+    private static final class FakePages implements PageWriter.AddressPages {
         final ArrayList<Long> written = new ArrayList<>();
         final ArrayDeque<LogCallback> callbacks = new ArrayDeque<>();
-        private final PageAnswers answers = new PageAnswers();
+        private final PageWriteCompletions answers = new PageWriteCompletions();
         final PageWriteBacklog backlog = new PageWriteBacklog(CREDIT_BYTES);
         int seen;
         boolean broken;
@@ -228,7 +228,7 @@ final class PageWriterTest {
         }
 
         @Override
-        public PageAnswers answers() {
+        public PageWriteCompletions answers() {
             return answers;
         }
 

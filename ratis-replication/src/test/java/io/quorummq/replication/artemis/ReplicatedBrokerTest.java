@@ -47,7 +47,7 @@ final class ReplicatedBrokerTest {
             group.isolate(first);
             var second = group.leaderOtherThan(first);
 
-            assertAllThere(second.clients(), sent);
+            assertAllPresent(second.clients(), sent);
             await().atMost(PATIENCE).until(() -> first.engine().isEmpty());
         }
     }
@@ -59,13 +59,13 @@ final class ReplicatedBrokerTest {
             var sent = sendOfEachKind(first.clients());
             var second = group.follower();
 
-            group.handOver(first, second);
+            group.transferLeadership(first, second);
             assertThat(group.leader()).isSameAs(second);
             assertThat(first.engine()).isEmpty();
-            group.handOver(second, first);
+            group.transferLeadership(second, first);
 
             assertThat(group.leader()).isSameAs(first);
-            assertAllThere(first.clients(), sent);
+            assertAllPresent(first.clients(), sent);
         }
     }
 
@@ -80,7 +80,7 @@ final class ReplicatedBrokerTest {
 
             group.restart();
 
-            assertAllThere(group.leader().clients(), sent);
+            assertAllPresent(group.leader().clients(), sent);
         }
     }
 
@@ -96,7 +96,7 @@ final class ReplicatedBrokerTest {
                 var queue = i < 2 ? "plain" : EngineFixture.PAGED;
                 var connection =
                         i % 2 == 0 ? first.clients().core() : first.clients().amqp();
-                senders.add(executor.submit(() -> sendUntilRefused(connection, queue, name, acknowledged)));
+                senders.add(executor.submit(() -> sendUntilRejected(connection, queue, name, acknowledged)));
             }
             await().atMost(PATIENCE).until(() -> acknowledged.size() > 500);
 
@@ -120,7 +120,7 @@ final class ReplicatedBrokerTest {
         }
     }
 
-    private static int sendUntilRefused(Connection connection, String queue, String name, Set<String> acknowledged) {
+    private static int sendUntilRejected(Connection connection, String queue, String name, Set<String> acknowledged) {
         var count = 0;
         try (connection;
                 var session = connection.createSession();
@@ -199,7 +199,7 @@ final class ReplicatedBrokerTest {
         return new Sent(queue, texts);
     }
 
-    private static void assertAllThere(EngineFixture clients, List<Sent> sent) throws Exception {
+    private static void assertAllPresent(EngineFixture clients, List<Sent> sent) throws Exception {
         try (var xa = clients.xa();
                 var session = xa.createXASession()) {
             session.getXAResource().commit(XID, false);

@@ -7,10 +7,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorummq.replication.consensus.RaftMember;
 import io.quorummq.replication.consensus.TestCluster;
-import io.quorummq.replication.leadership.Acks;
 import io.quorummq.replication.leadership.BacklogFullException;
 import io.quorummq.replication.leadership.FencedException;
 import io.quorummq.replication.leadership.LogWriter;
+import io.quorummq.replication.leadership.RecordedLogOutcomes;
 import io.quorummq.replication.state.StoreState;
 import io.quorummq.replication.state.StoreStates;
 import io.quorummq.replication.store.FileId;
@@ -54,7 +54,7 @@ final class BackupTest {
         long acknowledged;
         try (var group = new Group(directory.resolve("old"))) {
             var leader = group.cluster.form().leader();
-            var load = new Load(leader.leadership().orElseThrow().log());
+            var load = new WriteLoad(leader.leadership().orElseThrow().log());
             load.start();
             load.awaitAcknowledged(500);
             group.cluster.nodes.forEach(node -> node.raft.checkpointSoon());
@@ -82,13 +82,14 @@ final class BackupTest {
             var store = restored.stateOf(leader).store();
             assertNumbers(store, acknowledged);
             log.append(
-                    new FileOperation.Create(store.table().nextId(), new FileName("journal/after")), new Acks().of(0));
+                    new FileOperation.Create(store.table().nextId(), new FileName("journal/after")),
+                    new RecordedLogOutcomes().of(0));
             log.barrier().get(30, TimeUnit.SECONDS);
 
             assertAllAgree(restored);
             restored.cluster.closeAll();
             for (var node : restored.cluster.nodes) {
-                node.raft.open(RaftMember.Formation.RESTART);
+                node.raft.open(RaftMember.StartupMode.RESTART);
             }
             assertAllAgree(restored);
             assertANewMemberGetsTheFiles(restored);
@@ -113,7 +114,7 @@ final class BackupTest {
     private static void assertANewMemberGetsTheFiles(Group restored) throws Exception {
         var joining = restored.cluster.joining("n4", restored.states.of(3));
 
-        restored.cluster.change(joining, null);
+        restored.cluster.changeMembers(joining, null);
 
         await().atMost(TestCluster.PATIENCE)
                 .ignoreExceptions()
@@ -128,7 +129,7 @@ final class BackupTest {
         var backup = directory.resolve("backup");
         try (var group = new Group(directory.resolve("old"))) {
             var leader = group.cluster.form().leader();
-            var load = new Load(leader.leadership().orElseThrow().log());
+            var load = new WriteLoad(leader.leadership().orElseThrow().log());
             load.start();
             load.awaitAcknowledged(100);
             load.end();
@@ -151,7 +152,7 @@ final class BackupTest {
         var backup = directory.resolve("backup");
         try (var group = new Group(directory.resolve("old"))) {
             var leader = group.cluster.form().leader();
-            var load = new Load(leader.leadership().orElseThrow().log());
+            var load = new WriteLoad(leader.leadership().orElseThrow().log());
             load.start();
             load.awaitAcknowledged(100);
             load.end();
@@ -159,7 +160,7 @@ final class BackupTest {
 
             assertThatThrownBy(() -> group.backup(leader, leader, backup)).hasMessageContaining("is not empty");
         }
-        var note = backup.resolve(BackupNote.FILE);
+        var note = backup.resolve(BackupMetadata.FILE);
         var whole = Files.readString(note);
 
         Files.delete(note);
@@ -234,7 +235,7 @@ final class BackupTest {
             return states.of(cluster.nodes.indexOf(node));
         }
 
-        BackupNote backup(TestCluster.Node leader, TestCluster.Node from, Path directory) throws Exception {
+        BackupMetadata backup(TestCluster.Node leader, TestCluster.Node from, Path directory) throws Exception {
             var barrier = leader.raft.verify().get(30, TimeUnit.SECONDS);
             return new Backup(from.raft::committedLog, stateOf(from), CLUSTER, "0", InstantSource.system())
                     .write(barrier, Duration.ofSeconds(30), directory);
@@ -247,21 +248,21 @@ final class BackupTest {
     }
 
     /** Appends numbers to one file and writes random bytes at random offsets of another, until it is stopped. */
-    private static final class Load extends Thread {
+    private static final class WriteLoad extends Thread {
         private final LogWriter log;
-        private final Acks acks = new Acks();
+        private final RecordedLogOutcomes acks = new RecordedLogOutcomes();
         private final Random random = new Random(5);
         private volatile boolean ended;
 
-        Load(LogWriter log) {
+        WriteLoad(LogWriter log) {
             this.log = log;
         }
 
         @Override
         public void run() {
             try {
-                log.append(new FileOperation.Create(FileId.FIRST, NUMBERS), new Acks().of(0));
-                log.append(new FileOperation.Create(FileId.FIRST.next(), NOISE), new Acks().of(0));
+                log.append(new FileOperation.Create(FileId.FIRST, NUMBERS), new RecordedLogOutcomes().of(0));
+                log.append(new FileOperation.Create(FileId.FIRST.next(), NOISE), new RecordedLogOutcomes().of(0));
                 for (var number = 0L; !ended; number++) {
                     var bytes = ByteBuffer.allocate(Long.BYTES).putLong(0, number + 1);
                     log.append(new FileOperation.Write(FileId.FIRST, number * Long.BYTES, bytes), acks.of(number));
@@ -270,7 +271,7 @@ final class BackupTest {
                     log.append(
                             new FileOperation.Write(
                                     FileId.FIRST.next(), random.nextInt(1 << 20), ByteBuffer.wrap(noise)),
-                            new Acks().of(0));
+                            new RecordedLogOutcomes().of(0));
                 }
             } catch (FencedException | BacklogFullException e) {
                 throw new IllegalStateException(e);

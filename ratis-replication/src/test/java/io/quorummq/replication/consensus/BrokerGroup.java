@@ -5,7 +5,7 @@ import io.quorummq.core.artemis.engine.EmbeddedArtemis;
 import io.quorummq.replication.artemis.EngineFixture;
 import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.leadership.Leadership;
-import io.quorummq.replication.leadership.RecordingHandler;
+import io.quorummq.replication.leadership.RecordingLeadershipHandler;
 import io.quorummq.replication.state.StoreState;
 import io.quorummq.replication.store.LocalDisk;
 import io.quorummq.replication.store.StoreSettings;
@@ -27,7 +27,7 @@ public final class BrokerGroup implements AutoCloseable {
     private final TestCluster cluster;
 
     public BrokerGroup(Path directory, int size) throws IOException {
-        var holders = new HashMap<Integer, RecordingHandler>();
+        var holders = new HashMap<Integer, RecordingLeadershipHandler>();
         for (var i = 0; i < size; i++) {
             var node = new Node(directory.resolve("broker-" + i));
             nodes.add(node);
@@ -36,7 +36,7 @@ public final class BrokerGroup implements AutoCloseable {
         cluster = new TestCluster(
                 directory,
                 size,
-                size == 1 ? TestCluster.alone() : TestCluster.settings(),
+                size == 1 ? TestCluster.singleNodeSettings() : TestCluster.settings(),
                 holders,
                 i -> nodes.get(i).state);
         cluster.form();
@@ -69,15 +69,15 @@ public final class BrokerGroup implements AutoCloseable {
     public void restart() throws IOException {
         cluster.closeAll();
         for (var node : cluster.nodes) {
-            node.raft.open(RaftMember.Formation.RESTART);
+            node.raft.open(RaftMember.StartupMode.RESTART);
         }
     }
 
-    public void handOver(Node from, Node to) throws Exception {
+    public void transferLeadership(Node from, Node to) throws Exception {
         raftOf(from)
                 .raft
                 .leaderRole()
-                .handOver(raftOf(to).member.id(), Duration.ofSeconds(10))
+                .transferLeadership(raftOf(to).member.id(), Duration.ofSeconds(10))
                 .get(60, TimeUnit.SECONDS);
     }
 
@@ -99,7 +99,7 @@ public final class BrokerGroup implements AutoCloseable {
     }
 
     /** One node, with its files and, while it is the leader, its engine. */
-    public static final class Node extends RecordingHandler {
+    public static final class Node extends RecordingLeadershipHandler {
         private final EngineFixture fixture;
         private final StoreState state;
         private volatile @Nullable EmbeddedArtemis engine;
@@ -140,10 +140,10 @@ public final class BrokerGroup implements AutoCloseable {
         }
 
         @Override
-        public void handOver(Leadership leadership) throws Exception {
+        public void prepareToStepDown(Leadership leadership) throws Exception {
             engine().orElseThrow().close();
             engine = null;
-            super.handOver(leadership);
+            super.prepareToStepDown(leadership);
         }
 
         @Override

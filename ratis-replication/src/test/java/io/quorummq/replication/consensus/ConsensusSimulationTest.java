@@ -39,7 +39,7 @@ final class ConsensusSimulationTest {
     void detectsDiskThatIgnoresFsync() {
         for (var lie : List.of("data/.+", "data", "manifest.tmp", "")) {
             long world = 0;
-            while (world < LYING_WORLDS_MAX && !isFoundOut(world, lie)) {
+            while (world < LYING_WORLDS_MAX && !isDetected(world, lie)) {
                 world++;
             }
             LOG.log(INFO, "an fsync of \"{0}\" that does nothing is found in world {1}", lie, world);
@@ -49,8 +49,8 @@ final class ConsensusSimulationTest {
         }
     }
 
-    private static boolean isFoundOut(long worldSeed, String lie) {
-        var world = new ConsensusWorld(worldSeed);
+    private static boolean isDetected(long worldSeed, String lie) {
+        var world = new ConsensusSimulation(worldSeed);
         world.lieAboutFsync(path -> path.matches(lie));
         try {
             for (int i = 0; i < STEPS_A_WORLD; i++) {
@@ -65,7 +65,7 @@ final class ConsensusSimulationTest {
     }
 
     private static void run(long worldSeed, Map<String, Long> counts) {
-        var world = new ConsensusWorld(worldSeed);
+        var world = new ConsensusSimulation(worldSeed);
         try {
             for (int i = 0; i < STEPS_A_WORLD; i++) {
                 world.step();

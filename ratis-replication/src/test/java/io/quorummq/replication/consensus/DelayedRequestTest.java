@@ -31,14 +31,14 @@ import org.junit.jupiter.api.parallel.Isolated;
 final class DelayedRequestTest {
     private static final String LOG_WORKER_STARTS = "SegmentedRaftLogWorker.runWorker";
 
-    private NodeAmongMocks node;
+    private MockedPeersFixture node;
     private ModelEntry empty;
     private Leader leader;
 
     @BeforeEach
     void open(@TempDir Path directory) throws IOException {
         var neverElects = TestCluster.settings().withElectionTimeouts(Duration.ofMinutes(5), Duration.ofMinutes(10));
-        node = new NodeAmongMocks(directory, neverElects, 0);
+        node = new MockedPeersFixture(directory, neverElects, 0);
         empty = node.mocks().emptyLog();
         leader = elect(empty);
     }

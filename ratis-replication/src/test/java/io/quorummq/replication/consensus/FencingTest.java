@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.replication.consensus.TestCluster.Node;
-import io.quorummq.replication.leadership.Acks;
 import io.quorummq.replication.leadership.FencedException;
+import io.quorummq.replication.leadership.RecordedLogOutcomes;
 import io.quorummq.replication.state.MemoryState;
 import io.quorummq.replication.state.MemoryState.Mark;
 import io.quorummq.replication.state.ReplicatedState.Outcome;
@@ -40,7 +40,7 @@ final class FencingTest {
     @Test
     void allReplicasDropEntryOfEarlierTerm() throws Exception {
         try (var cluster = new TestCluster(directory, 3, TestCluster.settings()).form()) {
-            var acks = new Acks();
+            var acks = new RecordedLogOutcomes();
             var leader = cluster.leader();
             var leadership = leader.leadership().orElseThrow();
             var before = leadership.term() - 1;
@@ -62,7 +62,7 @@ final class FencingTest {
     @Test
     void sequenceGapDropsRestOfTermAndLeaderStepsDown() throws Exception {
         try (var cluster = new TestCluster(directory, 3, TestCluster.settings()).form()) {
-            var acks = new Acks();
+            var acks = new RecordedLogOutcomes();
             var leader = cluster.leader();
             var leadership = leader.leadership().orElseThrow();
 
@@ -94,8 +94,8 @@ final class FencingTest {
     @Test
     void partitionedLeaderAcknowledgesNothingAndIsFenced() throws Exception {
         try (var cluster = new TestCluster(directory, 3, TestCluster.settings()).form()) {
-            var oldAcks = new Acks();
-            var newAcks = new Acks();
+            var oldAcks = new RecordedLogOutcomes();
+            var newAcks = new RecordedLogOutcomes();
             var old = cluster.leader();
             var leadership = old.leadership().orElseThrow();
             oldAcks.append(leadership.log(), 0, 100);
@@ -126,7 +126,7 @@ final class FencingTest {
     @Test
     void writesInFlightAtLeaderDeathAreAppliedAtMostOnce() throws Exception {
         try (var cluster = new TestCluster(directory, 3, TestCluster.settings()).form()) {
-            var acks = new Acks();
+            var acks = new RecordedLogOutcomes();
             var old = cluster.leader();
             var log = old.leadership().orElseThrow().log();
             acks.append(log, 0, 20_000);
@@ -143,8 +143,8 @@ final class FencingTest {
 
     @Test
     void fencedLogRejectsAppendsAndFailsBarrier() throws Exception {
-        try (var cluster = new TestCluster(directory, 1, TestCluster.alone()).form()) {
-            var acks = new Acks();
+        try (var cluster = new TestCluster(directory, 1, TestCluster.singleNodeSettings()).form()) {
+            var acks = new RecordedLogOutcomes();
             var leadership = cluster.leader().leadership().orElseThrow();
 
             leadership.log().fence("as a test");

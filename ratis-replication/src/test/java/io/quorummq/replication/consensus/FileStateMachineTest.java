@@ -36,7 +36,7 @@ final class FileStateMachineTest {
     private final List<String> events = new ArrayList<>();
     private final ClientId writer = ClientId.randomId();
     private final MemoryState state = new MemoryState();
-    private final FileStateMachine machine = machine(LogTail.Extent.EMPTY);
+    private final FileStateMachine machine = machine(RaftLogValidator.Extent.EMPTY);
 
     @Test
     void logWriteFailureHaltsProcess() {
@@ -45,7 +45,9 @@ final class FileStateMachineTest {
                 LogEntryProto.newBuilder().setTerm(2).setIndex(17).build());
 
         assertThat(halts).hasSize(1);
-        assertThat(halts.get(0)).startsWith(Halt.LOG_FAILED + " ").contains("index 17", "No space left on device");
+        assertThat(halts.get(0))
+                .startsWith(HaltHandler.LOG_FAILED + " ")
+                .contains("index 17", "No space left on device");
     }
 
     @Test
@@ -81,7 +83,7 @@ final class FileStateMachineTest {
                 machine.notifyInstallSnapshotFromLeader(RoleInfoProto.getDefaultInstance(), TermIndex.valueOf(3, 500));
 
         assertThat(asked).isNotDone();
-        assertThat(machine.installationAsked()).isEqualTo(500);
+        assertThat(machine.requestedSnapshotIndex()).isEqualTo(500);
     }
 
     @Test
@@ -90,7 +92,7 @@ final class FileStateMachineTest {
                 machine.notifyInstallSnapshotFromLeader(RoleInfoProto.getDefaultInstance(), TermIndex.valueOf(0, 0));
 
         assertThat(asked).isCompletedWithValue(null);
-        assertThat(machine.installationAsked()).isEqualTo(-1);
+        assertThat(machine.requestedSnapshotIndex()).isEqualTo(-1);
     }
 
     @Test
@@ -102,7 +104,7 @@ final class FileStateMachineTest {
 
     @Test
     void rejectsGapBetweenCheckpointAndLog() {
-        var gapped = machine(new LogTail.Extent(10, 20, OptionalLong.empty(), new TreeMap<>(Map.of(10L, 3L))));
+        var gapped = machine(new RaftLogValidator.Extent(10, 20, OptionalLong.empty(), new TreeMap<>(Map.of(10L, 3L))));
 
         assertThatThrownBy(gapped::load)
                 .isInstanceOfSatisfying(
@@ -126,16 +128,16 @@ final class FileStateMachineTest {
     }
 
     private boolean isOver(StoreState files, Map<Long, Long> terms) throws IOException {
-        var recovery = recovery(files, new LogTail.Extent(8, 15, OptionalLong.empty(), new TreeMap<>(terms)));
+        var recovery = recovery(files, new RaftLogValidator.Extent(8, 15, OptionalLong.empty(), new TreeMap<>(terms)));
         recovery.recover();
-        return recovery.logIsOver();
+        return recovery.isLogObsolete();
     }
 
-    private static LogRecovery recovery(ReplicatedState replicated, LogTail.Extent log) {
+    private static LogRecovery recovery(ReplicatedState replicated, RaftLogValidator.Extent log) {
         return new LogRecovery("0", replicated, log, () -> 0);
     }
 
-    private FileStateMachine machine(LogTail.Extent log) {
+    private FileStateMachine machine(RaftLogValidator.Extent log) {
         return new FileStateMachine(
                 "0",
                 state,
@@ -143,14 +145,14 @@ final class FileStateMachineTest {
                 (code, reason, cause) -> halts.add(code + " " + reason),
                 recovery(state, log),
                 writer,
-                new SilentEvents() {
+                new NoopGroupEventListener() {
                     @Override
-                    public void ready(long term) {
+                    public void leaderReady(long term) {
                         events.add("ready " + term);
                     }
 
                     @Override
-                    public void lost() {
+                    public void leadershipLost() {
                         events.add("lost");
                     }
 

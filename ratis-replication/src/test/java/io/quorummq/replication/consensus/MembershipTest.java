@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.replication.identity.Member;
-import io.quorummq.replication.leadership.Acks;
 import io.quorummq.replication.leadership.BacklogFullException;
+import io.quorummq.replication.leadership.RecordedLogOutcomes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,12 +36,12 @@ final class MembershipTest {
     void singleNodeGrowsToThreeAndSurvivesLossOfFirstNode() throws Exception {
         try (var cluster = new TestCluster(directory, 1, TestCluster.settings()).form()) {
             var first = cluster.leader();
-            var acks = new Acks();
+            var acks = new RecordedLogOutcomes();
             acks.appendAll(first.leadership().orElseThrow().log(), 0, 500);
 
-            cluster.change(cluster.joining("n2", null), null);
+            cluster.changeMembers(cluster.joining("n2", null), null);
             acks.appendAll(first.leadership().orElseThrow().log(), 500, 500);
-            cluster.change(cluster.joining("n3", null), null);
+            cluster.changeMembers(cluster.joining("n3", null), null);
             acks.appendAll(first.leadership().orElseThrow().log(), 1_000, 500);
             first.leadership().orElseThrow().log().barrier().get(30, TimeUnit.SECONDS);
 
@@ -64,7 +64,7 @@ final class MembershipTest {
             var leader = cluster.leader();
             var outsider = cluster.joining("n4", null);
             outsider.raft.close();
-            outsider.raft.open(RaftMember.Formation.RESTART);
+            outsider.raft.open(RaftMember.StartupMode.RESTART);
             var term = leader.leadership().orElseThrow().term();
 
             await().during(Duration.ofSeconds(3))
@@ -72,7 +72,7 @@ final class MembershipTest {
                     .until(() -> outsider.raft.status().term() == 0
                             && !outsider.raft.status().leads());
 
-            assertThat(outsider.raft.part()).isEqualTo(RaftMember.Part.JOINING);
+            assertThat(outsider.raft.part()).isEqualTo(RaftMember.Participation.JOINING);
             assertThat(outsider.raft.status().leader()).isNull();
             assertThat(leader.leadership().orElseThrow().term()).isEqualTo(term);
         }
@@ -84,7 +84,7 @@ final class MembershipTest {
             var leader = cluster.leader();
             var dead = cluster.othersThan(leader).get(0);
             dead.raft.close();
-            var acks = new Acks();
+            var acks = new RecordedLogOutcomes();
             var log = leader.leadership().orElseThrow().log();
             var writer = new Thread(() -> {
                 try {
@@ -96,7 +96,7 @@ final class MembershipTest {
             writer.start();
 
             var fresh = cluster.joining(dead.member.label(), null);
-            cluster.change(fresh, dead);
+            cluster.changeMembers(fresh, dead);
             writer.join();
             log.barrier().get(30, TimeUnit.SECONDS);
 
@@ -105,13 +105,13 @@ final class MembershipTest {
             await().atMost(TestCluster.PATIENCE)
                     .untilAsserted(() -> assertThat(fresh.state.numbers())
                             .isEqualTo(LongStream.range(0, 3_000).boxed().toList()));
-            assertThat(fresh.raft.part()).isEqualTo(RaftMember.Part.MEMBER);
+            assertThat(fresh.raft.part()).isEqualTo(RaftMember.Participation.MEMBER);
             assertThat(acks.failed).isEmpty();
 
             fresh.raft.close();
-            fresh.raft.open(RaftMember.Formation.RESTART);
+            fresh.raft.open(RaftMember.StartupMode.RESTART);
             await().atMost(TestCluster.PATIENCE).until(() -> fresh.raft.status().leader() != null);
-            assertThat(fresh.raft.part()).isEqualTo(RaftMember.Part.MEMBER);
+            assertThat(fresh.raft.part()).isEqualTo(RaftMember.Participation.MEMBER);
             assertThat(fresh.halts).isEmpty();
         }
     }
@@ -122,11 +122,11 @@ final class MembershipTest {
             var leader = cluster.leader();
             var away = cluster.othersThan(leader).get(0);
             away.raft.close();
-            cluster.change(cluster.joining(away.member.label(), null), away);
+            cluster.changeMembers(cluster.joining(away.member.label(), null), away);
 
-            away.raft.open(RaftMember.Formation.RESTART);
+            away.raft.open(RaftMember.StartupMode.RESTART);
 
-            await().atMost(TestCluster.PATIENCE).until(() -> away.raft.part() == RaftMember.Part.REMOVED);
+            await().atMost(TestCluster.PATIENCE).until(() -> away.raft.part() == RaftMember.Participation.REMOVED);
             assertThat(away.halts).isEmpty();
             assertThat(leader.leadership()).isPresent();
         }
@@ -138,11 +138,11 @@ final class MembershipTest {
             var leader = cluster.leader();
             var removed = cluster.othersThan(leader).get(1);
 
-            cluster.change(null, removed);
+            cluster.changeMembers(null, removed);
 
-            await().atMost(TestCluster.PATIENCE).until(() -> removed.raft.part() == RaftMember.Part.REMOVED);
+            await().atMost(TestCluster.PATIENCE).until(() -> removed.raft.part() == RaftMember.Participation.REMOVED);
             assertThat(removed.halts).isEmpty();
-            var acks = new Acks();
+            var acks = new RecordedLogOutcomes();
             acks.appendAll(leader.leadership().orElseThrow().log(), 0, 10);
             leader.leadership().orElseThrow().log().barrier().get(30, TimeUnit.SECONDS);
             assertThat(leader.raft.membership().members()).hasSize(2);
@@ -163,12 +163,12 @@ final class MembershipTest {
 
             old.raft
                     .leaderRole()
-                    .handOver(others.get(0).id(), Duration.ofSeconds(10))
+                    .transferLeadership(others.get(0).id(), Duration.ofSeconds(10))
                     .get(30, TimeUnit.SECONDS);
             cluster.leaderOtherThan(old);
-            cluster.change(null, old);
+            cluster.changeMembers(null, old);
 
-            await().atMost(TestCluster.PATIENCE).until(() -> old.raft.part() == RaftMember.Part.REMOVED);
+            await().atMost(TestCluster.PATIENCE).until(() -> old.raft.part() == RaftMember.Participation.REMOVED);
             assertThat(cluster.leader().raft.membership().members()).isEqualTo(others);
             assertThat(cluster.nodes).allSatisfy(node -> assertThat(node.halts).isEmpty());
         }
@@ -179,10 +179,10 @@ final class MembershipTest {
         try (var cluster = new TestCluster(directory, 1, TestCluster.settings()).form()) {
             var first = cluster.leader();
             var second = cluster.joining("n2", null);
-            cluster.change(second, null);
+            cluster.changeMembers(second, null);
             var log = first.leadership().orElseThrow().log();
             for (var i = 0; i < 40; i++) {
-                new Acks().appendAll(log, i * 1_000L, 1_000);
+                new RecordedLogOutcomes().appendAll(log, i * 1_000L, 1_000);
                 log.barrier().get(30, TimeUnit.SECONDS);
             }
             cluster.nodes.forEach(node -> node.raft.checkpointSoon());
@@ -192,7 +192,7 @@ final class MembershipTest {
 
             cluster.closeAll();
             for (var node : cluster.nodes) {
-                node.raft.open(RaftMember.Formation.RESTART);
+                node.raft.open(RaftMember.StartupMode.RESTART);
             }
             cluster.leader();
 
@@ -212,16 +212,16 @@ final class MembershipTest {
     void admitsNodeThatRestartsDuringAdmission() throws Exception {
         try (var cluster = new TestCluster(directory, 1, TestCluster.settings()).form()) {
             var first = cluster.leader();
-            new Acks().appendAll(first.leadership().orElseThrow().log(), 0, 100);
+            new RecordedLogOutcomes().appendAll(first.leadership().orElseThrow().log(), 0, 100);
             var second = cluster.joining("n2", null);
             second.raft.close();
             var now = first.raft.membership().members();
 
             var change = first.raft.membership().change(now, List.of(first.member, second.member));
-            second.raft.open(RaftMember.Formation.RESTART);
+            second.raft.open(RaftMember.StartupMode.RESTART);
             change.get(30, TimeUnit.SECONDS);
 
-            await().atMost(TestCluster.PATIENCE).until(() -> second.raft.part() == RaftMember.Part.MEMBER);
+            await().atMost(TestCluster.PATIENCE).until(() -> second.raft.part() == RaftMember.Participation.MEMBER);
             await().atMost(TestCluster.PATIENCE)
                     .until(() -> second.state.numbers().size() == 100);
             assertThat(second.halts).isEmpty();
@@ -237,10 +237,10 @@ final class MembershipTest {
             server(waiting)
                     .appendEntries(AppendEntriesRequestProto.newBuilder()
                             .setServerRequest(RaftRpcRequestProto.newBuilder()
-                                    .setRequestorId(
-                                            Members.peerId(UUID.randomUUID()).toByteString())
-                                    .setReplyId(
-                                            Members.peerId(waiting.member.id()).toByteString())
+                                    .setRequestorId(RaftPeerConverter.peerId(UUID.randomUUID())
+                                            .toByteString())
+                                    .setReplyId(RaftPeerConverter.peerId(waiting.member.id())
+                                            .toByteString())
                                     .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(
                                             RaftGroupId.valueOf(waiting.shard.groupId())))
                                     .setCallId(1))
@@ -252,7 +252,7 @@ final class MembershipTest {
             await().atMost(TestCluster.PATIENCE)
                     .until(() -> waiting.raft.isOpen() && waiting.raft.membership() != before);
 
-            assertThat(waiting.raft.part()).isEqualTo(RaftMember.Part.JOINING);
+            assertThat(waiting.raft.part()).isEqualTo(RaftMember.Participation.JOINING);
             assertThat(waiting.raft.status().term()).isEqualTo(7);
             assertThat(waiting.halts).isEmpty();
         }
@@ -261,7 +261,7 @@ final class MembershipTest {
     private static RaftServerProtocol server(TestCluster.Node node) throws ReflectiveOperationException {
         var standing = RaftMember.class.getDeclaredField("standing");
         standing.setAccessible(true);
-        var running = ((Standing) standing.get(node.raft)).running().orElseThrow();
+        var running = ((MemberState) standing.get(node.raft)).running().orElseThrow();
         var division = RunningMember.class.getDeclaredField("division");
         division.setAccessible(true);
         return (RaftServerProtocol) division.get(running);
@@ -271,20 +271,20 @@ final class MembershipTest {
     void rejectsJoiningWithDirectoryOfInitialMember() throws Exception {
         try (var cluster = new TestCluster(directory, 2, TestCluster.settings())) {
             var member = cluster.nodes.get(0);
-            member.raft.open(RaftMember.Formation.FIRST_START);
+            member.raft.open(RaftMember.StartupMode.FIRST_START);
             member.raft.close();
-            assertThatThrownBy(() -> member.raft.open(RaftMember.Formation.JOINING))
+            assertThatThrownBy(() -> member.raft.open(RaftMember.StartupMode.JOINING))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("a new node must start with an empty directory");
 
-            member.raft.open(RaftMember.Formation.FIRST_START);
-            assertThat(member.raft.part()).isEqualTo(RaftMember.Part.MEMBER);
+            member.raft.open(RaftMember.StartupMode.FIRST_START);
+            assertThat(member.raft.part()).isEqualTo(RaftMember.Participation.MEMBER);
         }
     }
 
     @Test
     void rejectsStaleOrInvalidMembershipChange() throws Exception {
-        try (var cluster = new TestCluster(directory, 1, TestCluster.alone()).form()) {
+        try (var cluster = new TestCluster(directory, 1, TestCluster.singleNodeSettings()).form()) {
             var leader = cluster.leader();
             var now = leader.raft.membership().members();
             var stranger = new Member(UUID.randomUUID(), "n9", "127.0.0.1", 9);
@@ -300,14 +300,14 @@ final class MembershipTest {
 
     @Test
     void abandonsAdmissionOfUnresponsiveMember() throws Exception {
-        try (var cluster = new TestCluster(directory, 1, TestCluster.alone()).form()) {
+        try (var cluster = new TestCluster(directory, 1, TestCluster.singleNodeSettings()).form()) {
             var leader = cluster.leader();
             var silent = cluster.joining("n2", null);
             silent.raft.close();
 
-            assertThatThrownBy(() -> cluster.change(silent, null)).hasMessageContaining("does not respond");
+            assertThatThrownBy(() -> cluster.changeMembers(silent, null)).hasMessageContaining("does not respond");
 
-            var acks = new Acks();
+            var acks = new RecordedLogOutcomes();
             acks.appendAll(leader.leadership().orElseThrow().log(), 0, 10);
             leader.leadership().orElseThrow().log().barrier().get(30, TimeUnit.SECONDS);
             assertThat(leader.raft.membership().members()).containsExactly(leader.member);
@@ -316,13 +316,13 @@ final class MembershipTest {
 
     @Test
     void rejectsUnreadableConfigurationAtStartup() throws Exception {
-        try (var cluster = new TestCluster(directory, 1, TestCluster.alone()).form()) {
+        try (var cluster = new TestCluster(directory, 1, TestCluster.singleNodeSettings()).form()) {
             var node = cluster.leader();
             node.raft.close();
             Files.delete(node.log().resolve("raft-meta.conf.kept"));
             Files.write(node.log().resolve("raft-meta.conf"), new byte[] {1, 2, 3});
 
-            assertThatThrownBy(() -> node.raft.open(RaftMember.Formation.RESTART))
+            assertThatThrownBy(() -> node.raft.open(RaftMember.StartupMode.RESTART))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("raft-meta.conf");
         }

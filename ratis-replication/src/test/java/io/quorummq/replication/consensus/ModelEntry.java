@@ -128,7 +128,7 @@ final class ModelEntry {
                     .setLogData(ByteString.copyFromUtf8(payload())));
         } else {
             entry.setConfigurationEntry(RaftConfigurationProto.newBuilder()
-                    .addAllPeers(ProtoUtils.toRaftPeerProtos(Members.peers(members))));
+                    .addAllPeers(ProtoUtils.toRaftPeerProtos(RaftPeerConverter.peers(members))));
         }
         return entry.build();
     }

@@ -2,8 +2,8 @@
 package io.quorummq.replication.consensus;
 
 import io.quorummq.replication.identity.Member;
-import io.quorummq.replication.peer.Link;
-import io.quorummq.replication.peer.Links;
+import io.quorummq.replication.peer.LinkClient;
+import io.quorummq.replication.peer.LinkTransport;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.PeerPort;
 import java.io.IOException;
@@ -38,8 +38,8 @@ final class PeerRequests implements AutoCloseable {
 
     private final TestCluster.Node node;
     private final ManagedChannel channel;
-    private final Links links;
-    private final Queue<Link> idleLinks = new ConcurrentLinkedQueue<>();
+    private final LinkTransport links;
+    private final Queue<LinkClient> idleLinks = new ConcurrentLinkedQueue<>();
     private final AtomicLong calls = new AtomicLong();
 
     enum Transport {
@@ -66,8 +66,8 @@ final class PeerRequests implements AutoCloseable {
 
     PeerRequests(TestCluster.Node node) throws IOException {
         this.node = node;
-        channel = AsLeader.channelTo(node);
-        links = Links.of(new PeerPort(node.services, null).raftParameters(node.member.id()));
+        channel = FakeLeaderRequests.channelTo(node);
+        links = LinkTransport.of(new PeerPort(node.services, null).raftParameters(node.member.id()));
     }
 
     AppendEntriesReplyProto append(Transport transport, Append append) throws IOException {
@@ -134,7 +134,7 @@ final class PeerRequests implements AutoCloseable {
     }
 
     private RaftRpcRequestProto.Builder header(Member sender) {
-        return AsLeader.header(sender, node).setCallId(calls.incrementAndGet());
+        return FakeLeaderRequests.header(sender, node).setCallId(calls.incrementAndGet());
     }
 
     private AppendEntriesReplyProto overLink(AppendEntriesRequestProto request) throws IOException {
@@ -203,6 +203,6 @@ final class PeerRequests implements AutoCloseable {
     @Override
     public void close() {
         channel.shutdownNow();
-        idleLinks.forEach(Link::close);
+        idleLinks.forEach(LinkClient::close);
     }
 }

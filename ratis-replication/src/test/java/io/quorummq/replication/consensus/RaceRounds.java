@@ -4,7 +4,7 @@ package io.quorummq.replication.consensus;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.replication.consensus.MockPeers.Leader;
-import io.quorummq.replication.consensus.NodeAmongMocks.Observation;
+import io.quorummq.replication.consensus.MockedPeersFixture.Observation;
 import io.quorummq.replication.consensus.PeerRequests.Append;
 import io.quorummq.replication.consensus.PeerRequests.Transport;
 import io.quorummq.replication.identity.Member;
@@ -43,7 +43,7 @@ final class RaceRounds {
     private static final int HISTORY_LINES_KEPT = 40;
     private static final long ROUND_SECONDS_MAX = TestCluster.PATIENCE.toSeconds() - 5;
 
-    private final NodeAmongMocks node;
+    private final MockedPeersFixture node;
     private final MockPeers mocks;
     private final RaftSafetyChecker checker;
     private final SplittableRandom random;
@@ -67,7 +67,7 @@ final class RaceRounds {
      *
      * @param counts receives how often each kind of request had each outcome
      */
-    RaceRounds(NodeAmongMocks node, long seed, ExecutorService threads, Map<String, Long> counts) {
+    RaceRounds(MockedPeersFixture node, long seed, ExecutorService threads, Map<String, Long> counts) {
         this.node = node;
         this.threads = threads;
         this.counts = counts;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.replication.identity.MemberIdentity;
-import io.quorummq.replication.leadership.Acks;
 import io.quorummq.replication.leadership.BacklogFullException;
+import io.quorummq.replication.leadership.RecordedLogOutcomes;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -31,7 +31,7 @@ final class RaftMemberTest {
     @Test
     void allReplicasApplySameEntriesInSameOrder() throws Exception {
         try (var cluster = new TestCluster(directory, 3, TestCluster.settings()).form()) {
-            var acks = new Acks();
+            var acks = new RecordedLogOutcomes();
             var log = cluster.leader().leadership().orElseThrow().log();
 
             acks.append(log, 0, 5_000);
@@ -49,7 +49,7 @@ final class RaftMemberTest {
     @Test
     void acknowledgedEntriesSurviveLeaderFailure() throws Exception {
         try (var cluster = new TestCluster(directory, 3, TestCluster.settings()).form()) {
-            var acks = new Acks();
+            var acks = new RecordedLogOutcomes();
             var first = cluster.leader();
             var log = first.leadership().orElseThrow().log();
             var writer = new Thread(() -> {
@@ -76,7 +76,7 @@ final class RaftMemberTest {
     @Test
     void restartedFollowerCatchesUpFromLog() throws Exception {
         try (var cluster = new TestCluster(directory, 3, TestCluster.settings()).form()) {
-            var acks = new Acks();
+            var acks = new RecordedLogOutcomes();
             var leader = cluster.leader();
             var away = cluster.othersThan(leader).get(0);
             var log = leader.leadership().orElseThrow().log();
@@ -86,7 +86,7 @@ final class RaftMemberTest {
             away.raft.close();
             acks.append(log, 10, 990);
             log.barrier().get(30, TimeUnit.SECONDS);
-            away.raft.open(RaftMember.Formation.RESTART);
+            away.raft.open(RaftMember.StartupMode.RESTART);
 
             await().atMost(TestCluster.PATIENCE)
                     .untilAsserted(() -> assertThat(away.state.numbers()).isEqualTo(acks.committed));
@@ -97,7 +97,7 @@ final class RaftMemberTest {
     @Test
     void fullRestartRecoversFromCheckpointAndLog() throws Exception {
         try (var cluster = new TestCluster(directory, 3, TestCluster.settings()).form()) {
-            var acks = new Acks();
+            var acks = new RecordedLogOutcomes();
             var log = cluster.leader().leadership().orElseThrow().log();
             acks.append(log, 0, 500);
             log.barrier().get(30, TimeUnit.SECONDS);
@@ -112,7 +112,7 @@ final class RaftMemberTest {
 
             cluster.closeAll();
             for (var node : cluster.nodes) {
-                node.raft.open(RaftMember.Formation.RESTART);
+                node.raft.open(RaftMember.StartupMode.RESTART);
             }
             var again = cluster.leader();
 
@@ -124,8 +124,8 @@ final class RaftMemberTest {
 
     @Test
     void checkpointPurgesLogAndRestartNeedsOnlyRemainder() throws Exception {
-        try (var cluster = new TestCluster(directory, 1, TestCluster.alone()).form()) {
-            var acks = new Acks();
+        try (var cluster = new TestCluster(directory, 1, TestCluster.singleNodeSettings()).form()) {
+            var acks = new RecordedLogOutcomes();
             var node = cluster.leader();
             var log = node.leadership().orElseThrow().log();
             for (var i = 0; i < 40; i++) {
@@ -139,17 +139,17 @@ final class RaftMemberTest {
 
             await().atMost(TestCluster.PATIENCE).until(() -> segments(node.log()) <= 2);
             node.raft.close();
-            node.raft.open(RaftMember.Formation.RESTART);
+            node.raft.open(RaftMember.StartupMode.RESTART);
             assertThat(cluster.leader().state.numbers()).hasSize(40_000);
         }
     }
 
     @Test
     void nodeWithoutVoteFileDoesNotStartUnderOldIdentity() throws Exception {
-        try (var cluster = new TestCluster(directory, 1, TestCluster.alone())) {
+        try (var cluster = new TestCluster(directory, 1, TestCluster.singleNodeSettings())) {
             var node = cluster.nodes.get(0);
 
-            assertThatThrownBy(() -> node.raft.open(RaftMember.Formation.of(MemberIdentity.State.MEMBER)))
+            assertThatThrownBy(() -> node.raft.open(RaftMember.StartupMode.of(MemberIdentity.State.MEMBER)))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("must not vote under its old identity")
                     .hasMessageContaining("quorummq cluster replace n1");
@@ -159,11 +159,12 @@ final class RaftMemberTest {
 
     @ParameterizedTest
     @CsvSource({"NEW, MEMBER", "JOINING, JOINING"})
-    void nodeThatNeverVotedStartsWithEmptyDirectory(MemberIdentity.State state, RaftMember.Part part) throws Exception {
-        try (var cluster = new TestCluster(directory, 1, TestCluster.alone())) {
+    void nodeThatNeverVotedStartsWithEmptyDirectory(MemberIdentity.State state, RaftMember.Participation part)
+            throws Exception {
+        try (var cluster = new TestCluster(directory, 1, TestCluster.singleNodeSettings())) {
             var node = cluster.nodes.get(0);
 
-            node.raft.open(RaftMember.Formation.of(state));
+            node.raft.open(RaftMember.StartupMode.of(state));
 
             assertThat(node.raft.part()).isEqualTo(part);
         }
@@ -171,12 +172,12 @@ final class RaftMemberTest {
 
     @Test
     void rejectsDirectoryOfAnotherCluster() throws Exception {
-        try (var cluster = new TestCluster(directory, 1, TestCluster.alone())) {
+        try (var cluster = new TestCluster(directory, 1, TestCluster.singleNodeSettings())) {
             var node = cluster.nodes.get(0);
             Files.createDirectories(
                     node.shard.raftDirectory(node.data).resolve("3d4c0f3e-0000-4000-8000-000000000000"));
 
-            assertThatThrownBy(() -> node.raft.open(RaftMember.Formation.FIRST_START))
+            assertThatThrownBy(() -> node.raft.open(RaftMember.StartupMode.FIRST_START))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("belongs to another cluster");
         }
@@ -184,12 +185,12 @@ final class RaftMemberTest {
 
     @Test
     void reportsPortInUseWithoutHalting() throws Exception {
-        try (var cluster = new TestCluster(directory, 1, TestCluster.alone());
+        try (var cluster = new TestCluster(directory, 1, TestCluster.singleNodeSettings());
                 var taken = new ServerSocket()) {
             var node = cluster.nodes.get(0);
             taken.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), node.member.port()));
 
-            assertThatThrownBy(() -> node.raft.open(RaftMember.Formation.FIRST_START))
+            assertThatThrownBy(() -> node.raft.open(RaftMember.StartupMode.FIRST_START))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("127.0.0.1:" + node.member.port());
             assertThat(node.halts).isEmpty();
@@ -198,15 +199,17 @@ final class RaftMemberTest {
 
     @Test
     void applyFailureHaltsProcess() throws Exception {
-        try (var cluster = new TestCluster(directory, 1, TestCluster.alone()).form()) {
+        try (var cluster = new TestCluster(directory, 1, TestCluster.singleNodeSettings()).form()) {
             var node = cluster.leader();
             node.state.fail();
 
-            var acks = new Acks();
+            var acks = new RecordedLogOutcomes();
             acks.append(node.leadership().orElseThrow().log(), 1, 1);
 
             await().atMost(TestCluster.PATIENCE).until(() -> !node.halts.isEmpty());
-            assertThat(node.halts.get(0)).startsWith(Halt.APPLY_FAILED + " ").contains("could not be applied");
+            assertThat(node.halts.get(0))
+                    .startsWith(HaltHandler.APPLY_FAILED + " ")
+                    .contains("could not be applied");
             await().atMost(TestCluster.PATIENCE)
                     .untilAsserted(() -> assertThat(acks.failed).containsExactly(1L));
             assertThat(acks.committed).isEmpty();

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.replication.leadership.Acks;
-import io.quorummq.replication.peer.Authority;
+import io.quorummq.replication.leadership.RecordedLogOutcomes;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.NotSentException;
 import io.quorummq.replication.peer.PeerPort;
 import io.quorummq.replication.peer.PeerService;
+import io.quorummq.replication.peer.PeerTestCertificateAuthority;
 import io.quorummq.replication.peer.TlsFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -43,10 +43,10 @@ final class RaftPortTest {
 
     @Test
     void nodesWithSameCaReplicateAndCallEachOtherOnOnePort() throws Exception {
-        var authority = new Authority();
+        var authority = new PeerTestCertificateAuthority();
         try (var cluster = cluster(node -> files(authority, "n" + node))) {
             cluster.nodes.forEach(node -> node.services.add(new Echo("echo")));
-            var acks = new Acks();
+            var acks = new RecordedLogOutcomes();
             var log = cluster.form().leader().leadership().orElseThrow().log();
 
             acks.append(log, 0, 100);
@@ -68,10 +68,10 @@ final class RaftPortTest {
 
     @Test
     void nodeWithDifferentCaIsExcluded() throws Exception {
-        var authority = new Authority();
-        var other = new Authority();
+        var authority = new PeerTestCertificateAuthority();
+        var other = new PeerTestCertificateAuthority();
         try (var cluster = cluster(node -> files(node == 2 ? other : authority, "n" + node))) {
-            var acks = new Acks();
+            var acks = new RecordedLogOutcomes();
             var stranger = cluster.nodes.get(2);
             cluster.form();
             var leader = cluster.leader();
@@ -99,7 +99,7 @@ final class RaftPortTest {
                                 .get())
                         .containsExactly(1);
                 standalone.close();
-                node.raft.open(round == 0 ? RaftMember.Formation.FIRST_START : RaftMember.Formation.RESTART);
+                node.raft.open(round == 0 ? RaftMember.StartupMode.FIRST_START : RaftMember.StartupMode.RESTART);
                 assertThat(caller.call(address(node), "echo", new byte[] {2}, LIMIT)
                                 .get())
                         .containsExactly(2);
@@ -112,7 +112,7 @@ final class RaftPortTest {
         return new TestCluster(directory, 3, TestCluster.settings(), Map.of(), node -> null, tls);
     }
 
-    private TlsFiles files(Authority authority, String node) {
+    private TlsFiles files(PeerTestCertificateAuthority authority, String node) {
         try {
             return authority.filesIn(directory.resolve("tls-" + node));
         } catch (IOException e) {

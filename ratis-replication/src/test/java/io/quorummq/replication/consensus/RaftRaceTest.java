@@ -95,7 +95,7 @@ final class RaftRaceTest {
     /** An append that ends a candidacy waits for the election thread, which makes the gap between its check and its write long. */
     @Test
     void voteDoesNotOvertakeAcceptedAppend() throws Exception {
-        try (var node = new NodeAmongMocks(directory, TestCluster.settings(), seed)) {
+        try (var node = new MockedPeersFixture(directory, TestCluster.settings(), seed)) {
             var mocks = node.mocks();
             // Open both connections in advance, so that the requests below arrive before the election times out.
             node.endRound();
@@ -119,7 +119,7 @@ final class RaftRaceTest {
     private Void race(long nodeSeed, int rounds) throws Exception {
         var settings = TestCluster.settings()
                 .withElectionTimeouts(RaceRounds.ELECTION_TIMEOUT, RaceRounds.ELECTION_TIMEOUT.multipliedBy(2));
-        try (var node = new NodeAmongMocks(directory.resolve(Long.toString(nodeSeed)), settings, nodeSeed)) {
+        try (var node = new MockedPeersFixture(directory.resolve(Long.toString(nodeSeed)), settings, nodeSeed)) {
             new RaceRounds(node, nodeSeed, senders, counts).play(rounds);
         } catch (AssertionError e) {
             throw new AssertionError("seed " + nodeSeed + ": " + e.getMessage(), e);

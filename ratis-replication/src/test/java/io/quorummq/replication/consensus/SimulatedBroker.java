@@ -23,7 +23,7 @@ final class SimulatedBroker implements LeadershipHandler {
     private static final int FILES_MAX = 8;
     private static final int FILE_BYTES_MAX = 300;
 
-    private final ConsensusWorld world;
+    private final ConsensusSimulation world;
     private final SimulatedReplica replica;
     private final RandomGenerator random;
     private @Nullable Leadership leadership;
@@ -32,7 +32,7 @@ final class SimulatedBroker implements LeadershipHandler {
     private long heard;
     private int names;
 
-    SimulatedBroker(ConsensusWorld world, SimulatedReplica replica, RandomGenerator random) {
+    SimulatedBroker(ConsensusSimulation world, SimulatedReplica replica, RandomGenerator random) {
         this.world = world;
         this.replica = replica;
         this.random = random;
@@ -45,17 +45,17 @@ final class SimulatedBroker implements LeadershipHandler {
 
     @Override
     public void becomeLeader(Leadership begun) {
-        world.promises().begun(begun.term());
+        world.promises().leadershipStarted(begun.term());
         world.promises().require(!replica.store().redoing(), () -> "term " + begun.term() + " begins during a redo");
         leadership = begun;
         files = new LeaderFiles(begun, replica.store());
         appended = 0;
         heard = 0;
-        world.promises().checkBeginning(begun.term(), replica.store());
+        world.promises().checkTermStart(begun.term(), replica.store());
     }
 
     @Override
-    public void handOver(Leadership given) {
+    public void prepareToStepDown(Leadership given) {
         files = null;
     }
 

@@ -19,7 +19,7 @@ final class SimulatedRaft {
     private final RandomGenerator random;
     private final Events events;
     private final List<Member> members = new ArrayList<>();
-    private final List<Logged> committed = new ArrayList<>();
+    private final List<SimulatedEntry> committed = new ArrayList<>();
 
     /** Receives the events that the members' processes need to know about. */
     interface Events {
@@ -27,15 +27,15 @@ final class SimulatedRaft {
         void lost(int member);
 
         /** Called when an entry is committed for the first time. */
-        void committed(long index, Logged entry);
+        void committed(long index, SimulatedEntry entry);
     }
 
     /** A log entry. An entry without bytes is the one that starts a term. */
-    record Logged(long term, @Nullable ByteBuffer bytes) {}
+    record SimulatedEntry(long term, @Nullable ByteBuffer bytes) {}
 
     /** The persistent and in-memory Raft state of one member. */
     static final class Member {
-        private final List<Logged> entries = new ArrayList<>();
+        private final List<SimulatedEntry> entries = new ArrayList<>();
         private long first;
         private long termBefore;
         private long flushed = -1;
@@ -71,7 +71,7 @@ final class SimulatedRaft {
             return neededFrom;
         }
 
-        Logged at(long index) {
+        SimulatedEntry at(long index) {
             return entries.get((int) (index - first));
         }
 
@@ -107,17 +107,17 @@ final class SimulatedRaft {
         return members.get(number);
     }
 
-    List<Logged> committed() {
+    List<SimulatedEntry> committed() {
         return committed;
     }
 
     @Override
     public String toString() {
         return members.stream()
-                .map(member ->
-                        "[" + member.first + " to " + member.last() + ", flushed " + member.flushed + ", committed "
-                                + member.commit + ", term " + member.term + (member.leads ? ", leads" : "") + ", terms "
-                                + member.entries.stream().map(Logged::term).toList() + "]")
+                .map(member -> "[" + member.first + " to " + member.last() + ", flushed " + member.flushed
+                        + ", committed "
+                        + member.commit + ", term " + member.term + (member.leads ? ", leads" : "") + ", terms "
+                        + member.entries.stream().map(SimulatedEntry::term).toList() + "]")
                 .toList()
                 .toString();
     }
@@ -147,7 +147,7 @@ final class SimulatedRaft {
         voters.forEach(voter -> enter(voter, term));
         candidate.term = term;
         candidate.leads = true;
-        candidate.entries.add(new Logged(term, null));
+        candidate.entries.add(new SimulatedEntry(term, null));
         return true;
     }
 
@@ -157,7 +157,7 @@ final class SimulatedRaft {
         if (!member.leads) {
             throw new IllegalStateException("member " + leader + " does not lead");
         }
-        member.entries.add(new Logged(member.term, bytes));
+        member.entries.add(new SimulatedEntry(member.term, bytes));
         return member.last();
     }
 
@@ -250,7 +250,7 @@ final class SimulatedRaft {
         return having > members.size() / 2;
     }
 
-    private void commit(long index, Logged entry) {
+    private void commit(long index, SimulatedEntry entry) {
         if (index < committed.size()) {
             if (committed.get((int) index).term() != entry.term()) {
                 throw new AssertionError("entry " + index + " was committed twice, differently");

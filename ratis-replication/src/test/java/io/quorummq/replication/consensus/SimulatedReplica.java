@@ -1,16 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.consensus;
 
-import io.quorummq.replication.leadership.Ballot;
 import io.quorummq.replication.leadership.LeaderRole;
+import io.quorummq.replication.leadership.LeadershipControl;
 import io.quorummq.replication.leadership.LogSink;
 import io.quorummq.replication.leadership.LogWriter;
-import io.quorummq.replication.leadership.WritingLimits;
+import io.quorummq.replication.leadership.LogWriterLimits;
 import io.quorummq.replication.state.ReplicatedState.Outcome;
 import io.quorummq.replication.state.StoreState;
 import io.quorummq.replication.store.SimulatedDisk;
 import io.quorummq.replication.store.Store;
-import io.quorummq.replication.store.StoreFailure;
+import io.quorummq.replication.store.StoreFailureException;
 import io.quorummq.replication.store.StoreSettings;
 import io.quorummq.replication.time.ClusterClock;
 import java.io.IOException;
@@ -41,28 +41,28 @@ import org.jspecify.annotations.Nullable;
  * One process of a simulated cluster. It wires the production state machine, files, leader role and log writer as a
  * node does, on top of a simulated disk and a simulated Raft group. The test takes the place of every thread.
  */
-final class SimulatedReplica implements LogSink, Ballot {
+final class SimulatedReplica implements LogSink, LeadershipControl {
     static final StoreSettings SETTINGS = new StoreSettings(64, 3);
-    static final WritingLimits LIMITS = new WritingLimits(1400, 120, 3, 2000, 0, 2_000_000_000L);
+    static final LogWriterLimits LIMITS = new LogWriterLimits(1400, 120, 3, 2000, 0, 2_000_000_000L);
 
     final int number;
-    private final ConsensusWorld world;
+    private final ConsensusSimulation world;
     private final SimulatedRaft raft;
     private final RandomGenerator random;
     private final SimulatedBroker broker;
     SimulatedDisk disk = new SimulatedDisk();
-    private @Nullable Life process;
-    private final SimulatedInstallation installation;
+    private @Nullable ProcessState process;
+    private final SimulatedSnapshotTransfer installation;
     private boolean beside;
 
     /** The in-memory state that is lost when the process dies. */
-    private final class Life extends SilentEvents {
-        final List<QueuedTasks> threads = new ArrayList<>();
-        final QueuedTasks callbacks = thread();
-        final QueuedTasks events = thread();
+    private final class ProcessState extends NoopGroupEventListener {
+        final List<ManualExecutorService> threads = new ArrayList<>();
+        final ManualExecutorService callbacks = thread();
+        final ManualExecutorService events = thread();
         final List<LogWriter> writers = new ArrayList<>();
         final Map<Long, CompletableFuture<Outcome>> pending = new HashMap<>();
-        final ArrayDeque<Late> late = new ArrayDeque<>();
+        final ArrayDeque<DelayedEntry> late = new ArrayDeque<>();
         final StoreState state = new StoreState(disk, SETTINGS, this::thread);
         final ClusterClock clock = new ClusterClock(InstantSource.fixed(world.wall()), world::nanos);
         final LogRecovery recovery;
@@ -74,7 +74,7 @@ final class SimulatedReplica implements LogSink, Ballot {
 
         boolean opened;
 
-        Life(LogTail.Extent log) {
+        ProcessState(RaftLogValidator.Extent log) {
             recovery = new LogRecovery("0", state, log, () -> member().last());
             machine = new FileStateMachine(
                     "0",
@@ -82,12 +82,13 @@ final class SimulatedReplica implements LogSink, Ballot {
                     clock,
                     (code, reason, cause) -> {
                         halted = halted == null ? reason : halted;
-                        throw new Halted(reason, cause);
+                        throw new HaltedError(reason, cause);
                     },
                     recovery,
                     ClientId.randomId(),
                     this);
-            var around = new LogWriter.Surroundings("0", SimulatedReplica.this, clock::millis, world::nanos, callbacks);
+            var around =
+                    new LogWriter.WriterEnvironment("0", SimulatedReplica.this, clock::millis, world::nanos, callbacks);
             leaderRole = new LeaderRole(
                     "0",
                     new UUID(0, number),
@@ -95,26 +96,26 @@ final class SimulatedReplica implements LogSink, Ballot {
                     broker,
                     (term, onFenced) -> {
                         clock.lead();
-                        var writer = new LogWriter(term, LIMITS, around, onFenced, NotStarted::new);
+                        var writer = new LogWriter(term, LIMITS, around, onFenced, InertThread::new);
                         writers.add(writer);
                         return writer;
                     },
                     events);
         }
 
-        private QueuedTasks thread() {
-            var thread = new QueuedTasks();
+        private ManualExecutorService thread() {
+            var thread = new ManualExecutorService();
             threads.add(thread);
             return thread;
         }
 
         @Override
-        public void ready(long term) {
+        public void leaderReady(long term) {
             leaderRole.onReady(term);
         }
 
         @Override
-        public void lost() {
+        public void leadershipLost() {
             leaderRole.onLost(member().term());
             clock.follow();
             pending.values().forEach(reply -> reply.completeExceptionally(new IOException("not the leader")));
@@ -123,20 +124,20 @@ final class SimulatedReplica implements LogSink, Ballot {
     }
 
     /** An entry whose arrival in the log is delayed. */
-    private record Late(ByteBuffer entry, CompletableFuture<Outcome> reply) {}
+    private record DelayedEntry(ByteBuffer entry, CompletableFuture<Outcome> reply) {}
 
     /** Thrown to simulate that the process has halted itself. */
-    static final class Halted extends Error {
+    static final class HaltedError extends Error {
         private static final long serialVersionUID = 1L;
 
-        Halted(String reason, @Nullable Throwable cause) {
+        HaltedError(String reason, @Nullable Throwable cause) {
             super(reason, cause);
         }
     }
 
     /** A thread that never runs. */
-    private static final class NotStarted extends Thread {
-        NotStarted(Runnable never) {
+    private static final class InertThread extends Thread {
+        InertThread(Runnable never) {
             super(never);
         }
 
@@ -146,13 +147,13 @@ final class SimulatedReplica implements LogSink, Ballot {
         }
     }
 
-    SimulatedReplica(int number, ConsensusWorld world, SimulatedRaft raft, RandomGenerator random) {
+    SimulatedReplica(int number, ConsensusSimulation world, SimulatedRaft raft, RandomGenerator random) {
         this.number = number;
         this.world = world;
         this.raft = raft;
         this.random = random;
         broker = new SimulatedBroker(world, this, random);
-        installation = new SimulatedInstallation(world, this, random);
+        installation = new SimulatedSnapshotTransfer(world, this, random);
     }
 
     private SimulatedRaft.Member member() {
@@ -193,10 +194,11 @@ final class SimulatedReplica implements LogSink, Ballot {
     /** Starts the process, recovering first the files and then the log. */
     void start() throws IOException {
         var log = member().last() < member().first()
-                ? LogTail.Extent.EMPTY
-                : new LogTail.Extent(member().first(), member().last(), OptionalLong.empty(), member().terms());
+                ? RaftLogValidator.Extent.EMPTY
+                : new RaftLogValidator.Extent(
+                        member().first(), member().last(), OptionalLong.empty(), member().terms());
         broker.processBegins();
-        var begun = new Life(log);
+        var begun = new ProcessState(log);
         process = begun;
         begun.machine.load();
         var applied = begun.machine.getLastAppliedTermIndex();
@@ -204,13 +206,13 @@ final class SimulatedReplica implements LogSink, Ballot {
             throw new AssertionError(
                     "replica " + number + " starts at entry " + applied + ", its log at " + member().first());
         }
-        raft.start(number, applied.getIndex(), applied.getTerm(), begun.recovery.logIsOver());
+        raft.start(number, applied.getIndex(), applied.getTerm(), begun.recovery.isLogObsolete());
         begun.opened = true;
-        disk.onSync(path -> meanwhile());
+        disk.onSync(path -> applyDuringDiskWait());
     }
 
     /** Randomly applies an entry while a simulated background thread is waiting for the disk. */
-    private void meanwhile() {
+    private void applyDuringDiskWait() {
         if (beside && process != null && random.nextInt(3) == 0) {
             beside = false;
             try {
@@ -236,7 +238,7 @@ final class SimulatedReplica implements LogSink, Ballot {
         process = null;
         raft.crash(number, powerCut);
         if (dying != null) {
-            dying.threads.forEach(QueuedTasks::drop);
+            dying.threads.forEach(ManualExecutorService::drop);
         }
         installation.forget();
         disk.startAgain();
@@ -257,12 +259,12 @@ final class SimulatedReplica implements LogSink, Ballot {
         process = null;
         try {
             start();
-        } catch (StoreFailure e) {
-            throw new Halted("its part in the group could not be opened again", e);
+        } catch (StoreFailureException e) {
+            throw new HaltedError("its part in the group could not be opened again", e);
         }
     }
 
-    private Life running() {
+    private ProcessState running() {
         if (process == null) {
             throw new IllegalStateException("replica " + number + " is down");
         }
@@ -304,7 +306,7 @@ final class SimulatedReplica implements LogSink, Ballot {
                     .verification(index)
                     .thenAccept(hash -> world.promises().hashed(number, index, hash.sha256()));
         }
-        answer(index, reply);
+        completeReply(index, reply);
         return true;
     }
 
@@ -314,7 +316,7 @@ final class SimulatedReplica implements LogSink, Ballot {
         }
     }
 
-    private void answer(long index, Message reply) {
+    private void completeReply(long index, Message reply) {
         var waiting = running().pending.remove(index);
         if (waiting != null) {
             waiting.complete(reply.equals(FileStateMachine.APPLIED) ? Outcome.APPLIED : Outcome.DROPPED);
@@ -334,14 +336,14 @@ final class SimulatedReplica implements LogSink, Ballot {
             return CompletableFuture.failedFuture(new IOException("refused"));
         }
         if (dice < 15) {
-            running().late.add(new Late(entry, reply));
+            running().late.add(new DelayedEntry(entry, reply));
         } else if (dice == 15) {
-            running().late.add(new Late(entry, new CompletableFuture<>()));
+            running().late.add(new DelayedEntry(entry, new CompletableFuture<>()));
             return CompletableFuture.failedFuture(new IOException("no answer"));
         } else {
             running().pending.put(raft.append(number, entry), reply);
             if (dice == 16) {
-                running().late.add(new Late(entry, new CompletableFuture<>()));
+                running().late.add(new DelayedEntry(entry, new CompletableFuture<>()));
             }
         }
         return reply;
@@ -399,7 +401,7 @@ final class SimulatedReplica implements LogSink, Ballot {
     }
 
     void beginCheckpoint() throws IOException {
-        if (running().machine.checkpoints().want()) {
+        if (running().machine.checkpoints().request()) {
             running().machine.takeSnapshot();
         }
     }
@@ -430,7 +432,7 @@ final class SimulatedReplica implements LogSink, Ballot {
         boolean complete;
         beside = true;
         try {
-            complete = installation.goOn(source, member().neededFrom());
+            complete = installation.advance(source, member().neededFrom());
         } finally {
             beside = false;
         }
@@ -442,7 +444,7 @@ final class SimulatedReplica implements LogSink, Ballot {
 
     @Override
     public CompletableFuture<Void> stepDown(long term) {
-        if (leads(term)) {
+        if (isLeaderInTerm(term)) {
             raft.stepDown(number);
         }
         return CompletableFuture.completedFuture(null);
@@ -459,11 +461,11 @@ final class SimulatedReplica implements LogSink, Ballot {
     public Optional<UUID> successor() {
         return random.nextBoolean()
                 ? Optional.empty()
-                : Optional.of(new UUID(0, (number + 1 + random.nextInt(2)) % ConsensusWorld.SIZE));
+                : Optional.of(new UUID(0, (number + 1 + random.nextInt(2)) % ConsensusSimulation.SIZE));
     }
 
     @Override
-    public boolean leads(long term) {
+    public boolean isLeaderInTerm(long term) {
         return member().leads() && member().term() == term;
     }
 }

@@ -4,10 +4,10 @@ package io.quorummq.replication.consensus;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.replication.leadership.Acks;
 import io.quorummq.replication.leadership.BacklogFullException;
 import io.quorummq.replication.leadership.FencedException;
 import io.quorummq.replication.leadership.LogWriter;
+import io.quorummq.replication.leadership.RecordedLogOutcomes;
 import io.quorummq.replication.state.StoreState;
 import io.quorummq.replication.store.FileId;
 import io.quorummq.replication.store.FileName;
@@ -47,7 +47,7 @@ final class StoreOnRaftTest {
                 directory, 3, TestCluster.settings(), Map.of(), node -> states.computeIfAbsent(node, this::state))) {
             cluster.form();
             var log = cluster.leader().leadership().orElseThrow().log();
-            var acks = new Acks();
+            var acks = new RecordedLogOutcomes();
             log.append(new FileOperation.Create(FileId.FIRST, NAME), acks.of(0));
             log.append(new FileOperation.Fill(FileId.FIRST, 1 << 20), acks.of(0));
             writeRandomly(log, random, acks, 200);
@@ -61,7 +61,7 @@ final class StoreOnRaftTest {
 
             cluster.closeAll();
             for (var node : cluster.nodes) {
-                node.raft.open(RaftMember.Formation.RESTART);
+                node.raft.open(RaftMember.StartupMode.RESTART);
             }
             var again = cluster.leader().leadership().orElseThrow().log();
             writeRandomly(again, random, acks, 10);
@@ -79,7 +79,7 @@ final class StoreOnRaftTest {
         }
     }
 
-    private static void writeRandomly(LogWriter log, Random random, Acks acks, int writes)
+    private static void writeRandomly(LogWriter log, Random random, RecordedLogOutcomes acks, int writes)
             throws FencedException, BacklogFullException {
         for (var i = 0; i < writes; i++) {
             var bytes = new byte[1 + random.nextInt(4_000)];

@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 import io.quorummq.replication.FreePort;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.leadership.Leadership;
-import io.quorummq.replication.leadership.RecordingHandler;
-import io.quorummq.replication.peer.PeerCalls;
+import io.quorummq.replication.leadership.RecordingLeadershipHandler;
+import io.quorummq.replication.peer.GrpcPeerClient;
 import io.quorummq.replication.peer.PeerPort;
-import io.quorummq.replication.peer.PeerServices;
+import io.quorummq.replication.peer.PeerServiceRegistry;
 import io.quorummq.replication.peer.TlsFiles;
 import io.quorummq.replication.state.MemoryState;
 import io.quorummq.replication.state.ReplicatedState;
@@ -70,12 +70,12 @@ public final class TestCluster implements AutoCloseable {
     public static final class Node {
         public final Member member;
         public final MemoryState state = new MemoryState();
-        public final RecordingHandler handler;
+        public final RecordingLeadershipHandler handler;
         public final List<String> halts = new CopyOnWriteArrayList<>();
         public final Path data;
         public final ShardId shard;
-        public final PeerServices services;
-        public final PeerCalls calls;
+        public final PeerServiceRegistry services;
+        public final GrpcPeerClient calls;
         public final ClusterClock clock;
         public final RaftMember raft;
         /** How far the node's wall clock is ahead of this machine's. */
@@ -87,17 +87,17 @@ public final class TestCluster implements AutoCloseable {
                 List<Member> members,
                 Path data,
                 RaftSettings settings,
-                RecordingHandler handler,
+                RecordingLeadershipHandler handler,
                 @Nullable ReplicatedState other,
                 @Nullable TlsFiles tls) {
             this.member = member;
             this.data = data;
             this.shard = shard;
             this.handler = handler;
-            services = new PeerServices(shard.groupId(), ForkJoinPool.commonPool());
-            calls = new PeerCalls(shard.groupId(), tls, ForkJoinPool.commonPool());
+            services = new PeerServiceRegistry(shard.groupId(), ForkJoinPool.commonPool());
+            calls = new GrpcPeerClient(shard.groupId(), tls, ForkJoinPool.commonPool());
             clock = new ClusterClock(() -> InstantSource.system().instant().plus(wallAhead), System::nanoTime);
-            var node = new LocalNode(
+            var node = new LocalNodeContext(
                     member,
                     data,
                     settings,
@@ -126,7 +126,8 @@ public final class TestCluster implements AutoCloseable {
         this(directory, size, settings, Map.of());
     }
 
-    public TestCluster(Path directory, int size, RaftSettings settings, Map<Integer, RecordingHandler> holders)
+    public TestCluster(
+            Path directory, int size, RaftSettings settings, Map<Integer, RecordingLeadershipHandler> holders)
             throws IOException {
         this(directory, size, settings, holders, node -> null);
     }
@@ -140,7 +141,7 @@ public final class TestCluster implements AutoCloseable {
             Path directory,
             int size,
             RaftSettings settings,
-            Map<Integer, RecordingHandler> holders,
+            Map<Integer, RecordingLeadershipHandler> holders,
             IntFunction<@Nullable ReplicatedState> states)
             throws IOException {
         this(directory, size, settings, holders, states, node -> null);
@@ -155,7 +156,7 @@ public final class TestCluster implements AutoCloseable {
             Path directory,
             int size,
             RaftSettings settings,
-            Map<Integer, RecordingHandler> holders,
+            Map<Integer, RecordingLeadershipHandler> holders,
             IntFunction<@Nullable ReplicatedState> states,
             IntFunction<@Nullable TlsFiles> tls)
             throws IOException {
@@ -172,7 +173,7 @@ public final class TestCluster implements AutoCloseable {
                     members,
                     directory.resolve(member.label()),
                     settings,
-                    holders.getOrDefault(nodes.size(), new RecordingHandler()),
+                    holders.getOrDefault(nodes.size(), new RecordingLeadershipHandler()),
                     states.apply(nodes.size()),
                     tls.apply(nodes.size())));
         }
@@ -186,13 +187,13 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /** Returns settings with short timeouts, for a single node that no other node can depose. */
-    public static RaftSettings alone() {
+    public static RaftSettings singleNodeSettings() {
         return settings().withElectionTimeouts(Duration.ofMillis(50), Duration.ofMillis(100));
     }
 
     public TestCluster form() throws IOException {
         for (var node : nodes) {
-            node.raft.open(RaftMember.Formation.FIRST_START);
+            node.raft.open(RaftMember.StartupMode.FIRST_START);
         }
         return this;
     }
@@ -206,11 +207,11 @@ public final class TestCluster implements AutoCloseable {
                 List.of(),
                 directory.resolve(member.id().toString()),
                 settings,
-                new RecordingHandler(),
+                new RecordingLeadershipHandler(),
                 state,
                 null);
         nodes.add(node);
-        node.raft.open(RaftMember.Formation.JOINING);
+        node.raft.open(RaftMember.StartupMode.JOINING);
         return node;
     }
 
@@ -221,14 +222,15 @@ public final class TestCluster implements AutoCloseable {
     public Node restarted(Node old, Duration wallAhead) throws IOException {
         old.raft.close();
         old.calls.close();
-        var node = new Node(shard, old.member, List.of(), old.data, settings, new RecordingHandler(), null, null);
+        var node = new Node(
+                shard, old.member, List.of(), old.data, settings, new RecordingLeadershipHandler(), null, null);
         node.wallAhead = wallAhead;
         nodes.set(nodes.indexOf(old), node);
         return node;
     }
 
     /** Makes the leader add one member and remove one. Either may be null. */
-    public void change(@Nullable Node comes, @Nullable Node goes) throws Exception {
+    public void changeMembers(@Nullable Node comes, @Nullable Node goes) throws Exception {
         var membership = leader().raft.membership();
         var now = membership.members();
         var next = new ArrayList<>(now);

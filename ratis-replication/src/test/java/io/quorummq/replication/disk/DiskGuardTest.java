@@ -14,9 +14,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 
 final class DiskGuardTest {
-    private static final DiskGuard.Levels LEVELS = new DiskGuard.Levels(800, 200, 100);
+    private static final DiskGuard.DiskThresholds LEVELS = new DiskGuard.DiskThresholds(800, 200, 100);
 
-    private final Disk disk = new Disk();
+    private final FakeFreeSpaceDisk disk = new FakeFreeSpaceDisk();
     private final DiskGuard guard = new DiskGuard(disk::free, LEVELS, disk, disk);
 
     @Test
@@ -126,7 +126,8 @@ final class DiskGuardTest {
 
     @Test
     void rejectsInvalidThresholds() {
-        assertThatThrownBy(() -> new DiskGuard.Levels(100, 100, 0)).hasMessageContaining("low must be above critical");
+        assertThatThrownBy(() -> new DiskGuard.DiskThresholds(100, 100, 0))
+                .hasMessageContaining("low must be above critical");
     }
 
     @Test
@@ -134,16 +135,16 @@ final class DiskGuardTest {
         var file = directory.resolve("reserve");
         var reserve = new ReserveFile(file, (1 << 20) + 17);
 
-        reserve.take();
-        reserve.take();
+        reserve.allocate();
+        reserve.allocate();
         assertThat(file).hasSize((1 << 20) + 17);
 
-        reserve.giveUp();
+        reserve.release();
         assertThat(file).doesNotExist();
     }
 
     /** A fake disk whose free space the test controls. The reserve counts as used space. */
-    private static final class Disk implements DiskGuard.Reserve, DiskGuard.Actions {
+    private static final class FakeFreeSpaceDisk implements DiskGuard.Reserve, DiskGuard.Actions {
         final List<String> events = new ArrayList<>();
         long free;
         boolean reserved;
@@ -154,12 +155,12 @@ final class DiskGuardTest {
         }
 
         @Override
-        public void take() throws IOException {
+        public void allocate() throws IOException {
             reserved = true;
         }
 
         @Override
-        public void giveUp() {
+        public void release() {
             if (reserved) {
                 reserved = false;
                 free += LEVELS.reserveBytes();
@@ -167,7 +168,7 @@ final class DiskGuardTest {
         }
 
         @Override
-        public void refuseSends(String reason) {
+        public void rejectSends(String reason) {
             events.add("refuse");
         }
 
@@ -177,7 +178,7 @@ final class DiskGuardTest {
         }
 
         @Override
-        public void makeRoom() {
+        public void reclaimSpace() {
             events.add("make room");
         }
 

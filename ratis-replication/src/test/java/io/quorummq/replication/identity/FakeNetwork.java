@@ -3,9 +3,9 @@ package io.quorummq.replication.identity;
 
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.NotSentException;
-import io.quorummq.replication.peer.PeerRefusal;
+import io.quorummq.replication.peer.PeerClient;
+import io.quorummq.replication.peer.PeerRejectedException;
 import io.quorummq.replication.peer.PeerService;
-import io.quorummq.replication.peer.Peers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** An in-process network for peer calls. Each node can be down, or can execute calls without its responses arriving. */
-final class FakeNetwork implements Peers {
+final class FakeNetwork implements PeerClient {
     private final Map<NodeAddress, Map<String, PeerService>> nodes = new HashMap<>();
     private final Set<NodeAddress> mute = new HashSet<>();
 
@@ -46,7 +46,7 @@ final class FakeNetwork implements Peers {
         }
         var found = services.get(service);
         if (found == null) {
-            return CompletableFuture.failedFuture(new PeerRefusal("there is no service " + service));
+            return CompletableFuture.failedFuture(new PeerRejectedException("there is no service " + service));
         }
         var answer = found.call(request);
         return mute.contains(node)

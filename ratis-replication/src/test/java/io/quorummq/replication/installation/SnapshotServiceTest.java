@@ -4,7 +4,7 @@ package io.quorummq.replication.installation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorummq.replication.peer.PeerRefusal;
+import io.quorummq.replication.peer.PeerRejectedException;
 import io.quorummq.replication.store.DamageException;
 import io.quorummq.replication.store.Entry;
 import io.quorummq.replication.store.EntryBuilder;
@@ -46,7 +46,7 @@ final class SnapshotServiceTest {
     private final List<DamageException> damage = new ArrayList<>();
     private Store store;
 
-    private final class OneStore implements SnapshotSource {
+    private final class SingleStoreSource implements SnapshotSource {
         @Override
         public SnapshotExport export(long indexMin) {
             return store.export();
@@ -73,7 +73,7 @@ final class SnapshotServiceTest {
                 new FileOperation.Create(FileId.FIRST, new FileName("a")),
                 new FileOperation.Write(FileId.FIRST, 0, ByteBuffer.wrap(new byte[] {1, 2, 3})));
         store.checkpoint().finish();
-        service.offer(new OneStore());
+        service.setSource(new SingleStoreSource());
     }
 
     @AfterEach
@@ -116,7 +116,7 @@ final class SnapshotServiceTest {
         service.expire();
 
         assertThat(service.targets()).isEmpty();
-        refused(blocks(), "no snapshot transfer in progress");
+        assertRejected(blocks(), "no snapshot transfer in progress");
         apply(2, 3, new FileOperation.Create(new FileId(2), new FileName("b")));
         store.checkpoint().finish();
         assertThat(Files.exists(directory.resolve("data/1"))).isFalse();
@@ -130,8 +130,8 @@ final class SnapshotServiceTest {
         service.expire();
 
         assertThat(service.targets()).isEmpty();
-        refused(SnapshotCall.BEGIN.request(SHARD, TARGET, 0), "nearly full");
-        refused(SnapshotCall.HOLD.request(SHARD, TARGET, 0), "does not retain its log");
+        assertRejected(SnapshotCall.BEGIN.request(SHARD, TARGET, 0), "nearly full");
+        assertRejected(SnapshotCall.HOLD.request(SHARD, TARGET, 0), "does not retain its log");
     }
 
     @Test
@@ -139,7 +139,7 @@ final class SnapshotServiceTest {
         call(SnapshotCall.BEGIN.request(SHARD, TARGET, 0));
         Files.write(directory.resolve("data/1"), new byte[] {1, 2, 4});
 
-        refused(blocks(), "damaged");
+        assertRejected(blocks(), "damaged");
 
         assertThat(damage).hasSize(1);
     }
@@ -148,18 +148,18 @@ final class SnapshotServiceTest {
     void closedReplicaRejectsRequests() throws Exception {
         call(SnapshotCall.BEGIN.request(SHARD, TARGET, 0));
 
-        service.offer(null);
+        service.setSource(null);
 
-        refused(blocks(), "no snapshot transfer in progress");
-        refused(SnapshotCall.BEGIN.request(SHARD, TARGET, 0), "closed");
+        assertRejected(blocks(), "no snapshot transfer in progress");
+        assertRejected(SnapshotCall.BEGIN.request(SHARD, TARGET, 0), "closed");
     }
 
     @Test
     void rejectsMalformedRequests() {
-        refused(new byte[0], "cannot be read");
-        refused(new byte[] {99}, "request type 99");
-        refused(SnapshotCall.BEGIN.request("other", TARGET, 0), "no shard 'other'");
-        refused(new byte[] {1, 1, '0', 0}, "cannot be read");
+        assertRejected(new byte[0], "cannot be read");
+        assertRejected(new byte[] {99}, "request type 99");
+        assertRejected(SnapshotCall.BEGIN.request("other", TARGET, 0), "no shard 'other'");
+        assertRejected(new byte[] {1, 1, '0', 0}, "cannot be read");
     }
 
     private byte[] blocks() {
@@ -170,9 +170,9 @@ final class SnapshotServiceTest {
         return service.call(request).get();
     }
 
-    private void refused(byte[] request, String why) {
+    private void assertRejected(byte[] request, String why) {
         assertThatThrownBy(() -> call(request))
-                .hasCauseInstanceOf(PeerRefusal.class)
+                .hasCauseInstanceOf(PeerRejectedException.class)
                 .hasMessageContaining(why);
     }
 

@@ -13,7 +13,7 @@ final class DamageCheckHandlerTest {
     void forwardsLeaderChangeToDelegate() {
         var heard = new ArrayList<String>();
         var sound = new DamageCheckHandler(
-                new RecordingHandler() {
+                new RecordingLeadershipHandler() {
                     @Override
                     public void leaderChanged() {
                         heard.add("changed");

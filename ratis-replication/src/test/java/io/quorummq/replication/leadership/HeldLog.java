@@ -33,20 +33,20 @@ public final class HeldLog implements AutoCloseable {
     private boolean holds;
     private long index;
 
-    public HeldLog(Path directory, WritingLimits limits) throws IOException {
+    public HeldLog(Path directory, LogWriterLimits limits) throws IOException {
         store = Store.open(new LocalDisk(directory), StoreSettings.DEFAULT);
         store.recover(-1);
         writer = new LogWriter(
                 TERM,
                 limits,
-                new LogWriter.Surroundings("0", this::submit, () -> 1234, System::nanoTime, callbacks),
+                new LogWriter.WriterEnvironment("0", this::submit, () -> 1234, System::nanoTime, callbacks),
                 reason -> {});
         writer.start();
     }
 
     /** Returns a leadership whose entries are committed immediately and change nothing. */
     public static Leadership leadership(long term) {
-        var around = new LogWriter.Surroundings(
+        var around = new LogWriter.WriterEnvironment(
                 "0",
                 entry -> CompletableFuture.completedFuture(Outcome.APPLIED),
                 () -> 1,
@@ -54,7 +54,7 @@ public final class HeldLog implements AutoCloseable {
                 Runnable::run);
         return new Leadership(
                 term,
-                (inTerm, onFenced) -> new LogWriter(inTerm, WritingLimits.DEFAULT, around, onFenced),
+                (inTerm, onFenced) -> new LogWriter(inTerm, LogWriterLimits.DEFAULT, around, onFenced),
                 (leadership, reason) -> {});
     }
 

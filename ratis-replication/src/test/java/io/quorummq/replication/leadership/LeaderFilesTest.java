@@ -40,7 +40,7 @@ final class LeaderFilesTest {
     void open() throws IOException {
         log = new HeldLog(
                 directory,
-                new WritingLimits(
+                new LogWriterLimits(
                         OPERATION_BYTES_MAX,
                         OPERATION_BYTES_MAX,
                         4,
@@ -91,12 +91,12 @@ final class LeaderFilesTest {
     @Test
     void readAheadSeesInterveningWrites() throws Exception {
         var one = files.create(ONE);
-        var bytes = new byte[ReadAhead.BYTES + 1000];
+        var bytes = new byte[ReadAheadBuffer.BYTES + 1000];
         new Random(7).nextBytes(bytes);
         one.write(0, ByteBuffer.wrap(bytes), LeaderFile.UNHEARD);
-        var reader = new ReadAhead(one);
+        var reader = new ReadAheadBuffer(one);
 
-        assertThat(read(reader, ReadAhead.BYTES - 10, 20))
+        assertThat(read(reader, ReadAheadBuffer.BYTES - 10, 20))
                 .isEqualTo(Arrays.copyOfRange(bytes, bytes.length - 1010, bytes.length - 990));
         assertThat(read(reader, 5, 10)).isEqualTo(Arrays.copyOfRange(bytes, 5, 15));
         write(one, 7, "new");
@@ -160,7 +160,7 @@ final class LeaderFilesTest {
     void largeWriteIsSplitAndConfirmedOnce() throws Exception {
         var bytes = new byte[3 * OPERATION_BYTES_MAX + 5];
         new Random(3).nextBytes(bytes);
-        var acks = new Acks();
+        var acks = new RecordedLogOutcomes();
         var one = files.create(ONE);
 
         one.write(7, ByteBuffer.wrap(bytes), acks.of(1));
@@ -278,7 +278,7 @@ final class LeaderFilesTest {
         file.write(offset, UTF_8.encode(text), LeaderFile.UNHEARD);
     }
 
-    private static byte[] read(ReadAhead reader, long offset, int length) throws IOException {
+    private static byte[] read(ReadAheadBuffer reader, long offset, int length) throws IOException {
         var bytes = ByteBuffer.allocate(length);
         reader.read(offset, bytes);
         return bytes.array();

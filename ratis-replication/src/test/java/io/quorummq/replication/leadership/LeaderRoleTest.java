@@ -42,11 +42,11 @@ final class LeaderRoleTest {
 
     private final UUID self = UUID.randomUUID();
     private final UUID other = UUID.randomUUID();
-    private final RecordedBallot ballot = new RecordedBallot();
-    private final RecordingHandler handler = new RecordingHandler();
+    private final RecordingLeadershipControl ballot = new RecordingLeadershipControl();
+    private final RecordingLeadershipHandler handler = new RecordingLeadershipHandler();
     private final List<ByteBuffer> submitted = new CopyOnWriteArrayList<>();
     private final List<LogWriter> writers = new ArrayList<>();
-    private RecordingHandler current = handler;
+    private RecordingLeadershipHandler current = handler;
     private LeaderRole leaderRole = leaderRole(handler);
 
     @AfterEach
@@ -73,7 +73,7 @@ final class LeaderRoleTest {
     @Test
     void leaderWithDamagedFilesStepsDownOncePerTerm() {
         var damaged = new AtomicBoolean();
-        var unsound = new UnsoundLeader("0", leaderRole, damaged::get);
+        var unsound = new DamagedLeaderMonitor("0", leaderRole, damaged::get);
         ballot.leadsIn = 3;
         leaderRole.onReady(3);
         await().until(() -> leaderRole.leadership().isPresent());
@@ -116,7 +116,7 @@ final class LeaderRoleTest {
     void leadershipLostDuringStartupEndsAfterStartup() {
         var taking = new CountDownLatch(1);
         var lost = new CountDownLatch(1);
-        replaceHandler(new RecordingHandler() {
+        replaceHandler(new RecordingLeadershipHandler() {
             @Override
             public void becomeLeader(Leadership leadership) throws Exception {
                 super.becomeLeader(leadership);
@@ -137,7 +137,7 @@ final class LeaderRoleTest {
 
     @Test
     void stepsDownPermanentlyWhenStartupFails() {
-        replaceHandler(new RecordingHandler() {
+        replaceHandler(new RecordingLeadershipHandler() {
             @Override
             public void becomeLeader(Leadership leadership) throws Exception {
                 super.becomeLeader(leadership);
@@ -191,18 +191,18 @@ final class LeaderRoleTest {
 
     @Test
     void transferStopsServingThenFencesThenTransfers() throws Exception {
-        replaceHandler(new RecordingHandler() {
+        replaceHandler(new RecordingLeadershipHandler() {
             @Override
-            public void handOver(Leadership leadership) throws Exception {
-                super.handOver(leadership);
-                leadership.log().append(MemoryState.number(1), new Acks().of(1));
+            public void prepareToStepDown(Leadership leadership) throws Exception {
+                super.prepareToStepDown(leadership);
+                leadership.log().append(MemoryState.number(1), new RecordedLogOutcomes().of(1));
             }
         });
         ballot.leadsIn = 3;
         leaderRole.onReady(3);
         await().until(() -> leaderRole.leadership().isPresent());
 
-        leaderRole.handOver(other, LIMIT).get(10, TimeUnit.SECONDS);
+        leaderRole.transferLeadership(other, LIMIT).get(10, TimeUnit.SECONDS);
 
         assertThat(submitted).hasSize(1);
         assertThat(ballot.calls).containsExactly("transfer fenced");
@@ -217,7 +217,7 @@ final class LeaderRoleTest {
         leaderRole.onReady(3);
         await().until(() -> leaderRole.leadership().isPresent());
 
-        assertThatThrownBy(() -> leaderRole.handOver(other, LIMIT).get(10, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> leaderRole.transferLeadership(other, LIMIT).get(10, TimeUnit.SECONDS))
                 .hasRootCauseMessage("not caught up");
 
         assertThat(ballot.calls).containsExactly("transfer fenced", "step down 3");
@@ -236,7 +236,7 @@ final class LeaderRoleTest {
         leaderRole.onReady(3);
         await().until(() -> leaderRole.leadership().isPresent());
 
-        assertThatThrownBy(() -> leaderRole.handOver(self, LIMIT).get(10, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> leaderRole.transferLeadership(self, LIMIT).get(10, TimeUnit.SECONDS))
                 .hasRootCauseInstanceOf(IllegalArgumentException.class);
 
         assertThat(leaderRole.leadership()).isPresent();
@@ -245,13 +245,13 @@ final class LeaderRoleTest {
 
     @Test
     void leadershipLostDuringTransferIsNotTransferredTwice() {
-        replaceHandler(new RecordingHandler() {
+        replaceHandler(new RecordingLeadershipHandler() {
             @Override
-            public void handOver(Leadership leadership) throws Exception {
-                super.handOver(leadership);
+            public void prepareToStepDown(Leadership leadership) throws Exception {
+                super.prepareToStepDown(leadership);
                 ballot.leadsIn = 0;
                 leaderRole.onLost(3);
-                leadership.log().append(MemoryState.number(1), new Acks().of(1));
+                leadership.log().append(MemoryState.number(1), new RecordedLogOutcomes().of(1));
             }
         });
         ballot.leadsIn = 3;
@@ -259,7 +259,7 @@ final class LeaderRoleTest {
         leaderRole.onReady(3);
         await().until(() -> leaderRole.leadership().isPresent());
 
-        assertThatThrownBy(() -> leaderRole.handOver(other, LIMIT).get(10, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> leaderRole.transferLeadership(other, LIMIT).get(10, TimeUnit.SECONDS))
                 .hasRootCauseMessage("not caught up");
 
         assertThat(submitted).isEmpty();
@@ -273,7 +273,7 @@ final class LeaderRoleTest {
         leaderRole.onReady(3);
         await().until(() -> leaderRole.leadership().isPresent());
 
-        var first = leaderRole.handOver(other, LIMIT);
+        var first = leaderRole.transferLeadership(other, LIMIT);
         var second = leaderRole.resign();
 
         first.get(10, TimeUnit.SECONDS);
@@ -313,7 +313,7 @@ final class LeaderRoleTest {
     @Test
     void retiringAbortsLeadershipThatIsStarting() throws Exception {
         var taking = new CountDownLatch(1);
-        replaceHandler(new RecordingHandler() {
+        replaceHandler(new RecordingLeadershipHandler() {
             @Override
             public void becomeLeader(Leadership leadership) throws Exception {
                 super.becomeLeader(leadership);
@@ -345,7 +345,7 @@ final class LeaderRoleTest {
         assertThat(leaderRole.leadership()).isEmpty();
     }
 
-    private void replaceHandler(RecordingHandler replacement) {
+    private void replaceHandler(RecordingLeadershipHandler replacement) {
         leaderRole.close();
         current = replacement;
         leaderRole = leaderRole(replacement);
@@ -357,15 +357,15 @@ final class LeaderRoleTest {
                 submitted.add(entry);
                 return CompletableFuture.completedFuture(Outcome.APPLIED);
             };
-            var around = new LogWriter.Surroundings("0", sink, () -> 1, System::nanoTime, Runnable::run);
-            var writer = new LogWriter(term, WritingLimits.DEFAULT, around, onFenced);
+            var around = new LogWriter.WriterEnvironment("0", sink, () -> 1, System::nanoTime, Runnable::run);
+            var writer = new LogWriter(term, LogWriterLimits.DEFAULT, around, onFenced);
             writers.add(writer);
             return writer;
         });
     }
 
     /** A fake that is the leader in the configured term and records the calls that it receives. */
-    private final class RecordedBallot implements Ballot {
+    private final class RecordingLeadershipControl implements LeadershipControl {
         final List<String> calls = new CopyOnWriteArrayList<>();
         volatile long leadsIn;
         volatile boolean stepDownFails;
@@ -399,7 +399,7 @@ final class LeaderRoleTest {
         }
 
         @Override
-        public boolean leads(long term) {
+        public boolean isLeaderInTerm(long term) {
             return leadsIn == term;
         }
     }

@@ -32,7 +32,7 @@ final class LogWriterTest {
     private final List<FencedException> fenced = new CopyOnWriteArrayList<>();
     private final ExecutorService callbacks = Executors.newSingleThreadExecutor();
     private final AtomicLong nanos = new AtomicLong();
-    private final Acks acks = new Acks();
+    private final RecordedLogOutcomes acks = new RecordedLogOutcomes();
     private volatile @Nullable CompletableFuture<Outcome> nextReply;
     private LogWriter log = writer(limits(4, 1 << 20, 5_000));
 
@@ -94,7 +94,7 @@ final class LogWriterTest {
 
     @Test
     void unawaitedOperationIsSubmittedWithNextAwaitedOne() throws Exception {
-        log.append(MemoryState.number(1), new Unawaited());
+        log.append(MemoryState.number(1), new UnawaitedCallback());
         assertThat(log.submitOne()).isFalse();
 
         append(2);
@@ -105,7 +105,7 @@ final class LogWriterTest {
 
     @Test
     void unawaitedOperationIsSubmittedAloneAfterTenMilliseconds() throws Exception {
-        log.append(MemoryState.number(1), new Unawaited());
+        log.append(MemoryState.number(1), new UnawaitedCallback());
 
         nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(10));
 
@@ -116,7 +116,7 @@ final class LogWriterTest {
     @Test
     void barrierFlushesUnawaitedOperations() throws Exception {
         nextReply = CompletableFuture.completedFuture(Outcome.APPLIED);
-        log.append(MemoryState.number(1), new Unawaited());
+        log.append(MemoryState.number(1), new UnawaitedCallback());
 
         assertThat(log.barrier()).succeedsWithin(10, TimeUnit.SECONDS);
     }
@@ -351,8 +351,8 @@ final class LogWriterTest {
         assertThat(sent).extracting(Entry::sequence).isSorted().doesNotHaveDuplicates();
     }
 
-    private static WritingLimits limits(int inFlight, long waitingBytes, long roomMillis) {
-        return new WritingLimits(
+    private static LogWriterLimits limits(int inFlight, long waitingBytes, long roomMillis) {
+        return new LogWriterLimits(
                 64 << 10,
                 64 << 10,
                 inFlight,
@@ -361,20 +361,20 @@ final class LogWriterTest {
                 TimeUnit.SECONDS.toNanos(20));
     }
 
-    private LogWriter writer(WritingLimits limits) {
+    private LogWriter writer(LogWriterLimits limits) {
         LogSink sink = entry -> {
             var reply = nextReply == null ? new CompletableFuture<Outcome>() : nextReply;
             replies.add(reply);
             sent.add(Entry.decode(entry));
             return reply;
         };
-        var around = new LogWriter.Surroundings("0", sink, () -> 1234, nanos::get, callbacks);
+        var around = new LogWriter.WriterEnvironment("0", sink, () -> 1234, nanos::get, callbacks);
         var writer = new LogWriter(TERM, limits, around, fenced::add);
         writer.start();
         return writer;
     }
 
-    private void replace(WritingLimits limits) {
+    private void replace(LogWriterLimits limits) {
         log.fence("replaced");
         log = writer(limits);
     }
@@ -415,7 +415,7 @@ final class LogWriterTest {
                 .toList();
     }
 
-    private record Unawaited() implements LogCallback {
+    private record UnawaitedCallback() implements LogCallback {
         @Override
         public void committed() {}
 

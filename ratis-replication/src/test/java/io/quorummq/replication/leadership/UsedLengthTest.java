@@ -17,7 +17,7 @@ final class UsedLengthTest {
 
     @Test
     void nextLeaderKnowsUsedLengthUntilItWrites() throws Exception {
-        try (var log = new HeldLog(directory, WritingLimits.DEFAULT)) {
+        try (var log = new HeldLog(directory, LogWriterLimits.DEFAULT)) {
             var first = log.files();
             var file = first.create(NAME);
             file.fill(100_000);

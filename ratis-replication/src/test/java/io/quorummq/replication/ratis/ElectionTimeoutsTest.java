@@ -19,14 +19,15 @@ final class ElectionTimeoutsTest {
 
     private final AtomicLong nanos = new AtomicLong(TimeUnit.DAYS.toNanos(3));
     private final Object division = new Object();
-    private final ElectionTimeouts timeouts = new ElectionTimeouts("0", new Configured(), division, nanos::get);
+    private final ElectionTimeouts timeouts =
+            new ElectionTimeouts("0", new ConfiguredDivisionProperties(), division, nanos::get);
     private long term = 3;
 
     @Test
     void usesConfiguredTimeoutsWhileLeaderIsResponsive() {
         pass(Duration.ofMinutes(5));
 
-        assertWaits(500, 1000);
+        assertTimeouts(500, 1000);
     }
 
     @Test
@@ -34,14 +35,14 @@ final class ElectionTimeoutsTest {
         silence(Duration.ofMillis(900));
         pass(LOOK);
 
-        assertWaits(1800, 3600);
+        assertTimeouts(1800, 3600);
     }
 
     @Test
     void ongoingSilenceDoesNotChangeTimeouts() {
         silence(Duration.ofSeconds(30));
 
-        assertWaits(500, 1000);
+        assertTimeouts(500, 1000);
     }
 
     @Test
@@ -49,7 +50,7 @@ final class ElectionTimeoutsTest {
         silence(Duration.ofMinutes(1));
         pass(LOOK);
 
-        assertWaits(4000, 8000);
+        assertTimeouts(4000, 8000);
     }
 
     @Test
@@ -58,7 +59,7 @@ final class ElectionTimeoutsTest {
         term++;
         pass(LOOK);
 
-        assertWaits(500, 1000);
+        assertTimeouts(500, 1000);
     }
 
     @Test
@@ -67,16 +68,16 @@ final class ElectionTimeoutsTest {
         for (int election = 1; election <= 4; election++) {
             elect();
         }
-        assertWaits(500, 1000);
+        assertTimeouts(500, 1000);
 
         elect();
-        assertWaits(1000, 2000);
+        assertTimeouts(1000, 2000);
         elect();
-        assertWaits(2000, 4000);
+        assertTimeouts(2000, 4000);
         for (int election = 1; election <= 100; election++) {
             elect();
         }
-        assertWaits(4000, 8000);
+        assertTimeouts(4000, 8000);
     }
 
     @Test
@@ -89,19 +90,19 @@ final class ElectionTimeoutsTest {
 
         pass(Duration.ofMinutes(3));
 
-        assertWaits(500, 1000);
+        assertTimeouts(500, 1000);
     }
 
     @Test
     void repeatedProcessPausesIncreaseTimeouts() {
         pass(LOOK);
-        timeouts.alive(Duration.ofSeconds(9));
+        timeouts.reportAlive(Duration.ofSeconds(9));
         pass(LOOK);
-        assertWaits(500, 1000);
+        assertTimeouts(500, 1000);
 
-        timeouts.alive(Duration.ofMillis(1500));
+        timeouts.reportAlive(Duration.ofMillis(1500));
         pass(LOOK);
-        assertWaits(3000, 6000);
+        assertTimeouts(3000, 6000);
     }
 
     @Test
@@ -113,21 +114,21 @@ final class ElectionTimeoutsTest {
             nanos.addAndGet(TimeUnit.DAYS.toNanos(300));
             assertThat(timeouts.maxRpcTimeoutMs()).isPositive();
         }
-        timeouts.alive(Duration.ofDays(300));
-        assertWaits(500, 1000);
+        timeouts.reportAlive(Duration.ofDays(300));
+        assertTimeouts(500, 1000);
     }
 
     @Test
     void followersGetFullTimeoutAfterLeaderResumes() {
         nanos.addAndGet(TimeUnit.SECONDS.toNanos(2));
-        timeouts.alive(Duration.ofSeconds(2));
+        timeouts.reportAlive(Duration.ofSeconds(2));
 
         synchronized (division) {
             nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(900));
-            assertWaits(500, 3000);
+            assertTimeouts(500, 3000);
 
             nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(100));
-            assertWaits(500, 1000);
+            assertTimeouts(500, 1000);
         }
     }
 
@@ -147,18 +148,18 @@ final class ElectionTimeoutsTest {
     void maximumIsNeverBelowPreviouslyReadMinimum() {
         silence(Duration.ofMinutes(1));
         pass(LOOK);
-        assertWaits(4000, 8000);
+        assertTimeouts(4000, 8000);
 
         for (int i = 0; i < 1000; i++) {
             var shortest = timeouts.minRpcTimeoutMs();
             pass(LOOK);
             assertThat(timeouts.maxRpcTimeoutMs()).isGreaterThanOrEqualTo(shortest);
         }
-        assertWaits(500, 1000);
+        assertTimeouts(500, 1000);
     }
 
-    private void assertWaits(int minMillis, int maxMillis) {
-        timeouts.alive(Duration.ZERO);
+    private void assertTimeouts(int minMillis, int maxMillis) {
+        timeouts.reportAlive(Duration.ZERO);
         assertThat(timeouts.minRpcTimeoutMs()).isEqualTo(minMillis);
         assertThat(timeouts.maxRpcTimeoutMs()).isEqualTo(maxMillis);
     }
@@ -171,23 +172,23 @@ final class ElectionTimeoutsTest {
     /** Lets time pass while the leader is continuously responsive. */
     private void pass(Duration time) {
         for (var left = time; left.compareTo(Duration.ZERO) > 0; left = left.minus(LOOK)) {
-            look(Duration.ofMillis(left.toMillis() % 250));
+            update(Duration.ofMillis(left.toMillis() % 250));
         }
     }
 
     private void silence(Duration time) {
         for (var silent = LOOK; silent.compareTo(time) < 0; silent = silent.plus(LOOK)) {
-            look(silent);
+            update(silent);
         }
-        look(time);
+        update(time);
     }
 
-    private void look(Duration silent) {
+    private void update(Duration silent) {
         nanos.addAndGet(LOOK.toNanos());
-        timeouts.look(new Contact(term, "follower of n1", silent));
+        timeouts.update(new LeaderContact(term, "follower of n1", silent));
     }
 
-    private static final class Configured implements DivisionProperties {
+    private static final class ConfiguredDivisionProperties implements DivisionProperties {
         @Override
         public TimeDuration minRpcTimeout() {
             return TimeDuration.valueOf(500, TimeUnit.MILLISECONDS);

@@ -13,8 +13,8 @@ final class FollowerLagTest {
     private long now;
     private int wakes;
     private FollowerLag lag = new FollowerLag(Duration.ofMillis(50), () -> now);
-    private FollowerLag.Follower near = lag.join(() -> {});
-    private FollowerLag.Follower far = lag.join(() -> wakes++);
+    private FollowerLag.FollowerPacing near = lag.join(() -> {});
+    private FollowerLag.FollowerPacing far = lag.join(() -> wakes++);
 
     @Test
     void slowerFollowerIsDelayedByAtMostTheLag() {
@@ -35,7 +35,7 @@ final class FollowerLagTest {
         now += 10 * MILLI;
         assertThat(far.holdNanos()).isZero();
 
-        near.answered(3);
+        near.acknowledged(3);
         trial(far, near, 1, 3);
 
         assertThat(far.holdNanos()).isZero();
@@ -91,14 +91,15 @@ final class FollowerLagTest {
         assertThat(far.holdNanos()).isZero();
     }
 
-    private void trial(FollowerLag.Follower first, FollowerLag.Follower second, int millisBetween, int voters) {
+    private void trial(
+            FollowerLag.FollowerPacing first, FollowerLag.FollowerPacing second, int millisBetween, int voters) {
         for (var i = 0; i < FollowerLag.TRIAL_ANSWERS; i++) {
             first.sent();
             second.sent();
             now += MILLI;
-            first.answered(voters);
+            first.acknowledged(voters);
             now += millisBetween * MILLI;
-            second.answered(voters);
+            second.acknowledged(voters);
         }
     }
 }

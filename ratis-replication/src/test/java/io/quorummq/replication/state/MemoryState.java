@@ -57,7 +57,7 @@ public final class MemoryState implements ReplicatedState {
     }
 
     @Override
-    public void logCutAfter(long index) {}
+    public void logTruncatedAfter(long index) {}
 
     @Override
     public synchronized Outcome apply(long index, long term, ByteBuffer bytes) {

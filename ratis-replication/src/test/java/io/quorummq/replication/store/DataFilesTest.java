@@ -52,8 +52,8 @@ final class DataFilesTest {
         assertThat(files.read(C, 0, ByteBuffer.allocate(1))).isZero();
         failing = false;
 
-        assertThatThrownBy(() -> files.fsync(A)).isInstanceOf(StoreFailure.class);
-        assertThatThrownBy(() -> files.fsync(B)).isInstanceOf(StoreFailure.class);
+        assertThatThrownBy(() -> files.fsync(A)).isInstanceOf(StoreFailureException.class);
+        assertThatThrownBy(() -> files.fsync(B)).isInstanceOf(StoreFailureException.class);
     }
 
     private void write(FileId file) {

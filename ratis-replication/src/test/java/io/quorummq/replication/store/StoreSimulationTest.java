@@ -37,8 +37,8 @@ final class StoreSimulationTest {
 
     /** Runs one simulation and returns the number of disk steps that it took. */
     private long run(long worldSeed, int entries, long cutAt) {
-        return described("world " + worldSeed + ", power cut at disk step " + cutAt, () -> {
-            var world = new SimulatedWorld(worldSeed);
+        return withContext("world " + worldSeed + ", power cut at disk step " + cutAt, () -> {
+            var world = new StoreSimulationModel(worldSeed);
             world.disk.cutPowerAt(cutAt);
             for (int i = 0; i < entries; i++) {
                 try {
@@ -60,7 +60,7 @@ final class StoreSimulationTest {
      * Runs the final check. Even a read can hit the next power failure, because it may cause a file to be synced and
      * closed.
      */
-    private void checkAtTheEnd(SimulatedWorld world) throws Exception {
+    private void checkAtTheEnd(StoreSimulationModel world) throws Exception {
         try {
             world.check();
         } catch (SimulatedDisk.PowerCut cut) {
@@ -74,8 +74,8 @@ final class StoreSimulationTest {
     void filesMatchLogThroughLongRunsWithRandomPowerFailures() {
         for (int round = 0; round < 80 * EFFORT; round++) {
             long worldSeed = seed + round;
-            described("world " + worldSeed, () -> {
-                var world = new SimulatedWorld(worldSeed);
+            withContext("world " + worldSeed, () -> {
+                var world = new StoreSimulationModel(worldSeed);
                 long next = 1L + world.random.nextInt(2000);
                 world.disk.cutPowerAt(next);
                 for (int i = 0; i < 5000; i++) {
@@ -101,8 +101,8 @@ final class StoreSimulationTest {
     void replayFromAnyOlderManifestReachesSameState() {
         for (int round = 0; round < 10 * EFFORT; round++) {
             long worldSeed = seed + round;
-            described("world " + worldSeed, () -> {
-                var world = new SimulatedWorld(worldSeed);
+            withContext("world " + worldSeed, () -> {
+                var world = new StoreSimulationModel(worldSeed);
                 for (int i = 0; i < 600; i++) {
                     world.step();
                 }
@@ -110,13 +110,13 @@ final class StoreSimulationTest {
                     var disk = world.random.nextBoolean()
                             ? world.disk.copy()
                             : world.disk.copy().afterPowerCut(world.random);
-                    new Manifests(disk).unlinkAll();
-                    Manifests.write(disk, "manifest-0", ByteBuffer.wrap(manifest));
-                    world.check(world.redone(disk));
+                    new ManifestFiles(disk).unlinkAll();
+                    ManifestFiles.write(disk, "manifest-0", ByteBuffer.wrap(manifest));
+                    world.check(world.openAndReplay(disk));
                 }
                 var fromTheBeginning = world.disk.copy();
-                new Manifests(fromTheBeginning).unlinkAll();
-                world.check(world.redone(fromTheBeginning));
+                new ManifestFiles(fromTheBeginning).unlinkAll();
+                world.check(world.openAndReplay(fromTheBeginning));
                 return 0L;
             });
         }
@@ -124,16 +124,16 @@ final class StoreSimulationTest {
 
     @Test
     void fallsBackToPreviousManifestWhenNewestIsDamaged() {
-        var world = new SimulatedWorld(seed);
+        var world = new StoreSimulationModel(seed);
         for (int i = 0; i < 200; i++) {
             world.step();
         }
         world.finishCheckpoint();
         world.step();
         world.finishCheckpoint();
-        world.disk.flipBit(Manifests.fileName(world.store.checkpointed()), 30, 3);
+        world.disk.flipBit(ManifestFiles.fileName(world.store.checkpointed()), 30, 3);
 
-        var reopened = world.redone(world.disk.copy());
+        var reopened = world.openAndReplay(world.disk.copy());
 
         assertThat(reopened.damagedManifests()).hasSize(1);
         world.check(reopened);
@@ -143,8 +143,8 @@ final class StoreSimulationTest {
     void flippedBitIsLocatedAndNeverReturned() {
         for (int round = 0; round < 300 * EFFORT; round++) {
             long worldSeed = seed + round;
-            described("world " + worldSeed, () -> {
-                var world = new SimulatedWorld(worldSeed);
+            withContext("world " + worldSeed, () -> {
+                var world = new StoreSimulationModel(worldSeed);
                 for (int i = 0; i < 60; i++) {
                     world.step();
                 }
@@ -166,16 +166,16 @@ final class StoreSimulationTest {
         }
     }
 
-    private static void assertDamageAt(SimulatedWorld world, long id, int offset) {
+    private static void assertDamageAt(StoreSimulationModel world, long id, int offset) {
         var damage = world.store.scrub().run(Long.MAX_VALUE).damage();
         assertThat(damage).hasSize(1);
         assertThat(damage.get(0).file()).startsWith("data/" + id + " ");
-        assertThat(damage.get(0).offset()).isEqualTo(offset - offset % SimulatedWorld.BLOCK);
+        assertThat(damage.get(0).offset()).isEqualTo(offset - offset % StoreSimulationModel.BLOCK);
         assertThatThrownBy(() -> world.store.read(new FileId(id), offset, ByteBuffer.allocate(1)))
                 .isInstanceOf(DamageException.class);
     }
 
-    private static void assertNothingWrongIsRead(SimulatedWorld world, Store store) {
+    private static void assertNothingWrongIsRead(StoreSimulationModel world, Store store) {
         world.model.files.forEach((id, file) -> {
             try {
                 assertThat(world.bytes(store, id)).isEqualTo(file.bytes);
@@ -189,14 +189,14 @@ final class StoreSimulationTest {
      * A replay recomputes the checksums of blocks that it partly overwrites, and may therefore accept damaged bytes. In
      * that case the hash must reveal the damage.
      */
-    private static void assertHiddenDamageShowsInTheHash(SimulatedWorld world) {
-        var restarted = world.redone(world.disk.copy());
-        if (restarted.tableHash().get().sha256().equals(world.model.hash(SimulatedWorld.BLOCK))) {
+    private static void assertHiddenDamageShowsInTheHash(StoreSimulationModel world) {
+        var restarted = world.openAndReplay(world.disk.copy());
+        if (restarted.tableHash().get().sha256().equals(world.model.hash(StoreSimulationModel.BLOCK))) {
             assertNothingWrongIsRead(world, restarted);
         }
     }
 
-    private <T> T described(String what, Attempt<T> attempt) {
+    private <T> T withContext(String what, Attempt<T> attempt) {
         try {
             return attempt.run();
         } catch (AssertionError | Exception e) {

@@ -161,7 +161,8 @@ final class StoreTest {
         }
 
         assertThat(disk.list(""))
-                .containsExactly(Manifests.fileName(new LogPosition(1, 3)), Manifests.fileName(new LogPosition(1, 4)));
+                .containsExactly(
+                        ManifestFiles.fileName(new LogPosition(1, 3)), ManifestFiles.fileName(new LogPosition(1, 4)));
     }
 
     @Test
@@ -199,7 +200,7 @@ final class StoreTest {
         var restarted = Store.open(disk.copy(), SETTINGS);
         restarted.recover(100);
         restarted.skip(new LogPosition(1, 0));
-        restarted.logCutAfter(0);
+        restarted.logTruncatedAfter(0);
 
         assertThat(restarted.redoing()).isFalse();
     }
@@ -210,7 +211,7 @@ final class StoreTest {
         disk.failAt(disk.steps() + 1, "No space left on device");
 
         assertThatThrownBy(() -> apply(1, new Entry(1, 2, 0, List.of(write(FIRST, 0, "x")))))
-                .isInstanceOf(StoreFailure.class)
+                .isInstanceOf(StoreFailureException.class)
                 .hasMessageContaining("data/1")
                 .hasMessageContaining("No space left on device");
         assertThat(store.failure()).isPresent();
@@ -226,7 +227,9 @@ final class StoreTest {
         disk.failAt(disk.steps() + 1, "Input/output error");
         int before = disk.fsyncs();
 
-        assertThatThrownBy(checkpoint::finish).isInstanceOf(StoreFailure.class).hasMessageContaining("error");
+        assertThatThrownBy(checkpoint::finish)
+                .isInstanceOf(StoreFailureException.class)
+                .hasMessageContaining("error");
         assertThatThrownBy(checkpoint::finish).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(store::checkpoint).isInstanceOf(IllegalStateException.class);
 
@@ -238,12 +241,12 @@ final class StoreTest {
     void rejectsManifestOfNewerVersionWithClearMessage() throws Exception {
         apply(1, new Entry(1, 1, 0, List.of()));
         store.checkpoint().finish();
-        var bytes = ByteBuffer.wrap(disk.bytes(Manifests.fileName(store.checkpointed())));
+        var bytes = ByteBuffer.wrap(disk.bytes(ManifestFiles.fileName(store.checkpointed())));
         bytes.putInt(4, 2);
         var crc = new CRC32C();
         crc.update(bytes.array(), 0, bytes.limit() - 4);
         bytes.putInt(bytes.limit() - 4, (int) crc.getValue());
-        Manifests.write(disk, Manifests.fileName(store.checkpointed()), bytes);
+        ManifestFiles.write(disk, ManifestFiles.fileName(store.checkpointed()), bytes);
 
         assertThatThrownBy(() -> Store.open(disk, SETTINGS))
                 .isInstanceOf(FormatException.class)
@@ -254,7 +257,7 @@ final class StoreTest {
     void openFailsWithoutIntactManifest() {
         apply(1, new Entry(1, 1, 0, List.of()));
         store.checkpoint().finish();
-        disk.flipBit(Manifests.fileName(store.checkpointed()), 20, 1);
+        disk.flipBit(ManifestFiles.fileName(store.checkpointed()), 20, 1);
 
         assertThatThrownBy(() -> Store.open(disk, SETTINGS)).isInstanceOf(DamageException.class);
     }

@@ -3,7 +3,7 @@ package io.quorummq.replication.time;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorummq.replication.peer.PeerRefusal;
+import io.quorummq.replication.peer.PeerRejectedException;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
@@ -19,10 +19,10 @@ final class ClockServiceTest {
     void respondsWithTimeKnownBeforeRequest() {
         clock.observe(NOON);
 
-        assertThat(ask(new ClockCall.Question(5, true, NOON + 10_000)))
+        assertThat(ask(new ClockCall.ClockQuery(5, true, NOON + 10_000)))
                 .isEqualTo(new NodeTime(false, NOON, NOON + 40_000));
 
-        assertThat(ask(new ClockCall.Question(5, true, NOON + 10_000)))
+        assertThat(ask(new ClockCall.ClockQuery(5, true, NOON + 10_000)))
                 .isEqualTo(new NodeTime(true, NOON + 10_000, NOON + 40_000));
     }
 
@@ -30,9 +30,9 @@ final class ClockServiceTest {
     void ignoresTimeOfLeaderThatHasNotSettledIt() {
         clock.observe(NOON);
 
-        ask(new ClockCall.Question(5, false, NOON + 10_000));
+        ask(new ClockCall.ClockQuery(5, false, NOON + 10_000));
 
-        assertThat(ask(new ClockCall.Question(5, false, 0))).isEqualTo(new NodeTime(false, NOON, NOON + 40_000));
+        assertThat(ask(new ClockCall.ClockQuery(5, false, 0))).isEqualTo(new NodeTime(false, NOON, NOON + 40_000));
     }
 
     @Test
@@ -40,7 +40,7 @@ final class ClockServiceTest {
         clock.observe(NOON);
         term = 6;
 
-        ask(new ClockCall.Question(5, true, NOON + 10_000));
+        ask(new ClockCall.ClockQuery(5, true, NOON + 10_000));
 
         assertThat(clock.millis()).isEqualTo(NOON);
         assertThat(clock.isRunning()).isFalse();
@@ -51,11 +51,11 @@ final class ClockServiceTest {
         assertThat(service.call(new byte[3]))
                 .failsWithin(Duration.ofSeconds(1))
                 .withThrowableThat()
-                .withCauseInstanceOf(PeerRefusal.class)
+                .withCauseInstanceOf(PeerRejectedException.class)
                 .withMessageContaining("3 bytes");
     }
 
-    private NodeTime ask(ClockCall.Question question) {
+    private NodeTime ask(ClockCall.ClockQuery question) {
         return ClockCall.decode(service.call(question.encode()).join());
     }
 }

@@ -30,7 +30,7 @@ final class ClusterClockTest {
     void wallClockJumpSlewsLeaderByAtMostThreeSecondsPerMinute() {
         begin();
         var later = offset() + Duration.ofHours(1).toNanos();
-        clock.drawTowards(new ClusterClock.Walls(later, later));
+        clock.slewToward(new ClusterClock.WallClockRange(later, later));
 
         assertThat(clock.millis()).isEqualTo(NOON);
         for (var i = 0; i < 60; i++) {
@@ -45,7 +45,7 @@ final class ClusterClockTest {
     void wallClocksSetBackSlowLeaderTimeButNeverReverseIt() {
         begin();
         var earlier = offset() - Duration.ofHours(1).toNanos();
-        clock.drawTowards(new ClusterClock.Walls(earlier, earlier));
+        clock.slewToward(new ClusterClock.WallClockRange(earlier, earlier));
 
         var last = clock.millis();
         for (var i = 0; i < 6_000; i++) {
@@ -61,7 +61,7 @@ final class ClusterClockTest {
     void convergesOnWallClocks() {
         begin();
         wall += 1_000;
-        clock.drawTowards(new ClusterClock.Walls(offset(), offset()));
+        clock.slewToward(new ClusterClock.WallClockRange(offset(), offset()));
         for (var i = 0; i < 60; i++) {
             pass(Duration.ofSeconds(1));
             clock.millis();
@@ -74,7 +74,7 @@ final class ClusterClockTest {
     @Test
     void doesNotSlewBetweenTwoDisagreeingClocks() {
         begin();
-        clock.drawTowards(new ClusterClock.Walls(
+        clock.slewToward(new ClusterClock.WallClockRange(
                 offset() - Duration.ofHours(1).toNanos(),
                 offset() + Duration.ofHours(1).toNanos()));
 
@@ -97,7 +97,7 @@ final class ClusterClockTest {
     @Test
     void forgetsSlewTargetAfterSteppingDown() {
         begin();
-        clock.drawTowards(new ClusterClock.Walls(
+        clock.slewToward(new ClusterClock.WallClockRange(
                 offset() + Duration.ofMinutes(1).toNanos(),
                 offset() + Duration.ofMinutes(1).toNanos()));
         clock.follow();
@@ -112,20 +112,20 @@ final class ClusterClockTest {
     void isRunningOnceLeaderHasAnnouncedTime() {
         clock.observe(NOON);
         assertThat(clock.isRunning()).isFalse();
-        assertThat(clock.departureMillis()).isEmpty();
+        assertThat(clock.clockSkewMillis()).isEmpty();
 
-        clock.hear(NOON + 5_000);
+        clock.observeLeaderTime(NOON + 5_000);
 
         assertThat(clock.isRunning()).isTrue();
         assertThat(clock.millis()).isEqualTo(NOON + 5_000);
-        assertThat(clock.departureMillis()).hasValue(-5_000);
+        assertThat(clock.clockSkewMillis()).hasValue(-5_000);
     }
 
     @Test
     void leaderIgnoresAnnouncedTime() {
         begin();
 
-        clock.hear(NOON + 5_000);
+        clock.observeLeaderTime(NOON + 5_000);
 
         assertThat(clock.millis()).isEqualTo(NOON);
     }

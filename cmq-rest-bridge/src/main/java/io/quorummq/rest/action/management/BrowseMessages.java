@@ -2,13 +2,13 @@
 package io.quorummq.rest.action.management;
 
 import io.quorummq.core.management.BrowsedMessage;
-import io.quorummq.core.management.Management.Browsing;
+import io.quorummq.core.management.QueueManagement.BrowseRequest;
 import io.quorummq.core.message.DeadLetterEvent;
-import io.quorummq.core.queue.Queues;
+import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
-import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
@@ -21,8 +21,8 @@ public final class BrowseMessages implements Action {
     private static final int BODY_MAX = 65_536;
 
     @Override
-    public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
-        var what = new Browsing(
+    public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
+        var what = new BrowseRequest(
                 MoveParams.selection(params),
                 params.oneOf("state", "visible", "delayed").equals("delayed"),
                 (int) params.within("offset", 0, OFFSET_MAX).orElse(0),
@@ -30,7 +30,7 @@ public final class BrowseMessages implements Action {
                 (int) params.within("bodyLength", 0, BODY_MAX).orElse(BODY_DEFAULT));
         return queues.management()
                 .browse(params.required("queueName"), what)
-                .thenApply(found -> new Members()
+                .thenApply(found -> new ResponseBuilder()
                         .put(
                                 "msgList",
                                 found.messages().stream()
@@ -41,7 +41,7 @@ public final class BrowseMessages implements Action {
     }
 
     private static Map<String, Object> members(BrowsedMessage message) {
-        var members = new Members()
+        var members = new ResponseBuilder()
                 .put("msgId", message.id().toString())
                 .put("sentId", message.sentId())
                 .put("enqueuedMillis", message.enqueued())
@@ -60,7 +60,7 @@ public final class BrowseMessages implements Action {
     }
 
     private static Map<String, Object> members(DeadLetterEvent event) {
-        return new Members()
+        return new ResponseBuilder()
                 .put("timeMillis", event.time())
                 .put("queueName", event.cause().sourceQueue())
                 .put("reason", event.cause().reason())
@@ -69,7 +69,7 @@ public final class BrowseMessages implements Action {
     }
 
     @Override
-    public boolean onlyReads() {
+    public boolean isReadOnly() {
         return true;
     }
 }

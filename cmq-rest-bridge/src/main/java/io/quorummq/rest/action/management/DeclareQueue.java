@@ -2,18 +2,18 @@
 package io.quorummq.rest.action.management;
 
 import io.quorummq.core.management.QueueDefinition;
-import io.quorummq.core.queue.Queues;
+import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
-import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
 import java.util.concurrent.CompletionStage;
 
 /** Creates a queue or a durable subscription with any name, unless it already exists. */
 public final class DeclareQueue implements Action {
 
     @Override
-    public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
+    public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         var name = params.required("queueName");
         var isQueue = params.oneOf("kind", "queue", "subscription").equals("queue");
         var queue = new QueueDefinition(
@@ -27,6 +27,6 @@ public final class DeclareQueue implements Action {
                 (int) params.within("maxConsumers", -1, Integer.MAX_VALUE).orElse(-1));
         return queues.management()
                 .declare(queue)
-                .thenApply(isNew -> new Members().flag("created", isNew).reply());
+                .thenApply(isNew -> new ResponseBuilder().flag("created", isNew).reply());
     }
 }

@@ -1,31 +1,31 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.action.management;
 
-import io.quorummq.core.management.Inventory.ConnectionFigures;
-import io.quorummq.core.queue.Queues;
+import io.quorummq.core.management.Inventory.ConnectionSummary;
+import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
-import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
 import java.util.concurrent.CompletionStage;
 
 /** Lists the client connections of all protocols except CMQ's. */
 public final class DescribeConnections implements Action {
 
     @Override
-    public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
+    public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         var inventory = queues.inventory();
-        return Listing.of(params, inventory)
+        return ListRequest.of(params, inventory)
                 .page(
                         "connectionList",
                         inventory.connections(),
                         one -> one.peer().words(),
                         DescribeConnections::members)
-                .answer();
+                .completedReply();
     }
 
-    private static Members members(ConnectionFigures connection) {
-        return new Members()
+    private static ResponseBuilder members(ConnectionSummary connection) {
+        return new ResponseBuilder()
                 .put("connectionId", connection.id())
                 .peer(connection.peer())
                 .put("sessions", connection.sessions())
@@ -33,7 +33,7 @@ public final class DescribeConnections implements Action {
     }
 
     @Override
-    public boolean onlyReads() {
+    public boolean isReadOnly() {
         return true;
     }
 }

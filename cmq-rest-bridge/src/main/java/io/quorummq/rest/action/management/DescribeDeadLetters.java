@@ -1,24 +1,27 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.action.management;
 
-import io.quorummq.core.management.Management.DeadLetterGroup;
-import io.quorummq.core.queue.Queues;
+import io.quorummq.core.management.QueueManagement.DeadLetterGroup;
+import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
-import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
 import java.util.concurrent.CompletionStage;
 
 /** Lists dead letters grouped by their current queue, their source queue and the reason. */
 public final class DescribeDeadLetters implements Action {
 
     @Override
-    public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
-        var listing = Listing.of(params, queues.inventory());
+    public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
+        var listing = ListRequest.of(params, queues.inventory());
         return queues.management()
                 .deadLetters()
                 .thenApply(all -> listing.page(
-                                "groupList", all.groups(), DescribeDeadLetters::words, DescribeDeadLetters::members)
+                                "groupList",
+                                all.groups(),
+                                DescribeDeadLetters::searchText,
+                                DescribeDeadLetters::members)
                         .put(
                                 "msgCount",
                                 all.groups().stream()
@@ -28,13 +31,13 @@ public final class DescribeDeadLetters implements Action {
                         .reply());
     }
 
-    private static String words(DeadLetterGroup group) {
+    private static String searchText(DeadLetterGroup group) {
         return String.join(
                 " ", group.queue(), group.cause().sourceQueue(), group.cause().reason());
     }
 
-    private static Members members(DeadLetterGroup group) {
-        return new Members()
+    private static ResponseBuilder members(DeadLetterGroup group) {
+        return new ResponseBuilder()
                 .put("queueName", group.queue())
                 .cause(group.cause())
                 .put("count", group.count())
@@ -43,7 +46,7 @@ public final class DescribeDeadLetters implements Action {
     }
 
     @Override
-    public boolean onlyReads() {
+    public boolean isReadOnly() {
         return true;
     }
 }

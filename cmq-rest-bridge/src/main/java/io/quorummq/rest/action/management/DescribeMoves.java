@@ -1,29 +1,29 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.action.management;
 
-import io.quorummq.core.queue.Queues;
+import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
-import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
 import java.util.concurrent.CompletionStage;
 
 /** Lists moves and their progress. */
 public final class DescribeMoves implements Action {
 
     @Override
-    public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
+    public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         var id = params.text("moveId");
         var moves = queues.management().moves().stream()
                 .filter(move -> id.isEmpty() || move.id().equals(id.get()))
                 .toList();
-        return Listing.of(params, queues.inventory())
+        return ListRequest.of(params, queues.inventory())
                 .page("moveList", moves, move -> move.request().queue(), MoveParams::members)
-                .answer();
+                .completedReply();
     }
 
     @Override
-    public boolean onlyReads() {
+    public boolean isReadOnly() {
         return true;
     }
 }

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.action.management;
 
-import io.quorummq.core.management.Counts;
-import io.quorummq.core.management.Inventory.QueueFigures;
-import io.quorummq.core.queue.Queues;
+import io.quorummq.core.management.Inventory.QueueSummary;
+import io.quorummq.core.management.QueueStatistics;
+import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
-import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.concurrent.CompletionStage;
@@ -18,7 +18,7 @@ public final class DescribeOverview implements Action {
     private static final int NAMED_MAX = 10;
 
     @Override
-    public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
+    public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         var inventory = queues.inventory();
         var all = inventory.queues();
         var now = inventory.now();
@@ -27,20 +27,20 @@ public final class DescribeOverview implements Action {
                         && queue.counts().age(now) >= UNATTENDED.toMillis())
                 .sorted(Comparator.comparingLong(queue -> -queue.counts().messages()))
                 .limit(NAMED_MAX)
-                .map(QueueFigures::name)
+                .map(QueueSummary::name)
                 .toList();
-        return new Members()
+        return new ResponseBuilder()
                 .put("timeMillis", now)
                 .put("queues", all.size())
                 .put("topics", inventory.topics().size())
                 .put("connections", inventory.connections().size())
-                .counts(all.stream().map(QueueFigures::counts).reduce(Counts.NONE, Counts::plus))
+                .counts(all.stream().map(QueueSummary::counts).reduce(QueueStatistics.NONE, QueueStatistics::plus))
                 .put("unattendedQueues", unattended)
-                .answer();
+                .completedReply();
     }
 
     @Override
-    public boolean onlyReads() {
+    public boolean isReadOnly() {
         return true;
     }
 }

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.action.management;
 
-import io.quorummq.core.management.Counts;
-import io.quorummq.core.management.Inventory.QueueFigures;
+import io.quorummq.core.management.Inventory.QueueSummary;
 import io.quorummq.core.management.QueueDefinition;
-import io.quorummq.core.queue.Queues;
+import io.quorummq.core.management.QueueStatistics;
+import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
-import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
 import java.util.Comparator;
 import java.util.concurrent.CompletionStage;
 import java.util.function.ToLongFunction;
@@ -17,10 +17,10 @@ import java.util.function.ToLongFunction;
 public final class DescribeQueues implements Action {
 
     @Override
-    public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
+    public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         var inventory = queues.inventory();
-        var listing = Listing.of(params, inventory);
-        var measure = measure(params, listing.now());
+        var listing = ListRequest.of(params, inventory);
+        var measure = sortKey(params, listing.now());
         var name = params.text("queueName");
         var topic = params.text("topicName");
         var all = inventory.queues().stream()
@@ -28,17 +28,17 @@ public final class DescribeQueues implements Action {
                 .filter(queue -> topic.isEmpty() || isOfTopic(queue.definition(), topic.get()))
                 .sorted(Comparator.comparingLong(queue -> -measure.applyAsLong(queue.counts())))
                 .toList();
-        return listing.page("queueList", all, QueueFigures::name, DescribeQueues::members)
-                .answer();
+        return listing.page("queueList", all, QueueSummary::name, DescribeQueues::members)
+                .completedReply();
     }
 
     /** Returns the sort key. Queues are sorted by it in descending order, and by name if it is equal. */
-    private static ToLongFunction<Counts> measure(Params params, long now) {
+    private static ToLongFunction<QueueStatistics> sortKey(RequestParams params, long now) {
         return switch (params.oneOf("sort", "name", "messages", "oldest", "consumers", "deadLettered")) {
-            case "messages" -> Counts::messages;
+            case "messages" -> QueueStatistics::messages;
             case "oldest" -> counts -> counts.age(now);
-            case "consumers" -> Counts::consumers;
-            case "deadLettered" -> Counts::deadLettered;
+            case "consumers" -> QueueStatistics::consumers;
+            case "deadLettered" -> QueueStatistics::deadLettered;
             default -> counts -> 0;
         };
     }
@@ -47,12 +47,12 @@ public final class DescribeQueues implements Action {
         return queue.kind() != QueueDefinition.Kind.QUEUE && queue.address().equals(topic);
     }
 
-    private static Members members(QueueFigures figures) {
+    private static ResponseBuilder members(QueueSummary figures) {
         var queue = figures.definition();
-        return new Members()
+        return new ResponseBuilder()
                 .put("queueName", queue.name())
                 .put("address", queue.address())
-                .word("kind", queue.kind())
+                .putEnum("kind", queue.kind())
                 .put("queueId", figures.id())
                 .flag("governed", figures.isGoverned())
                 .flag("durable", figures.isDurable())
@@ -65,7 +65,7 @@ public final class DescribeQueues implements Action {
     }
 
     @Override
-    public boolean onlyReads() {
+    public boolean isReadOnly() {
         return true;
     }
 }

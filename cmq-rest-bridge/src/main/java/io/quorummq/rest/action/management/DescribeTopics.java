@@ -1,27 +1,27 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.action.management;
 
-import io.quorummq.core.management.Inventory.TopicFigures;
-import io.quorummq.core.queue.Queues;
+import io.quorummq.core.management.Inventory.TopicSummary;
+import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
-import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
 import java.util.concurrent.CompletionStage;
 
 /** Lists all topics with the counts of their subscriptions, including those whose names CMQ does not allow. */
 public final class DescribeTopics implements Action {
 
     @Override
-    public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
+    public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         var inventory = queues.inventory();
-        return Listing.of(params, inventory)
-                .page("topicList", inventory.topics(), TopicFigures::name, DescribeTopics::members)
-                .answer();
+        return ListRequest.of(params, inventory)
+                .page("topicList", inventory.topics(), TopicSummary::name, DescribeTopics::members)
+                .completedReply();
     }
 
-    private static Members members(TopicFigures topic) {
-        return new Members()
+    private static ResponseBuilder members(TopicSummary topic) {
+        return new ResponseBuilder()
                 .put("topicName", topic.name())
                 .put("topicId", topic.id())
                 .put("subscriptions", topic.subscriptions())
@@ -30,7 +30,7 @@ public final class DescribeTopics implements Action {
     }
 
     @Override
-    public boolean onlyReads() {
+    public boolean isReadOnly() {
         return true;
     }
 }

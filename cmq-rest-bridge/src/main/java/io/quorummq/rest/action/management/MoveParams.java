@@ -2,9 +2,9 @@
 package io.quorummq.rest.action.management;
 
 import io.quorummq.core.CmqError;
-import io.quorummq.core.management.Move;
-import io.quorummq.core.management.Selection;
-import io.quorummq.rest.action.Params;
+import io.quorummq.core.management.MessageMove;
+import io.quorummq.core.management.MessageSelection;
+import io.quorummq.rest.action.RequestParams;
 import java.util.stream.Collectors;
 
 /** Parses message selections and moves from request parameters, and formats moves as response members. */
@@ -15,12 +15,12 @@ final class MoveParams {
 
     private MoveParams() {}
 
-    static Selection selection(Params params) {
+    static MessageSelection selection(RequestParams params) {
         var ids = params.texts("msgId");
         if (ids.size() > IDS_MAX) {
             throw CmqError.BATCH_SIZE.because("msgId", ids.size(), "1 to " + IDS_MAX);
         }
-        return new Selection(
+        return new MessageSelection(
                 ids.stream().map(MoveParams::id).collect(Collectors.toSet()),
                 params.text("sourceQueue").orElse(""),
                 params.text("reason").orElse(""),
@@ -35,7 +35,7 @@ final class MoveParams {
         }
     }
 
-    static Move.Request request(Params params, Move.Kind kind, String target) {
+    static MessageMove.Request request(RequestParams params, MessageMove.Kind kind, String target) {
         // Rejects an empty ID, because a script with an unset variable would otherwise select all messages.
         params.all().keySet().stream()
                 .filter(name -> name.startsWith("msgId") && params.isEmpty(name))
@@ -43,7 +43,7 @@ final class MoveParams {
                 .ifPresent(name -> {
                     throw CmqError.WRONG_TYPE.because(name, "", "a numeric message ID");
                 });
-        return new Move.Request(
+        return new MessageMove.Request(
                 kind,
                 params.required("queueName"),
                 selection(params),
@@ -52,17 +52,17 @@ final class MoveParams {
                 (int) params.within("rate", 1, RATE_MAX).orElse(RATE_DEFAULT));
     }
 
-    static Members members(Move move) {
+    static ResponseBuilder members(MessageMove move) {
         var request = move.request();
-        return new Members()
+        return new ResponseBuilder()
                 .put("moveId", move.id())
-                .word("kind", request.kind())
+                .putEnum("kind", request.kind())
                 .put("queueName", request.queue())
                 .put("targetQueue", request.target())
                 .put("user", move.user())
                 .put("startedMillis", move.started())
                 .put("rate", request.perSecond())
-                .word("state", move.state())
+                .putEnum("state", move.state())
                 .put("moved", move.moved())
                 .put("skipped", move.skipped())
                 .put("problem", move.problem());

@@ -3,12 +3,12 @@ package io.quorummq.rest.action.management;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.message.NewMessage;
-import io.quorummq.core.queue.Queues;
-import io.quorummq.core.tenant.Traffic;
+import io.quorummq.core.queue.CmqQueueService;
+import io.quorummq.core.tenant.TrafficClass;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
-import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
 public final class PutMessage implements Action {
 
     @Override
-    public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
+    public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         var message = new NewMessage(params.messageBody(), Duration.ZERO);
         if (message.size() > queues.limits().messageBytes()) {
             throw CmqError.MESSAGE_TOO_LARGE.because(
@@ -30,7 +30,7 @@ public final class PutMessage implements Action {
     }
 
     @Override
-    public Traffic traffic() {
-        return Traffic.SEND;
+    public TrafficClass traffic() {
+        return TrafficClass.SEND;
     }
 }

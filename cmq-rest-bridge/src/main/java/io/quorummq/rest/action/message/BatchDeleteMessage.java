@@ -4,11 +4,11 @@ package io.quorummq.rest.action.message;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.message.ReceiptHandle;
 import io.quorummq.core.queue.CmqQueue;
-import io.quorummq.core.tenant.Traffic;
+import io.quorummq.core.tenant.TrafficClass;
 import io.quorummq.rest.action.Caller;
-import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.QueueAction;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 /** Deletes the messages leased by up to 16 receipt handles, and lists the handles that are invalid. */
 public final class BatchDeleteMessage implements QueueAction {
     @Override
-    public CompletionStage<Reply> perform(CmqQueue queue, Params params, Caller caller) {
+    public CompletionStage<Reply> perform(CmqQueue queue, RequestParams params, Caller caller) {
         var texts = params.array("receiptHandle", queue.limits().batchMessages());
         var handles = new ArrayList<ReceiptHandle>();
         var invalid = new LinkedHashSet<String>();
@@ -75,7 +75,7 @@ public final class BatchDeleteMessage implements QueueAction {
     }
 
     @Override
-    public Traffic traffic() {
-        return Traffic.SETTLE;
+    public TrafficClass traffic() {
+        return TrafficClass.SETTLE;
     }
 }

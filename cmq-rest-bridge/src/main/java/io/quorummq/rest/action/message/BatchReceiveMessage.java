@@ -3,11 +3,11 @@ package io.quorummq.rest.action.message;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.queue.CmqQueue;
-import io.quorummq.core.tenant.Traffic;
+import io.quorummq.core.tenant.TrafficClass;
 import io.quorummq.rest.action.Caller;
-import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.QueueAction;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
 /** Leases up to 16 messages to the caller, optionally waiting for the first one. */
 public final class BatchReceiveMessage implements QueueAction {
     @Override
-    public CompletionStage<Reply> perform(CmqQueue queue, Params params, Caller caller) {
+    public CompletionStage<Reply> perform(CmqQueue queue, RequestParams params, Caller caller) {
         var most = params.integer("numOfMsg").orElseThrow(() -> CmqError.MISSING_PARAMETER.naming("numOfMsg"));
         return MessageParams.receive(queue, most, params, caller)
                 .thenApply(messages -> Reply.of(
@@ -26,7 +26,7 @@ public final class BatchReceiveMessage implements QueueAction {
     }
 
     @Override
-    public Optional<Duration> pollingTime(Params params) {
+    public Optional<Duration> pollingTime(RequestParams params) {
         return Optional.of(MessageParams.pollingTime(params));
     }
 
@@ -36,7 +36,7 @@ public final class BatchReceiveMessage implements QueueAction {
     }
 
     @Override
-    public Traffic traffic() {
-        return Traffic.RECEIVE;
+    public TrafficClass traffic() {
+        return TrafficClass.RECEIVE;
     }
 }

@@ -4,18 +4,18 @@ package io.quorummq.rest.action.message;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.queue.CmqQueue;
-import io.quorummq.core.tenant.Traffic;
+import io.quorummq.core.tenant.TrafficClass;
 import io.quorummq.rest.action.Caller;
-import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.QueueAction;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /** Sends up to 16 messages to a queue atomically, and responds once they are durable. */
 public final class BatchSendMessage implements QueueAction {
     @Override
-    public CompletionStage<Reply> perform(CmqQueue queue, Params params, Caller caller) {
+    public CompletionStage<Reply> perform(CmqQueue queue, RequestParams params, Caller caller) {
         var delay = MessageParams.delay(params);
         var messages = params.array("msgBody", queue.limits().batchMessages()).stream()
                 .map(body -> new NewMessage(body, delay))
@@ -32,7 +32,7 @@ public final class BatchSendMessage implements QueueAction {
     }
 
     @Override
-    public Traffic traffic() {
-        return Traffic.SEND;
+    public TrafficClass traffic() {
+        return TrafficClass.SEND;
     }
 }

@@ -3,17 +3,17 @@ package io.quorummq.rest.action.message;
 
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.queue.CmqQueue;
-import io.quorummq.core.tenant.Traffic;
+import io.quorummq.core.tenant.TrafficClass;
 import io.quorummq.rest.action.Caller;
-import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.QueueAction;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
 import java.util.concurrent.CompletionStage;
 
 /** Commits or rolls back a half message. CMQ offers this operation only over TCP. */
 public final class ConfirmTransaction implements QueueAction {
     @Override
-    public CompletionStage<Reply> perform(CmqQueue queue, Params params, Caller caller) {
+    public CompletionStage<Reply> perform(CmqQueue queue, RequestParams params, Caller caller) {
         params.required("state");
         var commits = params.oneOf("state", "commit", "rollback").equals("commit");
         return queue.halfMessages()
@@ -22,7 +22,7 @@ public final class ConfirmTransaction implements QueueAction {
     }
 
     @Override
-    public Traffic traffic() {
-        return Traffic.DECIDE;
+    public TrafficClass traffic() {
+        return TrafficClass.DECIDE;
     }
 }

@@ -3,18 +3,18 @@ package io.quorummq.rest.action.message;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.queue.CmqQueue;
-import io.quorummq.core.tenant.Traffic;
+import io.quorummq.core.tenant.TrafficClass;
 import io.quorummq.rest.action.Caller;
-import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.QueueAction;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** Deletes the message that a receipt handle leases. */
 public final class DeleteMessage implements QueueAction {
     @Override
-    public CompletionStage<Reply> perform(CmqQueue queue, Params params, Caller caller) {
+    public CompletionStage<Reply> perform(CmqQueue queue, RequestParams params, Caller caller) {
         var text = params.required("receiptHandle");
         var handle = MessageParams.handle(text)
                 .orElseThrow(() -> CmqError.RECEIPT_HANDLE_INVALID.because("receiptHandle", text));
@@ -32,7 +32,7 @@ public final class DeleteMessage implements QueueAction {
     }
 
     @Override
-    public Traffic traffic() {
-        return Traffic.SETTLE;
+    public TrafficClass traffic() {
+        return TrafficClass.SETTLE;
     }
 }

@@ -8,11 +8,11 @@ import io.quorummq.core.message.Delivery;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.message.ReceiptHandle;
-import io.quorummq.core.queue.Attribute;
 import io.quorummq.core.queue.CmqQueue;
+import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.DeadLetterMembers;
-import io.quorummq.rest.action.Params;
+import io.quorummq.rest.action.RequestParams;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,7 +30,7 @@ final class MessageParams {
     private MessageParams() {}
 
     /** Returns the requested delay. The upper limit is checked by the queue. */
-    static Duration delay(Params params) {
+    static Duration delay(RequestParams params) {
         var seconds = params.longInteger("delaySeconds").orElse(0);
         if (seconds < 0) {
             throw CmqError.DELAY_OUT_OF_RANGE.because("delaySeconds", seconds, "0 or more");
@@ -40,14 +40,14 @@ final class MessageParams {
 
     /** Sends the messages, deduplicating them if the caller gave a {@code deduplicationId}. */
     static CompletionStage<List<MessageId>> send(
-            CmqQueue queue, List<NewMessage> messages, Params params, Caller caller) {
+            CmqQueue queue, List<NewMessage> messages, RequestParams params, Caller caller) {
         var id = deduplicationId(params);
         if (params.flag("transaction").orElse(0) == 1) {
             if (id.isPresent()) {
                 throw CmqError.PARAMETERS_ERROR.because(
                         DEDUPLICATION_ID, id.get().value(), "either this parameter or transaction, but not both");
             }
-            var first = Attribute.FIRST_QUERY_INTERVAL;
+            var first = QueueAttribute.FIRST_QUERY_INTERVAL;
             return queue.prepare(
                     messages, caller.account(), params.within(first.parameter(), first.min(), first.max()));
         }
@@ -58,22 +58,22 @@ final class MessageParams {
      * Returns the deduplication ID, which applies to the whole request. An ID that appears to be meant for one message
      * of a batch is rejected rather than ignored.
      */
-    private static Optional<DeduplicationId> deduplicationId(Params params) {
+    private static Optional<DeduplicationId> deduplicationId(RequestParams params) {
         if (params.all().keySet().stream().anyMatch(name -> name.startsWith(DEDUPLICATION_ID + "."))) {
             throw CmqError.NOT_REPEATABLE.naming(DEDUPLICATION_ID);
         }
         if (params.isEmpty(DEDUPLICATION_ID)) {
-            throw deduplicationIdRefused("");
+            throw invalidDeduplicationId("");
         }
         return params.text(DEDUPLICATION_ID).map(text -> {
             if (!DeduplicationId.isValid(text)) {
-                throw deduplicationIdRefused(text);
+                throw invalidDeduplicationId(text);
             }
             return new DeduplicationId(text);
         });
     }
 
-    private static CmqException deduplicationIdRefused(String text) {
+    private static CmqException invalidDeduplicationId(String text) {
         return CmqError.OUT_OF_RANGE.because(
                 DEDUPLICATION_ID, text, "1 to " + DeduplicationId.LENGTH_MAX + " visible ASCII characters");
     }
@@ -82,37 +82,38 @@ final class MessageParams {
      * Returns the longest time that a receive may wait according to its parameters. The queue's setting may be shorter,
      * and an invalid value is rejected later.
      */
-    static Duration pollingTime(Params params) {
+    static Duration pollingTime(RequestParams params) {
         try {
-            var given = params.integer(Attribute.POLLING_WAIT.parameter()).orElse((int) Attribute.POLLING_WAIT.max());
-            return Duration.ofSeconds(Math.max(0, Math.min(given, Attribute.POLLING_WAIT.max())));
+            var given = params.integer(QueueAttribute.POLLING_WAIT.parameter())
+                    .orElse((int) QueueAttribute.POLLING_WAIT.max());
+            return Duration.ofSeconds(Math.max(0, Math.min(given, QueueAttribute.POLLING_WAIT.max())));
         } catch (CmqException refusedLater) {
             return Duration.ZERO;
         }
     }
 
     /** Receives messages with long polling. Fails with 7000/10200 if no message arrived. */
-    static CompletionStage<List<Delivery>> receive(CmqQueue queue, int most, Params params, Caller caller) {
+    static CompletionStage<List<Delivery>> receive(CmqQueue queue, int most, RequestParams params, Caller caller) {
         return poll(queue, params, caller, wait -> queue.receive(most, wait));
     }
 
     /** Long-polls for any kind of result. Fails with 7000/10200 if none arrived. */
     static <T> CompletionStage<List<T>> poll(
-            CmqQueue queue, Params params, Caller caller, Function<Duration, CompletableFuture<List<T>>> take) {
-        var given = params.integer(Attribute.POLLING_WAIT.parameter());
+            CmqQueue queue, RequestParams params, Caller caller, Function<Duration, CompletableFuture<List<T>>> take) {
+        var given = params.integer(QueueAttribute.POLLING_WAIT.parameter());
         if (given.isPresent()
-                && (given.getAsInt() < Attribute.POLLING_WAIT.min()
-                        || given.getAsInt() > Attribute.POLLING_WAIT.max())) {
+                && (given.getAsInt() < QueueAttribute.POLLING_WAIT.min()
+                        || given.getAsInt() > QueueAttribute.POLLING_WAIT.max())) {
             throw CmqError.OUT_OF_RANGE.because(
-                    Attribute.POLLING_WAIT.parameter(),
+                    QueueAttribute.POLLING_WAIT.parameter(),
                     given.getAsInt(),
-                    Attribute.POLLING_WAIT.min() + " to " + Attribute.POLLING_WAIT.max());
+                    QueueAttribute.POLLING_WAIT.min() + " to " + QueueAttribute.POLLING_WAIT.max());
         }
         var whole = given.isPresent() ? Duration.ofSeconds(given.getAsInt()) : queue.pollingWait();
         var wait = whole.compareTo(caller.waited()) > 0 ? whole.minus(caller.waited()) : Duration.ZERO;
         var received = take.apply(wait);
         if (!received.isDone() && !wait.isZero()) {
-            caller.waitsFor(received, wait);
+            caller.registerWait(received, wait);
         }
         return received.thenApply(messages -> {
             if (messages.isEmpty()) {

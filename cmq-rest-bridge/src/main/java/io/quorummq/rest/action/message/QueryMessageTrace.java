@@ -2,16 +2,16 @@
 package io.quorummq.rest.action.message;
 
 import io.quorummq.core.CmqError;
-import io.quorummq.core.queue.Queues;
-import io.quorummq.core.trace.Stage;
+import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.trace.TraceCursor;
 import io.quorummq.core.trace.TraceEvent;
 import io.quorummq.core.trace.TracePage;
 import io.quorummq.core.trace.TraceQuery;
+import io.quorummq.core.trace.TraceStage;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
-import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -28,7 +28,7 @@ public final class QueryMessageTrace implements Action {
     private static final long SECONDS_MAX = 99_999_999_999L;
 
     @Override
-    public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
+    public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         var isOfTopic = params.text("topicName").isPresent();
         if (isOfTopic && params.text("queueName").isPresent()) {
             throw CmqError.PARAMETERS_ERROR.because(
@@ -41,7 +41,7 @@ public final class QueryMessageTrace implements Action {
         return found.thenApply(page -> Reply.of(members(page)));
     }
 
-    private static TraceQuery query(Params params) {
+    private static TraceQuery query(RequestParams params) {
         var start = params.within("startTime", 0, SECONDS_MAX).orElse(0);
         var end = params.within("endTime", start, SECONDS_MAX).orElse(SECONDS_MAX);
         var limit = params.within("limit", 1, EVENTS_MAX).orElse(EVENTS_DEFAULT);
@@ -66,10 +66,10 @@ public final class QueryMessageTrace implements Action {
     private static Map<String, Object> members(TraceEvent event) {
         var members = new LinkedHashMap<String, Object>();
         members.put("timeMillis", event.time());
-        members.put("stage", event.stage().word());
+        members.put("stage", event.stage().displayName());
         members.put(
                 "msgId",
-                event.stage() == Stage.REWOUND
+                event.stage() == TraceStage.REWOUND
                         ? ""
                         : Long.toString(event.message().id()));
         members.put("sentId", event.message().sentId());
@@ -80,7 +80,7 @@ public final class QueryMessageTrace implements Action {
     }
 
     @Override
-    public boolean onlyReads() {
+    public boolean isReadOnly() {
         return true;
     }
 }

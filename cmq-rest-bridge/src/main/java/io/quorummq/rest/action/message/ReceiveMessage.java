@@ -3,11 +3,11 @@ package io.quorummq.rest.action.message;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.queue.CmqQueue;
-import io.quorummq.core.tenant.Traffic;
+import io.quorummq.core.tenant.TrafficClass;
 import io.quorummq.rest.action.Caller;
-import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.QueueAction;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -15,13 +15,13 @@ import java.util.concurrent.CompletionStage;
 /** Leases one message to the caller, optionally waiting for it. */
 public final class ReceiveMessage implements QueueAction {
     @Override
-    public CompletionStage<Reply> perform(CmqQueue queue, Params params, Caller caller) {
+    public CompletionStage<Reply> perform(CmqQueue queue, RequestParams params, Caller caller) {
         return MessageParams.receive(queue, 1, params, caller)
                 .thenApply(messages -> Reply.of(MessageParams.members(messages.get(0), queue)));
     }
 
     @Override
-    public Optional<Duration> pollingTime(Params params) {
+    public Optional<Duration> pollingTime(RequestParams params) {
         return Optional.of(MessageParams.pollingTime(params));
     }
 
@@ -31,7 +31,7 @@ public final class ReceiveMessage implements QueueAction {
     }
 
     @Override
-    public Traffic traffic() {
-        return Traffic.RECEIVE;
+    public TrafficClass traffic() {
+        return TrafficClass.RECEIVE;
     }
 }

@@ -2,11 +2,11 @@
 package io.quorummq.rest.action.message;
 
 import io.quorummq.core.queue.CmqQueue;
-import io.quorummq.core.tenant.Traffic;
+import io.quorummq.core.tenant.TrafficClass;
 import io.quorummq.rest.action.Caller;
-import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.QueueAction;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -18,7 +18,7 @@ import java.util.concurrent.CompletionStage;
  */
 public final class ReceiveTransactionQuery implements QueueAction {
     @Override
-    public CompletionStage<Reply> perform(CmqQueue queue, Params params, Caller caller) {
+    public CompletionStage<Reply> perform(CmqQueue queue, RequestParams params, Caller caller) {
         var halves = queue.halfMessages();
         return MessageParams.poll(
                         queue,
@@ -33,12 +33,12 @@ public final class ReceiveTransactionQuery implements QueueAction {
     }
 
     @Override
-    public Optional<Duration> pollingTime(Params params) {
+    public Optional<Duration> pollingTime(RequestParams params) {
         return Optional.of(MessageParams.pollingTime(params));
     }
 
     @Override
-    public Traffic traffic() {
-        return Traffic.RECEIVE;
+    public TrafficClass traffic() {
+        return TrafficClass.RECEIVE;
     }
 }

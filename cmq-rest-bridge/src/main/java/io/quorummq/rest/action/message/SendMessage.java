@@ -4,18 +4,18 @@ package io.quorummq.rest.action.message;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.queue.CmqQueue;
-import io.quorummq.core.tenant.Traffic;
+import io.quorummq.core.tenant.TrafficClass;
 import io.quorummq.rest.action.Caller;
-import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.QueueAction;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** Sends one message to a queue and responds once it is durable. */
 public final class SendMessage implements QueueAction {
     @Override
-    public CompletionStage<Reply> perform(CmqQueue queue, Params params, Caller caller) {
+    public CompletionStage<Reply> perform(CmqQueue queue, RequestParams params, Caller caller) {
         var message = new NewMessage(params.messageBody(), MessageParams.delay(params));
         return MessageParams.send(queue, List.of(message), params, caller)
                 .thenApply(ids -> Reply.of("msgId", ids.get(0).toString()));
@@ -27,7 +27,7 @@ public final class SendMessage implements QueueAction {
     }
 
     @Override
-    public Traffic traffic() {
-        return Traffic.SEND;
+    public TrafficClass traffic() {
+        return TrafficClass.SEND;
     }
 }

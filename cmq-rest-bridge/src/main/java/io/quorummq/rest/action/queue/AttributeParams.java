@@ -2,10 +2,10 @@
 package io.quorummq.rest.action.queue;
 
 import io.quorummq.core.CmqError;
-import io.quorummq.core.queue.Attribute;
 import io.quorummq.core.queue.AttributeChanges;
 import io.quorummq.core.queue.CmqQueue;
-import io.quorummq.rest.action.Params;
+import io.quorummq.core.queue.QueueAttribute;
+import io.quorummq.rest.action.RequestParams;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -25,14 +25,14 @@ public final class AttributeParams {
      * Returns the attribute changes that the caller requested. The dead-letter policy may be given as JSON or as flat
      * parameters, but not as both.
      */
-    public static AttributeChanges changes(Params params) {
+    public static AttributeChanges changes(RequestParams params) {
         var changes = AttributeChanges.none();
-        for (var attribute : Attribute.values()) {
+        for (var attribute : QueueAttribute.values()) {
             if (isNone(params, attribute.parameter())) {
                 changes = changes.without(attribute);
                 continue;
             }
-            var value = attribute == Attribute.TRACE || attribute == Attribute.TRANSACTION
+            var value = attribute == QueueAttribute.TRACE || attribute == QueueAttribute.TRANSACTION
                     ? params.flag(attribute.parameter())
                     : params.integer(attribute.parameter());
             if (value.isPresent()) {
@@ -61,7 +61,7 @@ public final class AttributeParams {
         var members = new LinkedHashMap<String, Object>();
         members.put("queueName", queue.name().value());
         members.put("queueId", queue.id());
-        for (var attribute : Attribute.values()) {
+        for (var attribute : QueueAttribute.values()) {
             if (!attribute.isOptional() || queue.attributes().optional().containsKey(attribute)) {
                 members.put(attribute.parameter(), attribute.of(queue.attributes()));
             }
@@ -69,9 +69,9 @@ public final class AttributeParams {
         // CMQ has no such member, but the published SDKs ignore unknown ones.
         members.put(
                 "unlimited",
-                Arrays.stream(Attribute.values())
-                        .filter(attribute -> !attribute.isOptional() && !attribute.binds(queue.attributes()))
-                        .map(Attribute::parameter)
+                Arrays.stream(QueueAttribute.values())
+                        .filter(attribute -> !attribute.isOptional() && !attribute.isEnforced(queue.attributes()))
+                        .map(QueueAttribute::parameter)
                         .toList());
         members.put("createTime", queue.created().getEpochSecond());
         members.put("lastModifyTime", queue.modified().getEpochSecond());
@@ -85,11 +85,11 @@ public final class AttributeParams {
         return members;
     }
 
-    private static boolean isNone(Params params, String name) {
+    private static boolean isNone(RequestParams params, String name) {
         return params.text(name).filter(NONE::equalsIgnoreCase).isPresent();
     }
 
-    private static Map<String, Object> flatPolicy(Params params) {
+    private static Map<String, Object> flatPolicy(RequestParams params) {
         var members = new HashMap<String, Object>();
         params.text("deadLetterQueueName").ifPresent(name -> members.put(DeadLetterParams.QUEUE, name));
         for (var number : DeadLetterParams.NUMBERS) {

@@ -2,17 +2,17 @@
 package io.quorummq.rest.action.queue;
 
 import io.quorummq.core.CmqError;
-import io.quorummq.core.queue.Queues;
+import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
-import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
 import java.util.concurrent.CompletionStage;
 
 /** Deletes a queue and all its messages. */
 public final class DeleteQueue implements Action {
     @Override
-    public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
+    public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         return queues.delete(params.queueName("queueName")).thenApply(deleted -> Reply.done());
     }
 

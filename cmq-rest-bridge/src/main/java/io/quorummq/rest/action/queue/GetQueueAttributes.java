@@ -2,13 +2,13 @@
 package io.quorummq.rest.action.queue;
 
 import io.quorummq.core.CmqError;
-import io.quorummq.core.queue.Attribute;
-import io.quorummq.core.queue.Queues;
+import io.quorummq.core.queue.CmqQueueService;
+import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.DeadLetterMembers;
-import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +22,7 @@ public final class GetQueueAttributes implements Action {
     private static final int REQUESTS_PER_SECOND = 5000;
 
     @Override
-    public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
+    public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         var queue = queues.getToShow(params.queueName("queueName"));
         var counts = queue.counts();
         var members = AttributeParams.members(queue);
@@ -38,8 +38,8 @@ public final class GetQueueAttributes implements Action {
                 "nextDelayedTime",
                 counts.nextDelayed().map(Instant::getEpochSecond).orElse(0L));
         DeadLetterMembers.add(counts.deadLetter(), queue, members);
-        members.put("Bps", members.getOrDefault(Attribute.MAX_BYTES.parameter(), BYTES_PER_SECOND));
-        members.put("qps", members.getOrDefault(Attribute.MAX_REQUESTS.parameter(), REQUESTS_PER_SECOND));
+        members.put("Bps", members.getOrDefault(QueueAttribute.MAX_BYTES.parameter(), BYTES_PER_SECOND));
+        members.put("qps", members.getOrDefault(QueueAttribute.MAX_REQUESTS.parameter(), REQUESTS_PER_SECOND));
         queue.halfMessageCount().ifPresent(count -> members.put("halfMsgNum", count));
         members.put("createUin", 0);
         members.put("tags", List.of());
@@ -47,7 +47,7 @@ public final class GetQueueAttributes implements Action {
     }
 
     @Override
-    public boolean onlyReads() {
+    public boolean isReadOnly() {
         return true;
     }
 

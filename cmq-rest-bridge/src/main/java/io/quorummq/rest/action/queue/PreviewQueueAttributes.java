@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.action.queue;
 
-import io.quorummq.core.queue.Queues;
+import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
-import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
  */
 public final class PreviewQueueAttributes implements Action {
     @Override
-    public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
+    public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         return queues.getExact(params.queueName("queueName"))
                 .preview(AttributeParams.changes(params))
                 .thenApply(preview -> {
@@ -25,7 +25,7 @@ public final class PreviewQueueAttributes implements Action {
     }
 
     @Override
-    public boolean onlyReads() {
+    public boolean isReadOnly() {
         return true;
     }
 }

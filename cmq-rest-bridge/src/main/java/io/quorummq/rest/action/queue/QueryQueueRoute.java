@@ -3,9 +3,9 @@ package io.quorummq.rest.action.queue;
 
 import io.quorummq.core.queue.CmqQueue;
 import io.quorummq.rest.action.Caller;
-import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.QueueAction;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -24,13 +24,13 @@ public final class QueryQueueRoute implements QueueAction {
     }
 
     @Override
-    public CompletionStage<Reply> perform(CmqQueue queue, Params params, Caller caller) {
+    public CompletionStage<Reply> perform(CmqQueue queue, RequestParams params, Caller caller) {
         var addresses = advertisedAddresses.isEmpty() ? List.of(caller.host()) : advertisedAddresses;
         return CompletableFuture.completedStage(Reply.of("addr", addresses));
     }
 
     @Override
-    public boolean onlyReads() {
+    public boolean isReadOnly() {
         return true;
     }
 }

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.action.queue;
 
-import io.quorummq.core.queue.Queues;
+import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.queue.RewindPreview;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
-import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.concurrent.CompletionStage;
@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
  */
 public final class RewindQueue implements Action {
     @Override
-    public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
+    public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         var queue = queues.getExact(params.queueName("queueName"));
         var since = Instant.ofEpochSecond(params.requiredLong("startConsumeTime"));
         return params.longInteger("dryRun").orElse(0) == 0

@@ -2,17 +2,17 @@
 package io.quorummq.rest.action.queue;
 
 import io.quorummq.core.CmqError;
-import io.quorummq.core.queue.Queues;
+import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
-import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
 import java.util.concurrent.CompletionStage;
 
 /** Changes the given attributes and keeps all others, including limits that have not been set. */
 public final class SetQueueAttributes implements Action {
     @Override
-    public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
+    public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         return queues.getExact(params.queueName("queueName"))
                 .set(AttributeParams.changes(params))
                 .thenApply(queue -> Reply.of(AttributeParams.members(queue)));

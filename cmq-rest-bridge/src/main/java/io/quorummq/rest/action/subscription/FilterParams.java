@@ -5,7 +5,7 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.topic.BindingKey;
 import io.quorummq.core.topic.SubscriptionFilter;
 import io.quorummq.core.topic.Tags;
-import io.quorummq.rest.action.Params;
+import io.quorummq.rest.action.RequestParams;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,7 +19,7 @@ public final class FilterParams {
     /**
      * Returns the filter given in the request, if any. A request may have filter tags or binding keys, but not both.
      */
-    public static Optional<SubscriptionFilter> filter(Params params) {
+    public static Optional<SubscriptionFilter> filter(RequestParams params) {
         var tags = params.texts("filterTag");
         var keys = params.texts("bindingKey");
         if (!tags.isEmpty() && !keys.isEmpty()) {

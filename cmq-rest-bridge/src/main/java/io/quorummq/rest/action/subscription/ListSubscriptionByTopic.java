@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.action.subscription;
 
-import io.quorummq.core.queue.Queues;
+import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.topic.Subscription;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
-import io.quorummq.rest.action.Pages;
-import io.quorummq.rest.action.Params;
+import io.quorummq.rest.action.Pagination;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -16,10 +16,10 @@ import java.util.concurrent.CompletionStage;
 /** Lists, with pagination, the subscriptions of a topic whose names contain the search word. */
 public final class ListSubscriptionByTopic implements Action {
     @Override
-    public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
-        var page = queues.topics().subscriptions(params.topicName(), Pages.query(params));
+    public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
+        var page = queues.topics().subscriptions(params.topicName(), Pagination.query(params));
         return CompletableFuture.completedStage(
-                Pages.reply(page, "subscriptionList", ListSubscriptionByTopic::members));
+                Pagination.reply(page, "subscriptionList", ListSubscriptionByTopic::members));
     }
 
     private static Map<String, Object> members(Subscription subscription) {
@@ -32,7 +32,7 @@ public final class ListSubscriptionByTopic implements Action {
     }
 
     @Override
-    public boolean onlyReads() {
+    public boolean isReadOnly() {
         return true;
     }
 }

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.action.subscription;
 
-import io.quorummq.core.queue.Queues;
+import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
-import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -14,13 +14,13 @@ import java.util.concurrent.CompletionStage;
  */
 public final class SetSubscriptionAttributes implements Action {
     @Override
-    public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
+    public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         var filter = FilterParams.filter(params);
         return queues.topics()
                 .change(
                         params.topicName(),
                         params.subscriptionName(),
-                        target -> TargetParams.changed(target, params),
+                        target -> TargetParams.withChanges(target, params),
                         now -> filter.orElse(now))
                 .thenApply(changed -> Reply.done());
     }

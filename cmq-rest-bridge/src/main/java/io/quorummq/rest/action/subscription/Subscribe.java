@@ -1,18 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.action.subscription;
 
-import io.quorummq.core.queue.Queues;
+import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.topic.SubscriptionFilter;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
-import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
 import java.util.concurrent.CompletionStage;
 
 /** Subscribes a queue or an HTTP endpoint to a topic. */
 public final class Subscribe implements Action {
     @Override
-    public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
+    public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         var name = params.subscriptionName();
         var target = TargetParams.target(params);
         var filter = FilterParams.filter(params).orElse(SubscriptionFilter.ALL);

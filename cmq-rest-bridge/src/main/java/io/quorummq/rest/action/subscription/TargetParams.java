@@ -6,8 +6,8 @@ import io.quorummq.core.message.QueueName;
 import io.quorummq.core.topic.ContentFormat;
 import io.quorummq.core.topic.RetryPolicy;
 import io.quorummq.core.topic.SignatureKey;
-import io.quorummq.core.topic.Target;
-import io.quorummq.rest.action.Params;
+import io.quorummq.core.topic.SubscriptionTarget;
+import io.quorummq.rest.action.RequestParams;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -30,45 +30,48 @@ public final class TargetParams {
     private TargetParams() {}
 
     /** Returns the target of a new subscription, using CMQ's defaults for omitted parameters. */
-    public static Target target(Params params) {
+    public static SubscriptionTarget target(RequestParams params) {
         var protocol = params.required("protocol");
         var endpoint = params.required("endpoint");
         return switch (protocol.toLowerCase(Locale.ROOT)) {
             case HTTP ->
-                changed(
-                        new Target.OfHttp(
-                                HttpEndpoint.parse(endpoint),
+                withChanges(
+                        new SubscriptionTarget.HttpTarget(
+                                HttpEndpointParser.parse(endpoint),
                                 RetryPolicy.EXPONENTIAL_DECAY_RETRY,
                                 ContentFormat.JSON,
                                 Optional.empty(),
                                 Optional.empty()),
                         params);
-            case QUEUE -> changed(new Target.OfQueue(queue(endpoint)), params);
+            case QUEUE -> withChanges(new SubscriptionTarget.QueueTarget(queue(endpoint)), params);
             default -> throw CmqError.PROTOCOL.because("protocol", protocol, "http or queue");
         };
     }
 
     /** Returns a copy of the target with the attributes given in the request applied. */
-    static Target changed(Target target, Params params) {
+    static SubscriptionTarget withChanges(SubscriptionTarget target, RequestParams params) {
         var protocol = params.text("protocol").filter(given -> !given.equalsIgnoreCase(protocol(target)));
         if (protocol.isPresent()) {
             throw CmqError.PROTOCOL.because(
                     "protocol", protocol.get(), protocol(target) + ", because the protocol cannot be changed");
         }
         var retries = params.text("notifyStrategy")
-                .map(given -> named(RetryPolicy.values(), "notifyStrategy", given, CmqError.NOTIFY_STRATEGY));
+                .map(given -> parseEnum(RetryPolicy.values(), "notifyStrategy", given, CmqError.NOTIFY_STRATEGY));
         var format = params.text("notifyContentFormat")
-                .map(given ->
-                        named(ContentFormat.values(), "notifyContentFormat", given, CmqError.NOTIFY_CONTENT_FORMAT));
-        return target instanceof Target.OfHttp http
-                ? changed(http, retries, format, params)
-                : changed((Target.OfQueue) target, retries, format, params);
+                .map(given -> parseEnum(
+                        ContentFormat.values(), "notifyContentFormat", given, CmqError.NOTIFY_CONTENT_FORMAT));
+        return target instanceof SubscriptionTarget.HttpTarget http
+                ? withChanges(http, retries, format, params)
+                : withChanges((SubscriptionTarget.QueueTarget) target, retries, format, params);
     }
 
-    private static Target changed(
-            Target.OfHttp http, Optional<RetryPolicy> retries, Optional<ContentFormat> format, Params params) {
-        return new Target.OfHttp(
-                params.text("endpoint").map(HttpEndpoint::parse).orElse(http.uri()),
+    private static SubscriptionTarget withChanges(
+            SubscriptionTarget.HttpTarget http,
+            Optional<RetryPolicy> retries,
+            Optional<ContentFormat> format,
+            RequestParams params) {
+        return new SubscriptionTarget.HttpTarget(
+                params.text("endpoint").map(HttpEndpointParser::parse).orElse(http.uri()),
                 retries.orElse(http.retries()),
                 format.orElse(http.format()),
                 isNone(params, "deadLetterQueueName")
@@ -98,8 +101,11 @@ public final class TargetParams {
      * Applies the request to a queue target. The SDKs send the format JSON when the caller chose none, so that value is
      * ignored and the queue receives only the message body.
      */
-    private static Target changed(
-            Target.OfQueue queue, Optional<RetryPolicy> retries, Optional<ContentFormat> format, Params params) {
+    private static SubscriptionTarget withChanges(
+            SubscriptionTarget.QueueTarget queue,
+            Optional<RetryPolicy> retries,
+            Optional<ContentFormat> format,
+            RequestParams params) {
         if (format.filter(given -> given != ContentFormat.JSON && given != ContentFormat.SIMPLIFIED)
                 .isPresent()) {
             throw CmqError.QUEUE_TAKES_SIMPLIFIED.because("notifyContentFormat", format.get(), "SIMPLIFIED");
@@ -109,25 +115,25 @@ public final class TargetParams {
                 throw CmqError.PARAMETERS_ERROR.because("protocol", QUEUE, "http, because " + name + " is set");
             }
         }
-        return new Target.OfQueue(
+        return new SubscriptionTarget.QueueTarget(
                 params.text("endpoint").map(TargetParams::queue).orElse(queue.queue()),
                 retries.orElse(queue.retries()));
     }
 
     /** Returns CMQ's protocol name for the type of the target. */
-    static String protocol(Target target) {
-        return target instanceof Target.OfHttp ? HTTP : QUEUE;
+    static String protocol(SubscriptionTarget target) {
+        return target instanceof SubscriptionTarget.HttpTarget ? HTTP : QUEUE;
     }
 
     /**
      * Adds the target's attributes to the response. The signature key is never returned; the response only shows
      * whether one is set.
      */
-    static void add(Target target, Map<String, Object> members) {
+    static void add(SubscriptionTarget target, Map<String, Object> members) {
         members.put("protocol", protocol(target));
         members.put("endpoint", target.endpoint());
         members.put("notifyStrategy", target.retries().name());
-        if (target instanceof Target.OfHttp http) {
+        if (target instanceof SubscriptionTarget.HttpTarget http) {
             members.put("notifyContentFormat", http.format().name());
             http.deadLetterQueue().ifPresent(queue -> members.put("deadLetterQueueName", queue.value()));
             members.put("signed", http.signatureKey().isPresent() ? 1 : 0);
@@ -147,7 +153,7 @@ public final class TargetParams {
         return new QueueName(endpoint);
     }
 
-    private static boolean isNone(Params params, String name) {
+    private static boolean isNone(RequestParams params, String name) {
         return params.text(name).filter(NONE::equalsIgnoreCase).isPresent();
     }
 
@@ -155,7 +161,7 @@ public final class TargetParams {
      * Validates and returns the signature key. Setting the current key again, as every import of definitions does, must
      * not change the signatures.
      */
-    private static SignatureKey signatureKey(String key, Target.OfHttp current) {
+    private static SignatureKey signatureKey(String key, SubscriptionTarget.HttpTarget current) {
         if (key.length() > KEY_LENGTH_MAX || key.chars().anyMatch(c -> c <= ' ' || c > '~')) {
             // Omit the key from the error, because errors are logged.
             throw CmqError.OUT_OF_RANGE.because(
@@ -166,7 +172,7 @@ public final class TargetParams {
         return current.signatureKey().filter(now -> now.text().equals(key)).orElseGet(() -> SignatureKey.of(key));
     }
 
-    private static <T extends Enum<T>> T named(T[] all, String parameter, String given, CmqError error) {
+    private static <T extends Enum<T>> T parseEnum(T[] all, String parameter, String given, CmqError error) {
         return Arrays.stream(all)
                 .filter(one -> one.name().equalsIgnoreCase(given))
                 .findFirst()

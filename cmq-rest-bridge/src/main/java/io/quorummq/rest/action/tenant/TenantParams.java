@@ -3,7 +3,7 @@ package io.quorummq.rest.action.tenant;
 
 import io.quorummq.core.tenant.Quota;
 import io.quorummq.core.tenant.TenantName;
-import io.quorummq.rest.action.Params;
+import io.quorummq.rest.action.RequestParams;
 import java.util.EnumMap;
 import java.util.Map;
 
@@ -11,12 +11,12 @@ import java.util.Map;
 final class TenantParams {
     private TenantParams() {}
 
-    static TenantName name(Params params) {
+    static TenantName name(RequestParams params) {
         return new TenantName(params.required("tenantName"));
     }
 
     /** Returns the limits given in the request. The value {@code none} removes a limit. */
-    static Map<Quota, Long> limits(Params params) {
+    static Map<Quota, Long> limits(RequestParams params) {
         var limits = new EnumMap<Quota, Long>(Quota.class);
         for (var quota : Quota.values()) {
             if (params.text(quota.parameter()).filter("none"::equalsIgnoreCase).isPresent()) {

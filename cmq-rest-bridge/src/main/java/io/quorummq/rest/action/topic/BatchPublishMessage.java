@@ -2,19 +2,19 @@
 package io.quorummq.rest.action.topic;
 
 import io.quorummq.core.CmqError;
-import io.quorummq.core.queue.Queues;
-import io.quorummq.core.tenant.Traffic;
+import io.quorummq.core.queue.CmqQueueService;
+import io.quorummq.core.tenant.TrafficClass;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
-import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /** Atomically publishes up to 16 messages that share the same tags and routing key. */
 public final class BatchPublishMessage implements Action {
     @Override
-    public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
+    public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         var bodies = params.array("msgBody", queues.limits().batchMessages());
         return PublishParams.publish(queues, params, bodies)
                 .thenApply(ids -> Reply.of(
@@ -28,7 +28,7 @@ public final class BatchPublishMessage implements Action {
     }
 
     @Override
-    public Traffic traffic() {
-        return Traffic.SEND;
+    public TrafficClass traffic() {
+        return TrafficClass.SEND;
     }
 }

@@ -2,18 +2,18 @@
 package io.quorummq.rest.action.topic;
 
 import io.quorummq.core.CmqError;
-import io.quorummq.core.queue.Queues;
+import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.topic.FilterType;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
-import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
 import java.util.concurrent.CompletionStage;
 
 /** Creates a topic whose subscriptions filter either by tags or by routing keys. */
 public final class CreateTopic implements Action {
     @Override
-    public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
+    public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         var number = params.integer("filterType").orElse(FilterType.TAGS.number());
         var filterType = FilterType.of(number)
                 .orElseThrow(

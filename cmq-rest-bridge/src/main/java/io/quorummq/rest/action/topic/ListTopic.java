@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.action.topic;
 
-import io.quorummq.core.queue.Queues;
+import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.topic.Topic;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
-import io.quorummq.rest.action.Pages;
-import io.quorummq.rest.action.Params;
+import io.quorummq.rest.action.Pagination;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -16,9 +16,9 @@ import java.util.concurrent.CompletionStage;
 /** Lists, with pagination, the topics whose names contain the search word. */
 public final class ListTopic implements Action {
     @Override
-    public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
-        var page = queues.topics().list(Pages.query(params));
-        return CompletableFuture.completedStage(Pages.reply(page, "topicList", ListTopic::members));
+    public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
+        var page = queues.topics().list(Pagination.query(params));
+        return CompletableFuture.completedStage(Pagination.reply(page, "topicList", ListTopic::members));
     }
 
     private static Map<String, Object> members(Topic topic) {
@@ -29,7 +29,7 @@ public final class ListTopic implements Action {
     }
 
     @Override
-    public boolean onlyReads() {
+    public boolean isReadOnly() {
         return true;
     }
 }

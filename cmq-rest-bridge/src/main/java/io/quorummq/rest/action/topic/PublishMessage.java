@@ -2,19 +2,19 @@
 package io.quorummq.rest.action.topic;
 
 import io.quorummq.core.CmqError;
-import io.quorummq.core.queue.Queues;
-import io.quorummq.core.tenant.Traffic;
+import io.quorummq.core.queue.CmqQueueService;
+import io.quorummq.core.tenant.TrafficClass;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
-import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** Publishes one message to every matching subscription and responds once all copies are durable. */
 public final class PublishMessage implements Action {
     @Override
-    public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
+    public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         return PublishParams.publish(queues, params, List.of(params.messageBody()))
                 .thenApply(ids -> Reply.of("msgId", ids.get(0).toString()));
     }
@@ -25,7 +25,7 @@ public final class PublishMessage implements Action {
     }
 
     @Override
-    public Traffic traffic() {
-        return Traffic.SEND;
+    public TrafficClass traffic() {
+        return TrafficClass.SEND;
     }
 }

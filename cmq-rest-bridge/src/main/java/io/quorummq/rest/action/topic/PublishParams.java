@@ -3,11 +3,11 @@ package io.quorummq.rest.action.topic;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.message.MessageId;
-import io.quorummq.core.queue.Queues;
+import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.topic.PublishedMessage;
 import io.quorummq.core.topic.RoutingKey;
 import io.quorummq.core.topic.Tags;
-import io.quorummq.rest.action.Params;
+import io.quorummq.rest.action.RequestParams;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -22,7 +22,7 @@ final class PublishParams {
     private PublishParams() {}
 
     /** Publishes the bodies with the tags and the routing key from the request, which apply to all of them. */
-    static CompletionStage<List<MessageId>> publish(Queues queues, Params params, List<String> bodies) {
+    static CompletionStage<List<MessageId>> publish(CmqQueueService queues, RequestParams params, List<String> bodies) {
         for (var name : OF_QUEUES) {
             if (params.text(name).filter(value -> !value.equals("0")).isPresent()) {
                 throw CmqError.NO_SUCH_PARAMETER.naming(name);

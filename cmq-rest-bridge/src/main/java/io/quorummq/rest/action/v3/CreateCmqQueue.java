@@ -1,23 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.action.v3;
 
-import io.quorummq.core.queue.Attribute;
+import io.quorummq.core.queue.CmqQueueService;
+import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
-import io.quorummq.core.queue.Queues;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
-import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
 import java.util.concurrent.CompletionStage;
 
 /** Creates a queue, using the defaults of the given version of API 3.0. */
-record CreateCmqQueue(Version version) implements Action {
+record CreateCmqQueue(V3ApiVersion version) implements Action {
     @Override
-    public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
+    public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         var name = params.queueName("queueName");
         var changes = QueueParams.changes(version, params, QueueAttributes.DEFAULT);
-        var size = Attribute.MAX_MESSAGE_BYTES;
-        if (version == Version.TDMQ && params.text(size.parameter()).isEmpty()) {
+        var size = QueueAttribute.MAX_MESSAGE_BYTES;
+        if (version == V3ApiVersion.TDMQ && params.text(size.parameter()).isEmpty()) {
             changes = changes.with(size, Math.min(size.max(), queues.limits().messageBytes()));
         }
         return queues.create(name, changes)

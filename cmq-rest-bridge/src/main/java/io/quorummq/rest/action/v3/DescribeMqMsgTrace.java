@@ -3,11 +3,11 @@ package io.quorummq.rest.action.v3;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorummq.core.queue.Queues;
+import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
-import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
 import io.quorummq.rest.action.message.QueryMessageTrace;
 import io.quorummq.rest.json.JsonValues;
 import java.util.ArrayList;
@@ -26,11 +26,11 @@ final class DescribeMqMsgTrace implements Action {
 
     @Override
     public String name() {
-        return Version.TDMQ.qualify(Action.super.name());
+        return V3ApiVersion.TDMQ.qualify(Action.super.name());
     }
 
     @Override
-    public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
+    public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         params.oneOf("protocol", "cmq");
         var kind =
                 params.text("queueName").isEmpty() && params.text("topicName").isPresent() ? "topicName" : "queueName";
@@ -48,9 +48,9 @@ final class DescribeMqMsgTrace implements Action {
      * so.
      */
     private static CompletionStage<List<Object>> search(
-            Queues queues, Caller caller, Map<String, String> query, List<Object> found) {
+            CmqQueueService queues, Caller caller, Map<String, String> query, List<Object> found) {
         return new QueryMessageTrace()
-                .perform(queues, new Params(query), caller)
+                .perform(queues, new RequestParams(query), caller)
                 .thenCompose(reply -> {
                     for (var event : JsonValues.objects(reply.members(), "eventList")) {
                         found.add(Map.of(
@@ -70,7 +70,7 @@ final class DescribeMqMsgTrace implements Action {
     }
 
     @Override
-    public boolean onlyReads() {
+    public boolean isReadOnly() {
         return true;
     }
 }

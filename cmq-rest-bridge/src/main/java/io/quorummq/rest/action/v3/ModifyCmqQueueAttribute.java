@@ -2,17 +2,17 @@
 package io.quorummq.rest.action.v3;
 
 import io.quorummq.core.CmqError;
-import io.quorummq.core.queue.Queues;
+import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
-import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
 import java.util.concurrent.CompletionStage;
 
 /** Updates the queue attributes given in the request, and merges a partial dead-letter policy into the current one. */
-record ModifyCmqQueueAttribute(Version version) implements Action {
+record ModifyCmqQueueAttribute(V3ApiVersion version) implements Action {
     @Override
-    public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
+    public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         return queues.getExact(params.queueName("queueName"))
                 .setFrom(current -> QueueParams.changes(version, params, current))
                 .thenApply(changed -> Reply.done());

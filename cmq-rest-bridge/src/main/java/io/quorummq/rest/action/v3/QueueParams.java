@@ -5,7 +5,7 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.queue.AttributeChanges;
 import io.quorummq.core.queue.DeadLetterPolicy;
 import io.quorummq.core.queue.QueueAttributes;
-import io.quorummq.rest.action.Params;
+import io.quorummq.rest.action.RequestParams;
 import io.quorummq.rest.action.queue.AttributeParams;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,18 +21,18 @@ final class QueueParams {
     private QueueParams() {}
 
     /** Returns the changes that the request makes to a queue with the given attributes. */
-    static AttributeChanges changes(Version version, Params params, QueueAttributes current) {
+    static AttributeChanges changes(V3ApiVersion version, RequestParams params, QueueAttributes current) {
         var isPolicyGiven = Stream.of(QUEUE, POLICY, COUNT, AGE)
                 .anyMatch(name -> params.text(name).isPresent());
         var changes = AttributeParams.changes(isPolicyGiven ? withWholePolicy(params, current) : params);
-        return version == Version.TDMQ ? changes.withRetentionCoveringRewind(current) : changes;
+        return version == V3ApiVersion.TDMQ ? changes.withRetentionCoveringRewind(current) : changes;
     }
 
-    private static Params withWholePolicy(Params params, QueueAttributes current) {
+    private static RequestParams withWholePolicy(RequestParams params, QueueAttributes current) {
         var merged = new HashMap<String, String>();
         current.deadLetterPolicy().map(QueueParams::members).ifPresent(merged::putAll);
         params.all().keySet().forEach(name -> params.text(name).ifPresent(value -> merged.put(name, value)));
-        var whole = new Params(merged);
+        var whole = new RequestParams(merged);
         require(whole, QUEUE);
         require(whole, POLICY);
         var isByCount = whole.integer(POLICY).orElseThrow() == 0;
@@ -56,7 +56,7 @@ final class QueueParams {
         return Map.of(QUEUE, queue, POLICY, "1", AGE, Long.toString(age.toSeconds()));
     }
 
-    private static void require(Params params, String name) {
+    private static void require(RequestParams params, String name) {
         if (params.text(name).isEmpty()) {
             throw CmqError.DEAD_LETTER_PARAMETERS.because(
                     Character.toUpperCase(name.charAt(0)) + name.substring(1),

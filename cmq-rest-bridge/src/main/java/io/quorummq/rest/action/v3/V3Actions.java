@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.action.v3;
 
-import io.quorummq.core.queue.Queues;
+import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
-import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
 import io.quorummq.rest.action.message.SendMessage;
 import io.quorummq.rest.action.queue.ClearQueue;
 import io.quorummq.rest.action.queue.DeleteQueue;
@@ -34,40 +34,42 @@ public final class V3Actions {
     private final List<Action> all = new ArrayList<>();
 
     public V3Actions() {
-        both("CreateCmqQueue", CreateCmqQueue::new, "queueId");
-        both("ModifyCmqQueueAttribute", ModifyCmqQueueAttribute::new, "");
-        both("DeleteCmqQueue", new DeleteQueue(), "");
-        both("ClearCmqQueue", new ClearQueue(), "");
-        both("RewindCmqQueue", new RewindQueue(), "");
-        both("UnbindCmqDeadLetter", new UnbindDeadLetterQueue(), "");
-        both("CreateCmqTopic", new CreateTopic(), "topicId");
-        both("ModifyCmqTopicAttribute", new SetTopicAttributes(), "");
-        both("DeleteCmqTopic", new DeleteTopic(), "");
-        both("CreateCmqSubscribe", new Subscribe(), "subscriptionId");
-        both("ModifyCmqSubscriptionAttribute", new SetSubscriptionAttributes(), "");
-        both("DeleteCmqSubscribe", new Unsubscribe(), "");
-        both("ClearCmqSubscriptionFilterTags", new ClearSubscriptionFilterTags(), "");
-        all.add(new Translated(Version.TDMQ.qualify("SendCmqMsg"), new SendMessage(), RENAMED, "msgId"));
-        all.add(new Translated(Version.TDMQ.qualify("PublishCmqMsg"), new PublishMessage(), RENAMED, "msgId"));
+        registerForBothVersions("CreateCmqQueue", CreateCmqQueue::new, "queueId");
+        registerForBothVersions("ModifyCmqQueueAttribute", ModifyCmqQueueAttribute::new, "");
+        registerForBothVersions("DeleteCmqQueue", new DeleteQueue(), "");
+        registerForBothVersions("ClearCmqQueue", new ClearQueue(), "");
+        registerForBothVersions("RewindCmqQueue", new RewindQueue(), "");
+        registerForBothVersions("UnbindCmqDeadLetter", new UnbindDeadLetterQueue(), "");
+        registerForBothVersions("CreateCmqTopic", new CreateTopic(), "topicId");
+        registerForBothVersions("ModifyCmqTopicAttribute", new SetTopicAttributes(), "");
+        registerForBothVersions("DeleteCmqTopic", new DeleteTopic(), "");
+        registerForBothVersions("CreateCmqSubscribe", new Subscribe(), "subscriptionId");
+        registerForBothVersions("ModifyCmqSubscriptionAttribute", new SetSubscriptionAttributes(), "");
+        registerForBothVersions("DeleteCmqSubscribe", new Unsubscribe(), "");
+        registerForBothVersions("ClearCmqSubscriptionFilterTags", new ClearSubscriptionFilterTags(), "");
+        all.add(new V3ActionAdapter(V3ApiVersion.TDMQ.qualify("SendCmqMsg"), new SendMessage(), RENAMED, "msgId"));
+        all.add(new V3ActionAdapter(
+                V3ApiVersion.TDMQ.qualify("PublishCmqMsg"), new PublishMessage(), RENAMED, "msgId"));
         all.add(new DescribeMqMsgTrace());
-        describing(Version.TDMQ, "DescribeCmqQueues", lists -> lists.queues("QueueList"));
-        describing(Version.TDMQ, "DescribeCmqTopics", lists -> lists.topics("TopicList"));
-        describing(
-                Version.TDMQ,
+        registerDescribeAction(V3ApiVersion.TDMQ, "DescribeCmqQueues", lists -> lists.queues("QueueList"));
+        registerDescribeAction(V3ApiVersion.TDMQ, "DescribeCmqTopics", lists -> lists.topics("TopicList"));
+        registerDescribeAction(
+                V3ApiVersion.TDMQ,
                 "DescribeCmqQueueDetail",
                 lists -> Reply.of(
                         "QueueDescribe", lists.models().queue(lists.params().required("queueName"))));
-        describing(
-                Version.TDMQ,
+        registerDescribeAction(
+                V3ApiVersion.TDMQ,
                 "DescribeCmqTopicDetail",
                 lists -> Reply.of(
                         "TopicDescribe", lists.models().topic(lists.params().required("topicName"))));
-        describing(Version.TDMQ, "DescribeCmqSubscriptionDetail", Lists::subscriptions);
-        describing(Version.TDMQ, "DescribeCmqDeadLetterSourceQueues", Lists::deadLetterSources);
-        describing(Version.CMQ, "DescribeQueueDetail", lists -> lists.queues("QueueSet"));
-        describing(Version.CMQ, "DescribeTopicDetail", lists -> lists.topics("TopicSet"));
-        describing(Version.CMQ, "DescribeSubscriptionDetail", Lists::subscriptions);
-        describing(Version.CMQ, "DescribeDeadLetterSourceQueues", Lists::deadLetterSources);
+        registerDescribeAction(V3ApiVersion.TDMQ, "DescribeCmqSubscriptionDetail", V3ListQueries::subscriptions);
+        registerDescribeAction(
+                V3ApiVersion.TDMQ, "DescribeCmqDeadLetterSourceQueues", V3ListQueries::deadLetterSources);
+        registerDescribeAction(V3ApiVersion.CMQ, "DescribeQueueDetail", lists -> lists.queues("QueueSet"));
+        registerDescribeAction(V3ApiVersion.CMQ, "DescribeTopicDetail", lists -> lists.topics("TopicSet"));
+        registerDescribeAction(V3ApiVersion.CMQ, "DescribeSubscriptionDetail", V3ListQueries::subscriptions);
+        registerDescribeAction(V3ApiVersion.CMQ, "DescribeDeadLetterSourceQueues", V3ListQueries::deadLetterSources);
     }
 
     public List<Action> all() {
@@ -75,29 +77,31 @@ public final class V3Actions {
     }
 
     /** Registers an action for both API versions. The older version uses the same name without "Cmq". */
-    private void both(String name, Action action, String answered) {
-        both(name, version -> action, answered);
+    private void registerForBothVersions(String name, Action action, String answered) {
+        registerForBothVersions(name, version -> action, answered);
     }
 
-    private void both(String name, Function<Version, Action> action, String answered) {
-        all.add(new Translated(Version.TDMQ.qualify(name), action.apply(Version.TDMQ), RENAMED, answered));
-        all.add(new Translated(
-                Version.CMQ.qualify(name.replace("Cmq", "")), action.apply(Version.CMQ), RENAMED, answered));
+    private void registerForBothVersions(String name, Function<V3ApiVersion, Action> action, String answered) {
+        all.add(new V3ActionAdapter(
+                V3ApiVersion.TDMQ.qualify(name), action.apply(V3ApiVersion.TDMQ), RENAMED, answered));
+        all.add(new V3ActionAdapter(
+                V3ApiVersion.CMQ.qualify(name.replace("Cmq", "")), action.apply(V3ApiVersion.CMQ), RENAMED, answered));
     }
 
-    private void describing(Version version, String name, Function<Lists, Reply> reply) {
-        all.add(new Describing(version.qualify(name), version, reply));
+    private void registerDescribeAction(V3ApiVersion version, String name, Function<V3ListQueries, Reply> reply) {
+        all.add(new DescribeAction(version.qualify(name), version, reply));
     }
 
-    private record Describing(String name, Version version, Function<Lists, Reply> reply) implements Action {
+    private record DescribeAction(String name, V3ApiVersion version, Function<V3ListQueries, Reply> reply)
+            implements Action {
         @Override
-        public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
+        public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
             return CompletableFuture.completedStage(
-                    reply.apply(new Lists(new Models(version, queues, caller), params)));
+                    reply.apply(new V3ListQueries(new V3ModelMapper(version, queues, caller), params)));
         }
 
         @Override
-        public boolean onlyReads() {
+        public boolean isReadOnly() {
             return true;
         }
     }

@@ -23,17 +23,17 @@ public final class AcceptorChecks {
         var protocols = AcceptorProtocols.ofThisInstallation().known();
         for (var acceptor : configuration.artemis().getAcceptorConfigurations()) {
             var params = acceptor.getCombinedParams();
-            for (var protocol : AcceptorProtocols.named(acceptor)) {
+            for (var protocol : AcceptorProtocols.listedProtocols(acceptor)) {
                 if (!protocols.contains(protocol)) {
-                    throw refusal(
+                    throw acceptorError(
                             acceptor, "protocol " + protocol + " is not available; available protocols: " + protocols);
                 }
             }
             if (Boolean.parseBoolean(text(params, TransportConstants.SSL_ENABLED_PROP_NAME))) {
-                for (var key : KeyStorePlaces.KEYS) {
+                for (var key : KeyStorePathResolver.KEYS) {
                     var store = text(params, key);
-                    if (KeyStorePlaces.isMissing(store)) {
-                        throw refusal(
+                    if (KeyStorePathResolver.isMissing(store)) {
+                        throw acceptorError(
                                 acceptor, "key store " + store + " (" + key + ") does not exist or is not readable");
                     }
                 }
@@ -49,7 +49,7 @@ public final class AcceptorChecks {
                 throw new AcceptorProbe(acceptor)
                         .failure()
                         .map(ConfigurationException::new)
-                        .orElseGet(() -> refusal(acceptor, "failed to start; see the log for the cause"));
+                        .orElseGet(() -> acceptorError(acceptor, "failed to start; see the log for the cause"));
             }
         }
     }
@@ -59,7 +59,7 @@ public final class AcceptorChecks {
         return value == null ? "" : value.toString().strip();
     }
 
-    private ConfigurationException refusal(TransportConfiguration acceptor, String reason) {
+    private ConfigurationException acceptorError(TransportConfiguration acceptor, String reason) {
         return new ConfigurationException("acceptor '" + acceptor.getName() + "': " + reason);
     }
 }

@@ -35,7 +35,7 @@ record AcceptorProtocols(Set<String> known) {
     }
 
     /** Returns the protocols that an acceptor lists. An empty list means that it serves all protocols. */
-    static List<String> named(TransportConfiguration acceptor) {
+    static List<String> listedProtocols(TransportConfiguration acceptor) {
         return Stream.of(TransportConstants.PROTOCOLS_PROP_NAME, TransportConstants.PROTOCOL_PROP_NAME)
                 .map(key -> acceptor.getParams().get(key))
                 .filter(list -> list != null)
@@ -47,7 +47,7 @@ record AcceptorProtocols(Set<String> known) {
 
     /** Returns whether the acceptor serves the given protocol. */
     static boolean serves(TransportConfiguration acceptor, String protocol) {
-        var named = named(acceptor);
+        var named = listedProtocols(acceptor);
         return named.isEmpty() || named.contains(protocol);
     }
 
@@ -57,12 +57,12 @@ record AcceptorProtocols(Set<String> known) {
      *
      * @return a description of what was removed
      */
-    List<String> settle(Configuration artemis) {
+    List<String> removeUnavailable(Configuration artemis) {
         var passedOver = new TreeSet<String>();
         var closed = new ArrayList<String>();
         var open = new LinkedHashSet<TransportConfiguration>();
         for (var acceptor : artemis.getAcceptorConfigurations()) {
-            var words = named(acceptor);
+            var words = listedProtocols(acceptor);
             var left = words.stream()
                     .filter(word -> known.contains(word) || !PASSED_OVER.contains(word))
                     .toList();

@@ -36,7 +36,7 @@ public final class BootstrapXml {
         }
         var document = BrokerXml.emptyDocument();
         new ElementReader(file, home, document, new ArrayList<>()).read();
-        return new BootstrapXml(file, Culprit.children(document.getDocumentElement()));
+        return new BootstrapXml(file, ConfigErrorLocator.children(document.getDocumentElement()));
     }
 
     /**
@@ -54,26 +54,27 @@ public final class BootstrapXml {
     }
 
     /** Returns the settings that have no effect. */
-    public List<Finding> findings() {
+    public List<ConfigFinding> findings() {
         return elements.stream().flatMap(element -> finding(element).stream()).toList();
     }
 
-    private static Optional<Finding> finding(Element element) {
-        var prefix = Place.of(element) + ": <" + element.getTagName() + ">: ";
+    private static Optional<ConfigFinding> finding(Element element) {
+        var prefix = SourceLocation.of(element) + ": <" + element.getTagName() + ">: ";
         return switch (element.getLocalName()) {
             case "server" -> Optional.empty();
             case "jaas-security" ->
                 element.hasAttribute("certificate-domain")
-                        ? Optional.of(Finding.warning(prefix + "certificate-domain has no effect: a client with a"
+                        ? Optional.of(ConfigFinding.warning(prefix + "certificate-domain has no effect: a client with a"
                                 + " certificate also needs a credential, see 'quorummq credential add'"))
                         : Optional.empty();
             case "security-manager" ->
-                Optional.of(Finding.warning(prefix + element.getAttribute("class-name") + " is not used, and its"
+                Optional.of(ConfigFinding.warning(prefix + element.getAttribute("class-name") + " is not used, and its"
                         + " users are not imported: create them with 'quorummq credential add'"));
             case "web" ->
-                Optional.of(Finding.ignored(prefix + "Artemis' web console and Jolokia are not started; QuorumMQ's"
-                        + " console and metrics are on the admin port"));
-            default -> Optional.of(Finding.ignored(prefix + "additional components are not started"));
+                Optional.of(
+                        ConfigFinding.ignored(prefix + "Artemis' web console and Jolokia are not started; QuorumMQ's"
+                                + " console and metrics are on the admin port"));
+            default -> Optional.of(ConfigFinding.ignored(prefix + "additional components are not started"));
         };
     }
 
@@ -81,11 +82,11 @@ public final class BootstrapXml {
      * Reports a mistake if Artemis reads a configuration other than the {@code broker.xml} next to this file, which is
      * the one that is migrated.
      */
-    public Optional<Finding> otherConfiguration() {
+    public Optional<ConfigFinding> otherConfiguration() {
         var migrated = file.resolveSibling("broker.xml");
         return first("server")
                 .filter(server -> differs(server.getAttribute("configuration"), migrated))
-                .map(server -> Finding.mistake(Place.of(server) + ": <server>: Artemis reads "
+                .map(server -> ConfigFinding.mistake(SourceLocation.of(server) + ": <server>: Artemis reads "
                         + server.getAttribute("configuration") + ", but " + migrated
                         + " is migrated: copy the active configuration there"));
     }

@@ -4,7 +4,7 @@ package io.quorummq.core.artemis.configuration;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.PluginSettings;
 import io.quorummq.core.artemis.QueuePlugin;
-import io.quorummq.core.artemis.security.Permissions;
+import io.quorummq.core.artemis.security.AuthorizationPolicy;
 import io.quorummq.core.artemis.storage.DiskLimit;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ import org.apache.activemq.artemis.core.remoting.impl.netty.TransportConstants;
  * {@link BrokerProperties} override the file.
  */
 public final class BrokerConfiguration {
-    /** The name of the only acceptor in a {@link #secluded()} configuration. */
+    /** The name of the only acceptor in a {@link #isolated()} configuration. */
     public static final String SECLUDED = "secluded";
 
     /** Matches the code at the start of an Artemis error message. */
@@ -42,7 +42,7 @@ public final class BrokerConfiguration {
     private final Configuration artemis;
     private final List<PluginSettings> ours;
     private final List<String> ignoredProtocols;
-    private final List<Finding> propertyFindings;
+    private final List<ConfigFinding> propertyFindings;
 
     private BrokerConfiguration(
             BrokerXml xml,
@@ -51,7 +51,7 @@ public final class BrokerConfiguration {
             Configuration artemis,
             List<PluginSettings> ours,
             List<String> ignoredProtocols,
-            List<Finding> propertyFindings) {
+            List<ConfigFinding> propertyFindings) {
         this.xml = xml;
         this.properties = properties;
         this.home = home;
@@ -72,7 +72,7 @@ public final class BrokerConfiguration {
         xml.faults().stream().findFirst().ifPresent(fault -> {
             throw new ConfigurationException(fault.toString());
         });
-        xml.passOver();
+        xml.removeIgnoredElements();
         var properties = BrokerProperties.beside(file, home);
         properties.faults().stream().findFirst().ifPresent(fault -> {
             throw new ConfigurationException(fault);
@@ -88,7 +88,7 @@ public final class BrokerConfiguration {
      * Returns a fresh copy of the configuration as it was originally read, ignoring later changes to the file. A copy
      * is needed because an engine modifies the configuration that it is given.
      */
-    public BrokerConfiguration again() {
+    public BrokerConfiguration freshCopy() {
         return of(xml, properties, home);
     }
 
@@ -107,12 +107,12 @@ public final class BrokerConfiguration {
                 artemis.unRegisterBrokerPlugin(plugin);
             }
         }
-        settle(artemis, home);
-        new KeyStorePlaces(home).settle(artemis);
-        UsualSettings.after(artemis);
-        var ignoredProtocols = AcceptorProtocols.ofThisInstallation().settle(artemis);
+        resolveDirectories(artemis, home);
+        new KeyStorePathResolver(home).resolvePaths(artemis);
+        ArtemisDefaults.applyAfterParsing(artemis);
+        var ignoredProtocols = AcceptorProtocols.ofThisInstallation().removeUnavailable(artemis);
         if (ours.isEmpty()) {
-            AcceptorPlaces.ofThisProcess().applyTo(artemis);
+            AcceptorOverrides.ofThisProcess().applyTo(artemis);
         }
         return new BrokerConfiguration(xml, properties, home, artemis, ours, ignoredProtocols, propertyFindings);
     }
@@ -124,7 +124,7 @@ public final class BrokerConfiguration {
     private static synchronized void parse(BrokerXml xml, FileConfiguration artemis) {
         var core = xml.core();
         var hasDiskShare = core.getElementsByTagName("max-disk-usage").getLength() > 0;
-        UsualSettings.before(artemis, hasDiskShare);
+        ArtemisDefaults.applyBeforeParsing(artemis, hasDiskShare);
         try {
             var url = xml.file().toUri().toURL();
             artemis.parse(core, url);
@@ -132,7 +132,7 @@ public final class BrokerConfiguration {
                 new LegacyJMSConfiguration(artemis).parse(xml.jms().get(), url);
             }
         } catch (Exception e) {
-            throw new ConfigurationException(culprit(e, plugins(xml)) + firstLine(e), e);
+            throw new ConfigurationException(failedPluginPrefix(e, plugins(xml)) + firstLine(e), e);
         }
     }
 
@@ -143,7 +143,7 @@ public final class BrokerConfiguration {
     }
 
     /** Returns an error prefix that names the plugin that threw the exception, or an empty string if no plugin did. */
-    private static String culprit(Throwable failure, List<String> plugins) {
+    private static String failedPluginPrefix(Throwable failure, List<String> plugins) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             for (var frame : cause.getStackTrace()) {
                 if (plugins.contains(frame.getClassName())) {
@@ -154,14 +154,14 @@ public final class BrokerConfiguration {
         return "";
     }
 
-    private static void settle(Configuration artemis, Path home) {
-        artemis.setJournalDirectory(below(home, artemis.getJournalDirectory()));
-        artemis.setBindingsDirectory(below(home, artemis.getBindingsDirectory()));
-        artemis.setPagingDirectory(below(home, artemis.getPagingDirectory()));
-        artemis.setLargeMessagesDirectory(below(home, artemis.getLargeMessagesDirectory()));
+    private static void resolveDirectories(Configuration artemis, Path home) {
+        artemis.setJournalDirectory(resolveAgainst(home, artemis.getJournalDirectory()));
+        artemis.setBindingsDirectory(resolveAgainst(home, artemis.getBindingsDirectory()));
+        artemis.setPagingDirectory(resolveAgainst(home, artemis.getPagingDirectory()));
+        artemis.setLargeMessagesDirectory(resolveAgainst(home, artemis.getLargeMessagesDirectory()));
     }
 
-    private static String below(Path home, String directory) {
+    private static String resolveAgainst(Path home, String directory) {
         return home.resolve(directory).normalize().toAbsolutePath().toString();
     }
 
@@ -174,23 +174,23 @@ public final class BrokerConfiguration {
                 .filter(plugin.getClass()::isInstance)
                 .findFirst()
                 .map(PluginSettings::properties)
-                .orElseGet(plugin::usualProperties);
+                .orElseGet(plugin::resolvedDefaults);
     }
 
     /**
      * Returns whether this is a plain Artemis file without QuorumMQ's plugin elements. Command-line host and port
      * overrides apply to all acceptors of such a file.
      */
-    public boolean isOfArtemisAlone() {
+    public boolean isPlainArtemis() {
         return ours.isEmpty();
     }
 
     /** Returns warnings for the operator about problems that do not prevent startup. */
     public List<String> warnings() {
         var warnings = new ArrayList<>(ignoredProtocols);
-        if (!xml.passedOver().isEmpty()) {
+        if (!xml.ignoredElements().isEmpty()) {
             warnings.add("ignored settings (run 'quorummq check' for details): "
-                    + xml.passedOver().stream()
+                    + xml.ignoredElements().stream()
                             .map(note -> note.element().getTagName())
                             .collect(Collectors.joining(", ")));
         }
@@ -203,7 +203,7 @@ public final class BrokerConfiguration {
     }
 
     /** Returns the settings that have no effect or do not work as written. This opens the acceptors' key stores. */
-    public List<Finding> findings() {
+    public List<ConfigFinding> findings() {
         return Stream.of(
                         propertyFindings,
                         SystemPropertyOverrides.findings(artemis),
@@ -226,7 +226,7 @@ public final class BrokerConfiguration {
 
     /** Returns whether the file has {@code <security-settings>}. Without them, every credential has all permissions. */
     public boolean hasPermissions() {
-        return Permissions.areSetIn(artemis);
+        return AuthorizationPolicy.areConfiguredIn(artemis);
     }
 
     /** Returns the file that this configuration was read from. */
@@ -243,7 +243,7 @@ public final class BrokerConfiguration {
      * Adapts this configuration for an engine that only this process uses, and returns it. Removes the plugins and all
      * connections to other brokers, and replaces the acceptors with a single one on a free loopback port.
      */
-    public BrokerConfiguration secluded() {
+    public BrokerConfiguration isolated() {
         List.copyOf(artemis.getBrokerPlugins()).forEach(artemis::unRegisterBrokerPlugin);
         artemis.setBridgeConfigurations(new ArrayList<>())
                 .setConnectorServiceConfigurations(new ArrayList<>())
@@ -272,7 +272,7 @@ public final class BrokerConfiguration {
      * that the file allows.
      */
     public long minDiskFreeBytes() {
-        return artemis.getMinDiskFree() > 0 ? artemis.getMinDiskFree() : UsualSettings.MIN_DISK_FREE_BYTES;
+        return artemis.getMinDiskFree() > 0 ? artemis.getMinDiskFree() : ArtemisDefaults.MIN_DISK_FREE_BYTES;
     }
 
     /**

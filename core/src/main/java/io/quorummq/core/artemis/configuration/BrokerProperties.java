@@ -69,7 +69,7 @@ public final class BrokerProperties {
      */
     public static BrokerProperties beside(Path brokerXml, Path home) {
         var file = brokerXml.resolveSibling(FILE);
-        if (!isInForce(file)) {
+        if (!isEnabled(file)) {
             return new BrokerProperties(file, List.of());
         }
         var placeholders = new Placeholders(home);
@@ -85,14 +85,14 @@ public final class BrokerProperties {
      * Returns whether the file is enabled. A directory without {@code cluster.properties} is an Artemis instance, which
      * always applies the file.
      */
-    private static boolean isInForce(Path file) {
+    private static boolean isEnabled(Path file) {
         return Files.exists(file.resolveSibling(OPT_IN)) || !Files.exists(file.resolveSibling("cluster.properties"));
     }
 
     /** Returns the entries that are passed to Artemis, in order. */
     public List<Entry> applied() {
         return entries.stream()
-                .filter(entry -> answer(entry).isEmpty()
+                .filter(entry -> unsupportedSetting(entry).isEmpty()
                         && fault(entry).isEmpty()
                         // Artemis would install these as the JAAS configuration of the whole process.
                         && !LOGIN_MODULES.equals(root(entry.name())))
@@ -120,8 +120,8 @@ public final class BrokerProperties {
         if (ACCEPTOR_PORT.matcher(entry.name()).matches() && !entry.value().matches("\\d{1,5}")) {
             return Optional.of("'" + entry.value() + "' is not a port; allowed: 0 to 65535");
         }
-        return significantAnswer(entry)
-                .filter(Answer::isRefused)
+        return reportableSetting(entry)
+                .filter(UnsupportedSetting::isRefused)
                 .map(answer -> answer.way().replace("the element", "the line"));
     }
 
@@ -131,23 +131,24 @@ public final class BrokerProperties {
      * @return the entries that have no effect, with the reasons
      * @throws ConfigurationException if a masked password cannot be decoded
      */
-    public List<Finding> applyTo(ConfigurationImpl artemis) {
-        if (Files.exists(file) && !isInForce(file)) {
-            return List.of(Finding.warning(file + " is ignored, including its permissions and TLS settings. To apply"
+    public List<ConfigFinding> applyTo(ConfigurationImpl artemis) {
+        if (Files.exists(file) && !isEnabled(file)) {
+            return List.of(ConfigFinding.warning(file
+                    + " is ignored, including its permissions and TLS settings. To apply"
                     + " it, create the empty file " + file.resolveSibling(OPT_IN) + " on every node, run 'quorummq"
                     + " check' and restart"));
         }
-        var findings = new ArrayList<Finding>();
+        var findings = new ArrayList<ConfigFinding>();
         for (var entry : entries) {
-            significantAnswer(entry)
+            reportableSetting(entry)
                     .filter(answer -> !answer.isRefused())
-                    .ifPresent(answer -> findings.add(Finding.ignored(describe(entry, answer.way()))));
+                    .ifPresent(answer -> findings.add(ConfigFinding.ignored(describe(entry, answer.way()))));
             if (PERMISSION.matcher(entry.name()).matches()
                     && !PERMISSION_VALUE.matcher(entry.value()).matches()) {
-                findings.add(Finding.mistake(
+                findings.add(ConfigFinding.mistake(
                         describe(entry, "'" + entry.value() + "' is read as false; allowed: true or false")));
             } else if (entry.value().matches("\"[^\"]*\"")) {
-                findings.add(Finding.warning(
+                findings.add(ConfigFinding.warning(
                         describe(entry, "the quotes are part of the value, and a quoted number is read as 0")));
             }
         }
@@ -169,19 +170,19 @@ public final class BrokerProperties {
      * Returns the entries that Artemis could not apply. Artemis skips such an entry and mentions it only in its status,
      * together with the value.
      */
-    private static List<Finding> rejected(ConfigurationImpl artemis, List<Entry> applied) {
+    private static List<ConfigFinding> rejected(ConfigurationImpl artemis, List<Entry> applied) {
         var errors = JsonUtil.readJsonObject(artemis.getStatus())
                 .getJsonObject("properties")
                 .getJsonObject(FILE)
                 .getJsonArray("errors");
-        var findings = new ArrayList<Finding>();
+        var findings = new ArrayList<ConfigFinding>();
         for (var i = 0; errors != null && i < errors.size(); i++) {
             var error = errors.getJsonObject(i);
             applied.stream()
                     .filter(entry -> error.getString("value").startsWith(entry.name() + "="))
                     .reduce((earlier, later) -> later)
-                    .ifPresent(
-                            entry -> findings.add(Finding.mistake(describe(entry, reason(error.getString("reason"))))));
+                    .ifPresent(entry ->
+                            findings.add(ConfigFinding.mistake(describe(entry, reason(error.getString("reason"))))));
         }
         return findings;
     }
@@ -241,13 +242,13 @@ public final class BrokerProperties {
         return entry.place() + ": " + entry.name() + ": " + text;
     }
 
-    private static Optional<Answer> significantAnswer(Entry entry) {
-        return answer(entry)
+    private static Optional<UnsupportedSetting> reportableSetting(Entry entry) {
+        return unsupportedSetting(entry)
                 .filter(answer ->
                         !answer.harmless().matcher(entry.value().strip()).matches());
     }
 
-    private static Optional<Answer> answer(Entry entry) {
+    private static Optional<UnsupportedSetting> unsupportedSetting(Entry entry) {
         return Optional.ofNullable(Unsupported.BY_ROOT.get(root(entry.name())));
     }
 
@@ -265,7 +266,7 @@ public final class BrokerProperties {
 
     /** The properties that are rejected or ignored, like their corresponding elements in {@code broker.xml}. */
     private static final class Unsupported {
-        static final Map<String, Answer> BY_ROOT = Answer.ALL.stream()
+        static final Map<String, UnsupportedSetting> BY_ROOT = UnsupportedSetting.ALL.stream()
                 .flatMap(answer -> answer.elements().stream().map(element -> Map.entry(rootOfElement(element), answer)))
                 .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
     }

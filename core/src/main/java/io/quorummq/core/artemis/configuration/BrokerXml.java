@@ -22,7 +22,7 @@ public final class BrokerXml {
     private final Element core;
     private final Optional<Element> jms;
     private final List<Path> included;
-    private List<Fault> passedOver = List.of();
+    private List<ConfigFault> passedOver = List.of();
 
     private BrokerXml(Path file, Element core, Optional<Element> jms, List<Path> included) {
         this.file = file;
@@ -85,24 +85,25 @@ public final class BrokerXml {
     }
 
     /** Returns the elements that violate Artemis' schema or that QuorumMQ rejects as unsupported. */
-    public List<Fault> faults() {
-        var refused = ForeignElements.refused(core);
-        var elements = refused.stream().map(Fault::element).toList();
+    public List<ConfigFault> faults() {
+        var refused = UnsupportedElements.rejected(core);
+        var elements = refused.stream().map(ConfigFault::element).toList();
         return Stream.concat(
                         refused.stream(),
                         SchemaCheck.faults(core).stream().filter(fault -> !elements.contains(fault.element())))
-                .sorted(Fault.IN_ORDER)
+                .sorted(ConfigFault.IN_ORDER)
                 .toList();
     }
 
     /** Removes the elements that QuorumMQ ignores. */
-    public void passOver() {
-        passedOver =
-                ForeignElements.passOver(core).stream().sorted(Fault.IN_ORDER).toList();
+    public void removeIgnoredElements() {
+        passedOver = UnsupportedElements.removeIgnored(core).stream()
+                .sorted(ConfigFault.IN_ORDER)
+                .toList();
     }
 
     /** Returns the ignored elements that were removed, each with an explanation of what QuorumMQ does instead. */
-    public List<Fault> passedOver() {
+    public List<ConfigFault> ignoredElements() {
         return passedOver;
     }
 

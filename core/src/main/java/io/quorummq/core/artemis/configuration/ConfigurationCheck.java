@@ -22,7 +22,7 @@ public final class ConfigurationCheck {
     private final BrokerXml xml;
     private final Path home;
     private final Consumer<BrokerConfiguration> reader;
-    private final List<Fault> unfit;
+    private final List<ConfigFault> unfit;
     private final List<String> unfitProperties;
     private BrokerProperties properties;
 
@@ -39,14 +39,14 @@ public final class ConfigurationCheck {
         this.reader = reader;
         this.unfit = xml.faults();
         unfit.forEach(fault -> xml.remove(fault.element()));
-        xml.passOver();
+        xml.removeIgnoredElements();
         this.properties = BrokerProperties.beside(file, home);
         this.unfitProperties = properties.faults();
     }
 
     /** Returns a note for each ignored setting that explains what QuorumMQ does instead. */
     public List<String> notes() {
-        return xml.passedOver().stream().map(Fault::toString).toList();
+        return xml.ignoredElements().stream().map(ConfigFault::toString).toList();
     }
 
     /**
@@ -56,23 +56,24 @@ public final class ConfigurationCheck {
     public List<String> faults() {
         var found = new ArrayList<>(unfit);
         var ofNoElement = new ArrayList<>(unfitProperties);
-        for (var words = refusal();
+        for (var words = firstError();
                 words.isPresent() && found.size() + ofNoElement.size() < FAULTS_MAX;
-                words = refusal()) {
+                words = firstError()) {
             var property = removePropertyThatCauses(words.get());
             if (property.isPresent()) {
                 ofNoElement.add(BrokerProperties.describe(property.get(), words.get()));
                 continue;
             }
-            var culprit = new Culprit(this::refusal, words.get()).in(xml.core());
+            var culprit = new ConfigErrorLocator(this::firstError, words.get()).locateIn(xml.core());
             if (culprit.equals(xml.core())) {
                 ofNoElement.add(xml.file() + ": " + words.get());
                 break;
             }
-            found.add(new Fault(culprit, named(culprit, words.get())));
+            found.add(new ConfigFault(culprit, withElementName(culprit, words.get())));
             xml.remove(culprit);
         }
-        return Stream.concat(found.stream().sorted(Fault.IN_ORDER).map(Fault::toString), ofNoElement.stream())
+        return Stream.concat(
+                        found.stream().sorted(ConfigFault.IN_ORDER).map(ConfigFault::toString), ofNoElement.stream())
                 .toList();
     }
 
@@ -113,18 +114,18 @@ public final class ConfigurationCheck {
     }
 
     private boolean occursWith(List<Entry> entries, String error) {
-        return refusal(properties.limitedTo(entries)).filter(error::equals).isPresent();
+        return firstError(properties.limitedTo(entries)).filter(error::equals).isPresent();
     }
 
-    private static String named(Element culprit, String words) {
+    private static String withElementName(Element culprit, String words) {
         return words.contains(culprit.getTagName()) ? words : "<" + culprit.getTagName() + ">: " + words;
     }
 
-    private Optional<String> refusal() {
-        return refusal(properties);
+    private Optional<String> firstError() {
+        return firstError(properties);
     }
 
-    private Optional<String> refusal(BrokerProperties overrides) {
+    private Optional<String> firstError(BrokerProperties overrides) {
         try {
             reader.accept(BrokerConfiguration.of(xml, overrides, home));
             return Optional.empty();

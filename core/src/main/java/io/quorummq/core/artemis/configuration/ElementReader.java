@@ -81,7 +81,8 @@ final class ElementReader extends DefaultHandler2 {
             reader.setErrorHandler(this);
             reader.parse(source(file));
         } catch (SAXParseException e) {
-            var at = new Place(e.getSystemId() == null ? file : IncludedFile.path(e.getSystemId()), e.getLineNumber());
+            var at = new SourceLocation(
+                    e.getSystemId() == null ? file : IncludeResolver.path(e.getSystemId()), e.getLineNumber());
             throw new ConfigurationException(at + ": " + e.getMessage(), e);
         } catch (SAXException | IOException | ParserConfigurationException e) {
             throw new ConfigurationException(file + " cannot be read: " + e.getMessage(), e);
@@ -128,7 +129,7 @@ final class ElementReader extends DefaultHandler2 {
             var of = attributes.getURI(i);
             element.setAttributeNS(of.isEmpty() ? null : of, attributes.getQName(i), attributes.getValue(i));
         }
-        Place.remember(element, place());
+        SourceLocation.remember(element, place());
         return element;
     }
 
@@ -144,7 +145,7 @@ final class ElementReader extends DefaultHandler2 {
             throw new ConfigurationException(place() + ": includes are nested more than " + INCLUDES_MAX
                     + " levels deep; check for a circular include");
         }
-        var other = new IncludedFile(file, home).named(reference, place());
+        var other = new IncludeResolver(file, home).resolve(reference, place());
         if (Files.exists(other)) {
             included.add(other);
             new ElementReader(other, home, open.element(), included, depth + 1).read();
@@ -184,14 +185,15 @@ final class ElementReader extends DefaultHandler2 {
     @Override
     public InputSource resolveEntity(
             @Nullable String name, @Nullable String publicId, @Nullable String from, String reference) {
-        var base = from == null ? file : IncludedFile.path(from);
-        var other = new IncludedFile(base, home).named(reference, place());
+        var base = from == null ? file : IncludeResolver.path(from);
+        var other = new IncludeResolver(base, home).resolve(reference, place());
         included.add(other);
         return source(other);
     }
 
-    private Place place() {
+    private SourceLocation place() {
         var at = Objects.requireNonNull(locator);
-        return new Place(at.getSystemId() == null ? file : IncludedFile.path(at.getSystemId()), at.getLineNumber());
+        return new SourceLocation(
+                at.getSystemId() == null ? file : IncludeResolver.path(at.getSystemId()), at.getLineNumber());
     }
 }

@@ -10,7 +10,7 @@ import io.quorummq.core.artemis.queue.send.SendLimits;
 import io.quorummq.core.limit.ResourceLimits;
 import io.quorummq.core.memory.MemoryAlarmSettings;
 import io.quorummq.core.memory.MemoryBudget;
-import io.quorummq.core.visibility.HiddenTotals;
+import io.quorummq.core.visibility.HiddenMessageTotals;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -69,36 +69,36 @@ public record EngineSettings(
     public static EngineSettings of(Map<String, String> properties, MemoryBudget budget) {
         var read = new PluginProperties(QueuePlugin.class, properties);
         var settings = new EngineSettings(
-                fromOne(read, "leased-messages-max", 100_000),
-                fromOne(read, "leased-bytes-max", 256L << 20),
-                fromOne(read, "broker-leased-messages-max", 1_000_000),
-                fromOne(read, "broker-leased-bytes-max", budget.heapBytes() / 4),
-                fromOne(read, "delayed-messages-max", 100_000_000),
-                fromOne(read, "delayed-bytes-max", Math.max(64L << 20, budget.heapBytes() / 8)),
+                positiveNumber(read, "leased-messages-max", 100_000),
+                positiveNumber(read, "leased-bytes-max", 256L << 20),
+                positiveNumber(read, "broker-leased-messages-max", 1_000_000),
+                positiveNumber(read, "broker-leased-bytes-max", budget.heapBytes() / 4),
+                positiveNumber(read, "delayed-messages-max", 100_000_000),
+                positiveNumber(read, "delayed-bytes-max", Math.max(64L << 20, budget.heapBytes() / 8)),
                 read.seconds("delay-seconds-max", Duration.ofDays(366), 1, Long.MAX_VALUE),
                 read.seconds("age-scan-seconds", Duration.ofSeconds(1), 1, Long.MAX_VALUE),
                 Duration.ofMillis(read.number("read-coalescing-millis", 5, 0, 100)),
-                fromOne(read, "pushed-bytes-max", 1L << 30),
-                fromOne(read, "rewind-disk-max", 16L << 30),
+                positiveNumber(read, "pushed-bytes-max", 1L << 30),
+                positiveNumber(read, "rewind-disk-max", 16L << 30),
                 read.list("as-sent-addresses"),
                 TraceSettings.of(read),
                 MemoryAlarmSettings.of(read),
                 ResourceLimits.of(read, budget),
                 budget);
-        read.refuseUnknown();
+        read.rejectUnknownKeys();
         return settings;
     }
 
-    private static long fromOne(PluginProperties read, String key, long usual) {
+    private static long positiveNumber(PluginProperties read, String key, long usual) {
         return read.number(key, usual, 1, Long.MAX_VALUE);
     }
 
     /** Returns the limits on leased messages. */
     public LeaseLimits leaseLimits() {
         return new LeaseLimits(
-                new LeaseLimits.Room(leasedMessagesMax, leasedBytesMax),
-                new LeaseLimits.Room(brokerLeasedMessagesMax, brokerLeasedBytesMax),
-                new HiddenTotals(),
+                new LeaseLimits.LeaseCapacity(leasedMessagesMax, leasedBytesMax),
+                new LeaseLimits.LeaseCapacity(brokerLeasedMessagesMax, brokerLeasedBytesMax),
+                new HiddenMessageTotals(),
                 () -> Long.MAX_VALUE);
     }
 

@@ -32,7 +32,7 @@ public final class OpenWireDefaults {
     /** Applies the defaults. Does nothing if no acceptor serves OpenWire. */
     public static void applyTo(Configuration configuration) {
         var acceptors = configuration.getAcceptorConfigurations().stream()
-                .filter(OpenWireDefaults::speaksOpenWire)
+                .filter(OpenWireDefaults::servesOpenWire)
                 .toList();
         for (var acceptor : acceptors) {
             PARAMETERS.forEach((name, value) -> {
@@ -51,7 +51,7 @@ public final class OpenWireDefaults {
         }
     }
 
-    private static boolean speaksOpenWire(TransportConfiguration acceptor) {
+    private static boolean servesOpenWire(TransportConfiguration acceptor) {
         return NettyAcceptorFactory.class.getName().equals(acceptor.getFactoryClassName())
                 && AcceptorProtocols.serves(acceptor, OpenWire.PROTOCOL);
     }

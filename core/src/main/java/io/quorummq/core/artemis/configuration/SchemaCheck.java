@@ -40,7 +40,7 @@ final class SchemaCheck {
     private SchemaCheck() {}
 
     /** Holds the lazily compiled schema. Compiling it takes longer than all other processing of a file. */
-    private static final class Artemis {
+    private static final class SchemaHolder {
         static final Schema SCHEMA = schema();
 
         private static Schema schema() {
@@ -55,9 +55,9 @@ final class SchemaCheck {
     }
 
     /** Returns all schema violations, at most one per element. */
-    static List<Fault> faults(Element core) {
+    static List<ConfigFault> faults(Element core) {
         var found = new LinkedHashMap<Element, String>();
-        var validator = Artemis.SCHEMA.newValidator();
+        var validator = SchemaHolder.SCHEMA.newValidator();
         try {
             validator.setProperty(LOCALE, Locale.ROOT);
             validator.setErrorHandler(new DefaultHandler() {
@@ -75,17 +75,17 @@ final class SchemaCheck {
         return found.entrySet().stream().map(SchemaCheck::fault).toList();
     }
 
-    private static Fault fault(Map.Entry<Element, String> found) {
+    private static ConfigFault fault(Map.Entry<Element, String> found) {
         var element = found.getKey();
         var words = CODE.matcher(found.getValue()).replaceFirst("");
         var name = "<" + element.getTagName() + ">";
         if (!CORE.equals(element.getNamespaceURI())) {
-            return new Fault(element, name + " is not recognized without xmlns=\"" + CORE + "\"");
+            return new ConfigFault(element, name + " is not recognized without xmlns=\"" + CORE + "\"");
         }
         var unexpected = UNEXPECTED.matcher(words);
         if (!unexpected.matches()) {
             var value = NO_VALUE.matcher(words);
-            return new Fault(
+            return new ConfigFault(
                     element,
                     value.matches()
                             ? name + " is " + value.group(1) + "; allowed: "
@@ -95,7 +95,7 @@ final class SchemaCheck {
         var allowed = unexpected.group(1) == null
                 ? "nothing"
                 : names(element, unexpected.group(1).replace("\"" + CORE + "\":", ""));
-        return new Fault(element, name + " is not allowed here; allowed: " + allowed);
+        return new ConfigFault(element, name + " is not allowed here; allowed: " + allowed);
     }
 
     /**
@@ -108,19 +108,19 @@ final class SchemaCheck {
             return String.join(", ", names);
         }
         var longest = names.stream()
-                .mapToInt(name -> alike(name, element.getTagName()))
+                .mapToInt(name -> commonPrefixLength(name, element.getTagName()))
                 .max()
                 .orElse(0);
         return longest < ALIKE_MIN
                 ? "the elements that Artemis documents for <"
                         + element.getParentNode().getNodeName() + ">, each at most once"
                 : names.stream()
-                        .filter(name -> alike(name, element.getTagName()) == longest)
+                        .filter(name -> commonPrefixLength(name, element.getTagName()) == longest)
                         .collect(Collectors.joining(", "));
     }
 
     /** Returns the length of the common prefix of two names. */
-    private static int alike(String one, String other) {
+    private static int commonPrefixLength(String one, String other) {
         var same = 0;
         while (same < Math.min(one.length(), other.length()) && one.charAt(same) == other.charAt(same)) {
             same++;

@@ -31,7 +31,7 @@ public final class SecurityReview {
 
     private final BrokerXml xml;
     private final List<Entry> properties;
-    private final List<Finding> findings = new ArrayList<>();
+    private final List<ConfigFinding> findings = new ArrayList<>();
 
     private SecurityReview(BrokerXml xml, BrokerProperties properties) {
         this.xml = xml;
@@ -43,7 +43,7 @@ public final class SecurityReview {
      *
      * @param artemis the configuration that was read from the two files
      */
-    public static List<Finding> of(Configuration artemis, BrokerXml xml, BrokerProperties properties) {
+    public static List<ConfigFinding> of(Configuration artemis, BrokerXml xml, BrokerProperties properties) {
         var review = new SecurityReview(xml, properties);
         artemis.getAcceptorConfigurations().forEach(review::acceptor);
         artemis.getConnectorConfigurations()
@@ -58,19 +58,19 @@ public final class SecurityReview {
         tlsOptions(transport, acceptor);
         new AcceptorProbe(acceptor)
                 .failureIncludingHandshake()
-                .ifPresent(failure -> findings.add(Finding.mistake(
+                .ifPresent(failure -> findings.add(ConfigFinding.mistake(
                         place(transport, TransportConstants.KEYSTORE_PATH_PROP_NAME) + ": " + failure)));
         var options = acceptor.getCombinedParams();
         var autoReload = TransportConstants.SSL_AUTO_RELOAD_PROP_NAME;
         if (Boolean.parseBoolean(String.valueOf(options.get(autoReload)))) {
-            findings.add(Finding.ignored(describe(
+            findings.add(ConfigFinding.ignored(describe(
                     transport,
                     autoReload,
                     "sslAutoReload has no effect: a node loads its key stores each time it becomes the leader")));
         }
         for (var option : List.of("securityDomain", "saslLoginConfigScope")) {
             if (options.containsKey(option)) {
-                findings.add(Finding.warning(describe(
+                findings.add(ConfigFinding.warning(describe(
                         transport, option, option + " has no effect: every credential can log in on every acceptor")));
             }
         }
@@ -82,20 +82,20 @@ public final class SecurityReview {
             connection.getTransportConfigurations().forEach(connector -> tlsOptions(transport, connector));
         } catch (Exception e) {
             // Do not report the exception: it would show the URI, which may contain a password.
-            findings.add(Finding.mistake(describe(transport, "uri", "the uri is missing or malformed")));
+            findings.add(ConfigFinding.mistake(describe(transport, "uri", "the uri is missing or malformed")));
         }
     }
 
     private void tlsOptions(Transport transport, TransportConfiguration configuration) {
         TlsOptions.mistakesIn(configuration)
-                .forEach((option, text) -> findings.add(Finding.mistake(describe(transport, option, text))));
+                .forEach((option, text) -> findings.add(ConfigFinding.mistake(describe(transport, option, text))));
     }
 
     private void permissions() {
         for (var permission : xml.elements("permission")) {
             var type = permission.getAttribute("type");
             if (!PERMISSIONS.contains(type) && !DEPRECATED_PERMISSIONS.contains(type)) {
-                findings.add(Finding.mistake(Place.of(permission) + ": unknown permission type '" + type
+                findings.add(ConfigFinding.mistake(SourceLocation.of(permission) + ": unknown permission type '" + type
                         + "' grants nothing; allowed: " + String.join(", ", PERMISSIONS)));
             }
         }
@@ -113,7 +113,7 @@ public final class SecurityReview {
                 .or(() -> xml.elements(transport.kind.element).stream()
                         .filter(element -> element.getAttribute("name").equals(transport.name))
                         .findFirst()
-                        .map(element -> Place.of(element).toString()))
+                        .map(element -> SourceLocation.of(element).toString()))
                 .or(() -> property(transport, ""))
                 .orElse(xml.file().toString());
     }

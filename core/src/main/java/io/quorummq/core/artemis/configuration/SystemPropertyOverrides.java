@@ -14,12 +14,13 @@ public final class SystemPropertyOverrides {
     private SystemPropertyOverrides() {}
 
     /** One warning for each such property of this process. Values are left out, because they may be passwords. */
-    public static List<Finding> findings(Configuration artemis) {
+    public static List<ConfigFinding> findings(Configuration artemis) {
         return System.getProperties().stringPropertyNames().stream()
                 .filter(name -> name.equals(BROKER_PROPERTIES_SYSTEM_PROPERTY_NAME)
                         || name.startsWith(artemis.getSystemPropertyPrefix()))
                 .sorted()
-                .map(name -> Finding.warning("system property " + name + ": its settings are applied without being"
+                .map(name -> ConfigFinding.warning("system property " + name
+                        + ": its settings are applied without being"
                         + " checked, and permissions that are set only this way are not enforced. Move the settings to"
                         + " etc/" + BrokerProperties.FILE + ", create the empty file etc/" + BrokerProperties.OPT_IN
                         + " and remove the system property"))

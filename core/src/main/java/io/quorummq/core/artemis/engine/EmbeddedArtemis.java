@@ -9,51 +9,51 @@ import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.artemis.configuration.OpenWireDefaults;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.feature.delay.DelayEngine;
-import io.quorummq.core.artemis.feature.half.HalfEngine;
+import io.quorummq.core.artemis.feature.half.HalfMessageEngine;
 import io.quorummq.core.artemis.feature.management.ManagementEngine;
 import io.quorummq.core.artemis.feature.push.PushQueues;
 import io.quorummq.core.artemis.feature.rewind.RewindEngine;
 import io.quorummq.core.artemis.feature.tenant.TenantEngine;
 import io.quorummq.core.artemis.feature.topic.TopicEngine;
 import io.quorummq.core.artemis.feature.trace.TraceEngine;
-import io.quorummq.core.artemis.limit.LimitEngine;
 import io.quorummq.core.artemis.limit.OpenWireErrors;
+import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import io.quorummq.core.artemis.limit.state.ClientStateLimits;
-import io.quorummq.core.artemis.protocol.amqp.AmqpConnections;
+import io.quorummq.core.artemis.protocol.amqp.AmqpConnectionPlugin;
 import io.quorummq.core.artemis.protocol.cmq.ArtemisBroker;
-import io.quorummq.core.artemis.protocol.decode.UnsafeCorePackets;
-import io.quorummq.core.artemis.protocol.decode.UnsafeMessages;
-import io.quorummq.core.artemis.protocol.flow.IncomingFlow;
+import io.quorummq.core.artemis.protocol.decode.UnsafeCorePacketGuard;
+import io.quorummq.core.artemis.protocol.decode.UnsafeMessageInterceptor;
+import io.quorummq.core.artemis.protocol.flow.IncomingFlowControl;
 import io.quorummq.core.artemis.protocol.mqtt.MqttEngine;
-import io.quorummq.core.artemis.protocol.selector.CoreSelectors;
-import io.quorummq.core.artemis.protocol.selector.SelectorDepth;
-import io.quorummq.core.artemis.protocol.stomp.StompConnections;
+import io.quorummq.core.artemis.protocol.selector.CoreSelectorInterceptor;
+import io.quorummq.core.artemis.protocol.selector.SelectorDepthLimit;
+import io.quorummq.core.artemis.protocol.stomp.StompConnectionPlugin;
 import io.quorummq.core.artemis.queue.DelayTargets;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.catalog.CaseConflicts;
-import io.quorummq.core.artemis.queue.catalog.CreationTimes;
 import io.quorummq.core.artemis.queue.catalog.DeletedTemporaryQueues;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
-import io.quorummq.core.artemis.queue.catalog.OwnQueueRules;
+import io.quorummq.core.artemis.queue.catalog.InternalQueueGuard;
+import io.quorummq.core.artemis.queue.catalog.QueueAliases;
+import io.quorummq.core.artemis.queue.catalog.QueueCreationTimes;
 import io.quorummq.core.artemis.queue.catalog.QueueRecords;
-import io.quorummq.core.artemis.queue.catalog.SharedAddresses;
-import io.quorummq.core.artemis.queue.catalog.Spellings;
+import io.quorummq.core.artemis.queue.catalog.SharedAddressRouter;
 import io.quorummq.core.artemis.queue.consumer.BrowserRules;
-import io.quorummq.core.artemis.queue.consumer.Refusals;
-import io.quorummq.core.artemis.queue.send.CommittedSends;
-import io.quorummq.core.artemis.queue.send.FederatedMessages;
+import io.quorummq.core.artemis.queue.consumer.ConsumerRejections;
+import io.quorummq.core.artemis.queue.send.DeletedQueueSendGuard;
+import io.quorummq.core.artemis.queue.send.FederationDurabilityPlugin;
 import io.quorummq.core.artemis.queue.send.MemoryAlarmRule;
+import io.quorummq.core.artemis.queue.send.ProducerRulesPlugin;
 import io.quorummq.core.artemis.queue.send.SendLimits;
-import io.quorummq.core.artemis.queue.send.SenderRules;
 import io.quorummq.core.artemis.security.AcceptorSecurity;
+import io.quorummq.core.artemis.security.AuthorizationPolicy;
 import io.quorummq.core.artemis.security.CallerPermissions;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
-import io.quorummq.core.artemis.security.OpenConnections;
-import io.quorummq.core.artemis.security.Permissions;
-import io.quorummq.core.artemis.security.SessionlessQueues;
+import io.quorummq.core.artemis.security.RevokedConnectionCloser;
+import io.quorummq.core.artemis.security.SessionlessCreateQueueBlocker;
 import io.quorummq.core.artemis.storage.PageTransactionCleaner;
 import io.quorummq.core.artemis.storage.Storage;
-import io.quorummq.core.artemis.storage.message.BodySize;
+import io.quorummq.core.artemis.storage.message.BodySizeLimit;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.push.PushListener;
@@ -81,7 +81,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
     private final EngineSettings settings;
     private final MemoryAlarm alarm;
     private final SendLimits sendLimits;
-    private final IncomingFlow incomingFlow;
+    private final IncomingFlowControl incomingFlow;
     private final EngineContext context;
     private final Credentials credentials;
     private final CredentialSecurityManager security;
@@ -108,14 +108,14 @@ public final class EmbeddedArtemis implements AutoCloseable {
         this.settings = settings;
         this.alarm = alarm;
         this.sendLimits = settings.sendLimits(new MemoryAlarmRule(alarm, System::nanoTime));
-        this.incomingFlow = new IncomingFlow(settings.budget(), alarm, System::nanoTime);
+        this.incomingFlow = new IncomingFlowControl(settings.budget(), alarm, System::nanoTime);
         this.credentials = credentials;
         this.context = new EngineContext(settings.leaseLimits(), settings.budget(), clock, random, level);
         new AcceptorSecurity(random).applyTo(configuration.artemis(), credentials.haveHashes());
         OpenWireDefaults.applyTo(configuration.artemis());
         this.security = new CredentialSecurityManager(
-                credentials, new Permissions(configuration.artemis(), this::server), clock, random);
-        configuration.artemis().getIncomingInterceptorClassNames().add(CoreSelectors.class.getName());
+                credentials, new AuthorizationPolicy(configuration.artemis(), this::server), clock, random);
+        configuration.artemis().getIncomingInterceptorClassNames().add(CoreSelectorInterceptor.class.getName());
         this.server = new EngineServer(configuration.artemis(), security, storage, context);
         context.parts(parts());
     }
@@ -124,15 +124,15 @@ public final class EmbeddedArtemis implements AutoCloseable {
     private List<EnginePart> parts() {
         var queues = context.queues();
         var permissions = new CallerPermissions(server, security);
-        var creationTimes = new CreationTimes(server);
-        var limits = new LimitEngine(server, settings.limits(), alarm, context.clock());
+        var creationTimes = new QueueCreationTimes(server);
+        var limits = new ResourceLimitEngine(server, settings.limits(), alarm, context.clock());
         var tenants = new TenantEngine(server, security.owners(), context.totals(), limits.queues());
         var topics = new TopicEngine(server, context, sendLimits, tenants);
         return List.of(
                 limits,
                 tenants,
                 creationTimes,
-                new Spellings(server, queues),
+                new QueueAliases(server, queues),
                 new CaseConflicts(server, queues, context.level()),
                 new QueueRecords(server, queues, creationTimes),
                 new LeaseLoader(queues),
@@ -142,45 +142,47 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 topics,
                 new PushQueues(server, context, settings.pushedBytesMax(), settings.ageScan()),
                 new PageTransactionCleaner(server, context.budget()),
-                new HalfEngine(server, context, sendLimits, server.answers(), permissions::mayManageItsTenant),
+                new HalfMessageEngine(server, context, sendLimits, server.answers(), permissions::mayManageItsTenant),
                 new ManagementEngine(server, context, permissions, sendLimits, System::nanoTime),
                 new MqttEngine(server, context, security, credentials, incomingFlow.frameBytesMax()),
                 new ClientStateLimits(server, context.budget()),
-                new AgeScan(server, queues, settings.ageScan()));
+                new MessageAgeScanner(server, queues, settings.ageScan()));
     }
 
     /**
      * Returns the plugins that enforce rules on clients independently of the engine's parts. A message passes through
      * these plugins before the parts route it.
      */
-    private List<ActiveMQServerBasePlugin> rules(UnsafeMessages unsafe) {
+    private List<ActiveMQServerBasePlugin> rules(UnsafeMessageInterceptor unsafe) {
         return List.of(
                 unsafe,
-                new UnsafeCorePackets(),
-                new SelectorDepth(),
-                new SenderRules(server, context.queues(), sendLimits, context.totals(), context.clock()),
+                new UnsafeCorePacketGuard(),
+                new SelectorDepthLimit(),
+                new ProducerRulesPlugin(server, context.queues(), sendLimits, context.totals(), context.clock()),
                 server.repeatedSends(),
                 server.branches(),
                 server.owners(),
                 server.returning(),
                 new BrowserRules(),
-                new BodySize(context.budget()),
+                new BodySizeLimit(context.budget()),
                 new DeletedTemporaryQueues(),
                 new DeletionRules(server),
-                new OwnQueueRules(),
+                new InternalQueueGuard(),
                 server.unreadable(),
                 server.requestIds(),
-                new SharedAddresses(),
-                new CommittedSends(),
-                new FederatedMessages(server),
+                new SharedAddressRouter(),
+                new DeletedQueueSendGuard(),
+                new FederationDurabilityPlugin(server),
                 incomingFlow,
-                new StompConnections(
-                        context.part(LimitEngine.class), incomingFlow.frameBytesMax(), sendLimits::storesAsSent),
-                new AmqpConnections(
-                        Refusals::refuse,
+                new StompConnectionPlugin(
+                        context.part(ResourceLimitEngine.class),
+                        incomingFlow.frameBytesMax(),
+                        sendLimits::storesAsSent),
+                new AmqpConnectionPlugin(
+                        ConsumerRejections::reject,
                         settings.readCoalescing(),
                         server.admission()::ratesOf,
-                        context.part(LimitEngine.class),
+                        context.part(ResourceLimitEngine.class),
                         context.budget()));
     }
 
@@ -195,9 +197,9 @@ public final class EmbeddedArtemis implements AutoCloseable {
         var failure = new AtomicReference<Throwable>();
         server.registerActivationFailureListener(failure::set);
         server.getServiceRegistry().addIncomingInterceptor(server.returning());
-        server.getServiceRegistry().addIncomingInterceptor(new SessionlessQueues());
+        server.getServiceRegistry().addIncomingInterceptor(new SessionlessCreateQueueBlocker());
         server.getServiceRegistry().addIncomingInterceptor(incomingFlow);
-        var unsafe = new UnsafeMessages(new BodySize(context.budget()).convertedBytesMax());
+        var unsafe = new UnsafeMessageInterceptor(new BodySizeLimit(context.budget()).convertedBytesMax());
         server.getServiceRegistry().addIncomingInterceptor(unsafe);
         server.openWireClients().interceptor(unsafe).ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
         OpenWireErrors.interceptor().ifPresent(server.getServiceRegistry()::addOutgoingInterceptor);
@@ -211,7 +213,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         var failed = failure.get();
         if (failed != null) {
             close();
-            throw refusal(failed);
+            throw startupError(failed);
         }
         try {
             acceptors.requireOpen(server.getRemotingService());
@@ -225,12 +227,12 @@ public final class EmbeddedArtemis implements AutoCloseable {
     }
 
     private void startListeningLast() throws Exception {
-        var low = LowDescriptors.hold();
+        var low = FileDescriptorReservation.reserve();
         try (var early = server.earlyClients()) {
             early.listen(configuration.artemis().getAcceptorConfigurations());
             server.start();
             if (server.isActive()) {
-                early.handTo(server.getRemotingService());
+                early.transferTo(server.getRemotingService());
             }
         } finally {
             low.close();
@@ -259,7 +261,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
      * done.
      */
     public void catchUp() {
-        new SkippedTime(context).catchUp();
+        new ClockAdvanceHandler(context).catchUp();
     }
 
     /** Returns whether clients can connect. */
@@ -281,7 +283,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
 
     /** Closes the connections of all JMS and AMQP clients that authenticated with the given secret id. */
     public void closeConnectionsOf(String secretId) {
-        new OpenConnections(server, credentials).closeThoseOf(secretId);
+        new RevokedConnectionCloser(server, credentials).closeConnectionsOf(secretId);
     }
 
     EngineServer server() {
@@ -291,15 +293,15 @@ public final class EmbeddedArtemis implements AutoCloseable {
     /** Closes the acceptors and then the store. Everything that was acknowledged is already on disk. */
     @Override
     public void close() {
-        endServing();
-        new ServerRemoval(server).cutOpenWire();
+        stopServing();
+        new ServerTerminator(server).closeOpenWireConnections();
         try {
             server.stop();
         } catch (Exception e) {
             LOG.error("The engine did not stop cleanly; no acknowledged data was lost", e);
         }
         server.threads().close();
-        endRequests();
+        abortRequests();
     }
 
     /**
@@ -308,25 +310,25 @@ public final class EmbeddedArtemis implements AutoCloseable {
      * harmlessly in the background.
      */
     public void abandon(Duration limit) {
-        var removal = new ServerRemoval(server);
-        removal.cutConnections();
-        endServing();
+        var removal = new ServerTerminator(server);
+        removal.closeAllConnections();
+        stopServing();
         removal.stop(limit);
-        endRequests();
+        abortRequests();
     }
 
     /** Aborts all pending receives and held responses, because they can no longer complete. */
-    private void endRequests() {
+    private void abortRequests() {
         context.queues().all().forEach(queue -> queue.receiver().abort());
-        server.answers().end();
+        server.answers().failAll();
     }
 
-    private void endServing() {
-        context.queues().all().forEach(queue -> queue.receiver().leave());
+    private void stopServing() {
+        context.queues().all().forEach(queue -> queue.receiver().closeForShutdown());
         context.parts().forEach(EnginePart::close);
     }
 
-    private ConfigurationException refusal(Throwable failed) {
+    private ConfigurationException startupError(Throwable failed) {
         for (var cause = failed; cause != null; cause = cause.getCause()) {
             if (cause instanceof BindException) {
                 return new ConfigurationException("a port is already in use: " + failed.getMessage(), failed);

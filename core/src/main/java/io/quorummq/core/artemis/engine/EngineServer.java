@@ -2,35 +2,35 @@
 package io.quorummq.core.artemis.engine;
 
 import io.quorummq.core.artemis.feature.rewind.RewindEngine;
-import io.quorummq.core.artemis.feature.tenant.Owners;
 import io.quorummq.core.artemis.feature.tenant.TenantEngine;
+import io.quorummq.core.artemis.feature.tenant.TenantResolver;
 import io.quorummq.core.artemis.feature.topic.TopicEngine;
-import io.quorummq.core.artemis.limit.LimitEngine;
-import io.quorummq.core.artemis.protocol.amqp.LeftLinks;
-import io.quorummq.core.artemis.protocol.convert.Attempts;
-import io.quorummq.core.artemis.protocol.convert.ClassicDuplicates;
+import io.quorummq.core.artemis.limit.ResourceLimitEngine;
+import io.quorummq.core.artemis.protocol.amqp.LinkFailurePolicy;
 import io.quorummq.core.artemis.protocol.convert.ConvertingCallback;
-import io.quorummq.core.artemis.protocol.convert.LargeConversions;
-import io.quorummq.core.artemis.protocol.convert.RequestIds;
-import io.quorummq.core.artemis.protocol.selector.SelectorDepth;
-import io.quorummq.core.artemis.protocol.selector.Selectors;
+import io.quorummq.core.artemis.protocol.convert.DeliveryAttemptTracker;
+import io.quorummq.core.artemis.protocol.convert.LargeConversionLimiter;
+import io.quorummq.core.artemis.protocol.convert.OpenWireDuplicateBypass;
+import io.quorummq.core.artemis.protocol.convert.RequestIdTranslator;
+import io.quorummq.core.artemis.protocol.selector.SelectorDepthLimit;
+import io.quorummq.core.artemis.protocol.selector.SelectorRewriter;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueueFactory;
-import io.quorummq.core.artemis.queue.catalog.DeclaredQueues;
+import io.quorummq.core.artemis.queue.catalog.DeclaredQueueReconciler;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import io.quorummq.core.artemis.queue.catalog.QueueLookup;
-import io.quorummq.core.artemis.queue.catalog.SharedAddresses;
-import io.quorummq.core.artemis.queue.consumer.ReturningConsumers;
-import io.quorummq.core.artemis.queue.consumer.UnreadableMessages;
+import io.quorummq.core.artemis.queue.catalog.SharedAddressRouter;
+import io.quorummq.core.artemis.queue.consumer.SuspendedConsumers;
+import io.quorummq.core.artemis.queue.consumer.UnconvertibleMessagePlugin;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
-import io.quorummq.core.artemis.security.OpenWireClients;
+import io.quorummq.core.artemis.security.OpenWireCallerTracker;
 import io.quorummq.core.artemis.storage.Storage;
-import io.quorummq.core.artemis.storage.commit.HeldAnswers;
-import io.quorummq.core.artemis.storage.commit.RepeatedSends;
-import io.quorummq.core.artemis.storage.commit.SessionBranches;
-import io.quorummq.core.artemis.storage.commit.XaBranches;
-import io.quorummq.core.artemis.storage.commit.XaOwners;
-import io.quorummq.core.artemis.storage.message.BodySize;
+import io.quorummq.core.artemis.storage.commit.DeferredResponses;
+import io.quorummq.core.artemis.storage.commit.DuplicateSendHandler;
+import io.quorummq.core.artemis.storage.commit.SessionResourceManager;
+import io.quorummq.core.artemis.storage.commit.XaBranchTracker;
+import io.quorummq.core.artemis.storage.commit.XaOwnerRegistry;
+import io.quorummq.core.artemis.storage.message.BodySizeLimit;
 import io.quorummq.core.artemis.storage.paging.PagingMemory;
 import java.io.File;
 import java.util.List;
@@ -65,50 +65,52 @@ import org.apache.activemq.artemis.spi.core.protocol.SessionCallback;
 import org.jspecify.annotations.Nullable;
 
 /** An Artemis server that keeps its files in a {@link Storage} and whose queues implement CMQ's message visibility. */
-final class EngineServer extends SessionServer {
+final class EngineServer extends TenantSessionServer {
     /** The filter of the placeholder queue that a core client creates for a temporary topic. It matches no messages. */
     private static final SimpleString TEMPORARY_TOPIC = SimpleString.of("_AMQX=-1");
 
     private final Storage storage;
     private final EngineContext context;
     private final PagingMemory paging;
-    private final UnreadableMessages unreadable;
-    private final HeldAnswers answers = new HeldAnswers(this);
-    private final XaBranches branches = new XaBranches();
-    private final EarlyClients earlyClients = new EarlyClients();
-    private final XaOwners owners;
+    private final UnconvertibleMessagePlugin unreadable;
+    private final DeferredResponses answers = new DeferredResponses(this);
+    private final XaBranchTracker branches = new XaBranchTracker();
+    private final EarlyConnectionAcceptor earlyClients = new EarlyConnectionAcceptor();
+    private final XaOwnerRegistry owners;
     private final CredentialSecurityManager security;
     private final EngineThreads threads = new EngineThreads(this);
-    private final OpenWireClients openWireClients;
+    private final OpenWireCallerTracker openWireClients;
 
-    private final RepeatedSends repeatedSends;
-    private final RequestIds requestIds = new RequestIds();
-    private final ReturningConsumers returning;
-    private final LargeConversions conversions;
-    private final ClassicDuplicates duplicates;
+    private final DuplicateSendHandler repeatedSends;
+    private final RequestIdTranslator requestIds = new RequestIdTranslator();
+    private final SuspendedConsumers returning;
+    private final LargeConversionLimiter conversions;
+    private final OpenWireDuplicateBypass duplicates;
     private final QueueLookup lookup;
-    private final DeclaredQueues declared = new DeclaredQueues(this);
-    private final Attempts attempts = new Attempts(() -> !isStarted(), LeftLinks::failedAtFirst);
+    private final DeclaredQueueReconciler declared = new DeclaredQueueReconciler(this);
+    private final DeliveryAttemptTracker attempts =
+            new DeliveryAttemptTracker(() -> !isStarted(), LinkFailurePolicy::firstDeliveryFailed);
     private Map<Byte, Consumer<RecordInfo>> recordReaders = Map.of();
-    private volatile MessageHooks hooks = new MessageHooks(List.of());
+    private volatile MessageHookDispatcher hooks = new MessageHookDispatcher(List.of());
 
     EngineServer(
             Configuration configuration, CredentialSecurityManager security, Storage storage, EngineContext context) {
         super(configuration, security, context);
-        this.openWireClients = new OpenWireClients(security);
-        this.owners = new XaOwners(security, configuration.getManagementAddress(), this::getStorageManager);
+        this.openWireClients = new OpenWireCallerTracker(security);
+        this.owners = new XaOwnerRegistry(security, configuration.getManagementAddress(), this::getStorageManager);
         this.storage = storage;
-        this.returning = new ReturningConsumers(this, security::tenantOf);
+        this.returning = new SuspendedConsumers(this, security::tenantOf);
         this.security = security;
         this.context = context;
-        this.repeatedSends = new RepeatedSends(this, answers, context.budget(), context.clock());
-        this.conversions = new LargeConversions(new BodySize(context.budget()).convertedBytesMax(), BodySize::of);
-        this.duplicates =
-                new ClassicDuplicates(ref -> context.part(RewindEngine.class).isRewound(ref));
+        this.repeatedSends = new DuplicateSendHandler(this, answers, context.budget(), context.clock());
+        this.conversions =
+                new LargeConversionLimiter(new BodySizeLimit(context.budget()).convertedBytesMax(), BodySizeLimit::of);
+        this.duplicates = new OpenWireDuplicateBypass(
+                ref -> context.part(RewindEngine.class).isRewound(ref));
         this.paging = new PagingMemory(context.budget(), this::getScheduledPool);
         this.lookup = new QueueLookup(this, context.queues());
-        this.unreadable = new UnreadableMessages(this, context.clock());
-        setHAPolicy(new EnginePolicy(context, repeatedSends));
+        this.unreadable = new UnconvertibleMessagePlugin(this, context.clock());
+        setHAPolicy(new EngineActivationPolicy(context, repeatedSends));
         super.registerRecordsLoader(record -> {
             var reader = recordReaders.get(record.getUserRecordType());
             if (reader != null) {
@@ -140,10 +142,10 @@ final class EngineServer extends SessionServer {
      * Returns the hooks of the current plugins. Plugins can be added or removed at any time, including directly through
      * the configuration without this server's knowledge.
      */
-    private MessageHooks hooks() {
+    private MessageHookDispatcher hooks() {
         var known = hooks;
-        if (!known.areOf(getBrokerMessagePlugins())) {
-            known = new MessageHooks(getBrokerMessagePlugins());
+        if (!known.matchesPlugins(getBrokerMessagePlugins())) {
+            known = new MessageHookDispatcher(getBrokerMessagePlugins());
             hooks = known;
         }
         return known;
@@ -165,7 +167,7 @@ final class EngineServer extends SessionServer {
     @Override
     public void completeActivation(boolean replicated) throws Exception {
         earlyClients.stopListening();
-        context.part(LimitEngine.class).watchAcceptors();
+        context.part(ResourceLimitEngine.class).watchAcceptors();
         super.completeActivation(replicated);
     }
 
@@ -220,14 +222,16 @@ final class EngineServer extends SessionServer {
         if (queue.getRoutingType() == null && queue.isTemporary() && TEMPORARY_TOPIC.equals(queue.getFilterString())) {
             queue.setRoutingType(RoutingType.MULTICAST);
         }
-        lookup.refuseSubscriptionInPlaceOf(queue);
-        queue.setFilterString(Selectors.stored(queue.getFilterString()));
-        return context.part(LimitEngine.class).queues().create(queue, () -> super.createQueue(queue, ignoreIfExists));
+        lookup.rejectIfNameIsSubscription(queue);
+        queue.setFilterString(SelectorRewriter.stored(queue.getFilterString()));
+        return context.part(ResourceLimitEngine.class)
+                .queues()
+                .create(queue, () -> super.createQueue(queue, ignoreIfExists));
     }
 
     @Override
     public BindingQueryResult bindingQuery(SimpleString address, boolean newNames) throws Exception {
-        return SharedAddresses.forBoth(super.bindingQuery(address, newNames));
+        return SharedAddressRouter.withBothRoutingTypes(super.bindingQuery(address, newNames));
     }
 
     /**
@@ -248,7 +252,8 @@ final class EngineServer extends SessionServer {
     /** Deletes the queue of a durable subscription. Only OpenWire calls this overload for a client's queue. */
     @Override
     public void destroyQueue(SimpleString given) throws Exception {
-        var name = SimpleString.of(Owners.queueOf(security.tenantOf(openWireClients.currentUser()), given.toString()));
+        var name = SimpleString.of(
+                TenantResolver.queueOf(security.tenantOf(openWireClients.currentUser()), given.toString()));
         var client = openWireClients.current();
         var queue = locateQueue(name);
         if (client != null && queue != null) {
@@ -264,7 +269,7 @@ final class EngineServer extends SessionServer {
     @Override
     public void destroyQueue(SimpleString name, @Nullable SecurityAuth client) throws Exception {
         var queue = locateQueue(name);
-        if (client != null && queue != null && !security.reaches(client.getUsername(), queue.getAddress())) {
+        if (client != null && queue != null && !security.isVisibleTo(client.getUsername(), queue.getAddress())) {
             throw ActiveMQMessageBundle.BUNDLE.noSuchQueue(name);
         }
         super.destroyQueue(name, client);
@@ -274,9 +279,9 @@ final class EngineServer extends SessionServer {
     @Override
     public @Nullable Queue updateQueue(QueueConfiguration queue, boolean forced) throws Exception {
         if (forced) {
-            declared.settle(queue);
+            declared.reconcile(queue);
         }
-        SelectorDepth.check(queue.getFilterString());
+        SelectorDepthLimit.check(queue.getFilterString());
         var updated = super.updateQueue(queue, forced);
         if (updated != null) {
             context.part(TenantEngine.class).afterUpdateQueue(updated);
@@ -286,15 +291,15 @@ final class EngineServer extends SessionServer {
 
     @Override
     public AddressInfo addOrUpdateAddressInfo(AddressInfo address) throws Exception {
-        declared.settle(address);
-        context.part(TopicEngine.class).settle(address);
+        declared.reconcile(address);
+        context.part(TopicEngine.class).preserveTopicRouting(address);
         return super.addOrUpdateAddressInfo(address);
     }
 
     @Override
     public QueueQueryResult queueQuery(SimpleString name) {
         var found = super.queueQuery(name);
-        var filter = Selectors.asSent(found.getFilterString());
+        var filter = SelectorRewriter.asSent(found.getFilterString());
         var queue = locateQueue(name);
         if (queue == null || Objects.equals(filter, found.getFilterString())) {
             return found;
@@ -309,21 +314,21 @@ final class EngineServer extends SessionServer {
     }
 
     @Override
-    SessionCallback around(SessionCallback callback) {
+    SessionCallback wrapCallback(SessionCallback callback) {
         return new ConvertingCallback(
-                callback, unreadable, requestIds, attempts, returning::keep, conversions, duplicates);
+                callback, unreadable, requestIds, attempts, returning::suspend, conversions, duplicates);
     }
 
     /** Returns the tracker of core consumers whose queue was deleted. */
-    ReturningConsumers returning() {
+    SuspendedConsumers returning() {
         return returning;
     }
 
-    UnreadableMessages unreadable() {
+    UnconvertibleMessagePlugin unreadable() {
         return unreadable;
     }
 
-    RequestIds requestIds() {
+    RequestIdTranslator requestIds() {
         return requestIds;
     }
 
@@ -333,8 +338,8 @@ final class EngineServer extends SessionServer {
      */
     @Override
     public ResourceManager getResourceManager() {
-        var user = newcomer();
-        return new SessionBranches(
+        var user = creatingSessionUser();
+        return new SessionResourceManager(
                 super.getResourceManager(),
                 branches,
                 answers,
@@ -342,7 +347,7 @@ final class EngineServer extends SessionServer {
                 user == null ? openWireClients.currentUser() : user);
     }
 
-    EarlyClients earlyClients() {
+    EarlyConnectionAcceptor earlyClients() {
         return earlyClients;
     }
 
@@ -350,7 +355,7 @@ final class EngineServer extends SessionServer {
         return threads;
     }
 
-    OpenWireClients openWireClients() {
+    OpenWireCallerTracker openWireClients() {
         return openWireClients;
     }
 
@@ -358,20 +363,20 @@ final class EngineServer extends SessionServer {
         return paging;
     }
 
-    XaOwners owners() {
+    XaOwnerRegistry owners() {
         return owners;
     }
 
-    XaBranches branches() {
+    XaBranchTracker branches() {
         return branches;
     }
 
     /** Returns the responses that are held until other clients' writes are durable. */
-    HeldAnswers answers() {
+    DeferredResponses answers() {
         return answers;
     }
 
-    RepeatedSends repeatedSends() {
+    DuplicateSendHandler repeatedSends() {
         return repeatedSends;
     }
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
-import io.quorummq.core.artemis.protocol.selector.CoreSelectors;
-import io.quorummq.core.thread.FewAwakePool;
+import io.quorummq.core.artemis.protocol.selector.CoreSelectorInterceptor;
+import io.quorummq.core.thread.LazyWakeupThreadPool;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,17 +29,17 @@ final class EngineThreads {
      */
     private static final int NETWORK_THREADS = Math.max(2, Runtime.getRuntime().availableProcessors());
 
-    private final FewAwakePool pool;
+    private final LazyWakeupThreadPool pool;
 
     /** Configures the threads of a server that has not started and does not yet have QuorumMQ's plugins. */
     EngineThreads(ActiveMQServer server) {
         var configuration = server.getConfiguration();
         var most = configuration.getThreadPoolMaxSize();
-        pool = new FewAwakePool(
-                FewAwakePool.HALF_THE_PROCESSORS,
+        pool = new LazyWakeupThreadPool(
+                LazyWakeupThreadPool.HALF_THE_PROCESSORS,
                 most < 0 ? Integer.MAX_VALUE : most,
                 new ActiveMQThreadFactory(configuration.getName(), true, EngineThreads.class.getClassLoader()));
-        if (!hasForeignCode(configuration)) {
+        if (!hasUserCode(configuration)) {
             server.getServiceRegistry().setExecutorService(pool);
             limitNetworkThreads(configuration);
         }
@@ -50,10 +50,11 @@ final class EngineThreads {
      * database for every message, which is indistinguishable from useful work, so Artemis' large default pools are
      * kept.
      */
-    private static boolean hasForeignCode(Configuration configuration) {
+    private static boolean hasUserCode(Configuration configuration) {
         return !configuration.getBrokerPlugins().isEmpty()
                 || !configuration.getOutgoingInterceptorClassNames().isEmpty()
-                || !List.of(CoreSelectors.class.getName()).containsAll(configuration.getIncomingInterceptorClassNames())
+                || !List.of(CoreSelectorInterceptor.class.getName())
+                        .containsAll(configuration.getIncomingInterceptorClassNames())
                 || configuration.getDivertConfigurations().stream()
                         .anyMatch(divert -> divert.getTransformerConfiguration() != null);
     }
@@ -74,7 +75,7 @@ final class EngineThreads {
     /** Shuts down the pool in the same way that Artemis shuts down its own. */
     void close() {
         try {
-            if (!pool.end(Duration.ofSeconds(STOP_SECONDS_MAX))) {
+            if (!pool.shutdownAndAwait(Duration.ofSeconds(STOP_SECONDS_MAX))) {
                 LOG.warn("Engine threads did not stop within {} s and were interrupted", STOP_SECONDS_MAX);
             }
         } catch (InterruptedException e) {

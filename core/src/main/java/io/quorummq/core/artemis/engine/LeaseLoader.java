@@ -2,7 +2,7 @@
 package io.quorummq.core.artemis.engine;
 
 import io.quorummq.core.artemis.extension.EnginePart;
-import io.quorummq.core.artemis.queue.GateQueues;
+import io.quorummq.core.artemis.queue.GateQueueRegistry;
 import io.quorummq.core.artemis.queue.lease.LeaseJournal;
 import java.util.HashSet;
 import java.util.Map;
@@ -15,10 +15,10 @@ import org.apache.activemq.artemis.core.journal.RecordInfo;
  * define the maximum receive count.
  */
 final class LeaseLoader implements EnginePart {
-    private final GateQueues queues;
+    private final GateQueueRegistry queues;
     private final Set<Long> recordsWithoutQueue = new HashSet<>();
 
-    LeaseLoader(GateQueues queues) {
+    LeaseLoader(GateQueueRegistry queues) {
         this.queues = queues;
     }
 
@@ -46,7 +46,7 @@ final class LeaseLoader implements EnginePart {
         recordsWithoutQueue.forEach(this::deleteOrphan);
         recordsWithoutQueue.clear();
         for (var queue : queues.all()) {
-            queue.removals().holdLoaded(queue.leases().takeReloaded());
+            queue.removals().hideExhaustedOnLoad(queue.leases().takeReloaded());
         }
     }
 

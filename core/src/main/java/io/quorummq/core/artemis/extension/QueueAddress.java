@@ -21,7 +21,7 @@ public final class QueueAddress {
 
     /** Returns the CMQ name of the queue at this address, or empty if it is not a valid CMQ name. */
     public static Optional<QueueName> nameOf(SimpleString address) {
-        return QueueName.at(address.toString());
+        return QueueName.fromAddress(address.toString());
     }
 
     /** Returns the configuration of a queue created through the CMQ API, which is durable and is not auto-deleted. */

@@ -2,9 +2,9 @@
 package io.quorummq.core.artemis.limit;
 
 import io.netty.channel.Channel;
-import io.quorummq.core.limit.Limit;
+import io.quorummq.core.limit.ResourceLimit;
 import io.quorummq.core.limit.ResourceLimits;
-import io.quorummq.core.thread.Unattended;
+import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -32,9 +32,9 @@ public final class ConnectionUsage {
     private final ActiveMQServer server;
     private final RemotingConnection connection;
     private final ResourceLimits limits;
-    private final Rejections rejections;
-    private final Counts ofBroker;
-    private final Counts own;
+    private final RejectionRecorder rejections;
+    private final LimitCounters ofBroker;
+    private final LimitCounters own;
     private final AtomicInteger rejected = new AtomicInteger();
 
     /**
@@ -48,14 +48,14 @@ public final class ConnectionUsage {
             ActiveMQServer server,
             RemotingConnection connection,
             ResourceLimits limits,
-            Rejections rejections,
-            Counts ofBroker) {
+            RejectionRecorder rejections,
+            LimitCounters ofBroker) {
         this.server = server;
         this.connection = connection;
         this.limits = limits;
         this.rejections = rejections;
         this.ofBroker = ofBroker;
-        this.own = new Counts(limits);
+        this.own = new LimitCounters(limits);
     }
 
     /** Counts the connection, once, until it closes. */
@@ -66,17 +66,17 @@ public final class ConnectionUsage {
         try {
             if (isMqtt()) {
                 // Check in advance, because the single session of an MQTT connection cannot be rejected safely later.
-                acquire(Resource.SESSION);
-                release(Resource.SESSION);
+                acquire(LimitedResource.SESSION);
+                release(LimitedResource.SESSION);
             }
-            if (!ofBroker.tryIncrement(Limit.CONNECTIONS)) {
-                throw reject(Limit.CONNECTIONS);
+            if (!ofBroker.tryIncrement(ResourceLimit.CONNECTIONS)) {
+                throw reject(ResourceLimit.CONNECTIONS);
             }
         } catch (LimitExceededException e) {
             throw rejectLogin(e);
         }
         isLoggedIn = true;
-        whenClosed(() -> ofBroker.add(Limit.CONNECTIONS, -1));
+        whenClosed(() -> ofBroker.add(ResourceLimit.CONNECTIONS, -1));
     }
 
     /** Reports a limit that prevents the login, and returns the exception to throw to Artemis. */
@@ -92,7 +92,7 @@ public final class ConnectionUsage {
     }
 
     /** Acquires one unit of a resource. The caller must {@link #release} it. */
-    public void acquire(Resource resource) throws LimitExceededException {
+    public void acquire(LimitedResource resource) throws LimitExceededException {
         if (!own.tryIncrement(resource.ofConnection())) {
             throw reject(resource.ofConnection());
         }
@@ -102,7 +102,7 @@ public final class ConnectionUsage {
         }
     }
 
-    public void release(Resource resource) {
+    public void release(LimitedResource resource) {
         own.add(resource.ofConnection(), -1);
         ofBroker.add(resource.ofBroker(), -1);
     }
@@ -110,15 +110,15 @@ public final class ConnectionUsage {
     /** Counts a rejected request that leaves memory behind, and closes the connection if it has made too many. */
     public void countRejection() {
         if (rejected.incrementAndGet() == REJECTIONS_MAX) {
-            Unattended.after(server.getScheduledPool(), CLOSE_DELAY, this::close);
+            BackgroundTasks.after(server.getScheduledPool(), CLOSE_DELAY, this::close);
         }
     }
 
     /** Counts a temporary or non-durable queue or address that is about to be created; a queue and its address count once. */
     public void addQueue(SimpleString name) throws LimitExceededException {
-        var max = limits.max(Limit.CONNECTION_QUEUES);
+        var max = limits.max(ResourceLimit.CONNECTION_QUEUES);
         if (!queues.contains(name) && queues.size() >= max && countQueues() >= max) {
-            throw reject(Limit.CONNECTION_QUEUES);
+            throw reject(ResourceLimit.CONNECTION_QUEUES);
         }
         queues.add(name);
     }
@@ -129,16 +129,16 @@ public final class ConnectionUsage {
         return queues.size();
     }
 
-    long used(Limit limit) {
-        return limit == Limit.CONNECTION_QUEUES ? countQueues() : own.get(limit);
+    long used(ResourceLimit limit) {
+        return limit == ResourceLimit.CONNECTION_QUEUES ? countQueues() : own.get(limit);
     }
 
-    LimitExceededException reject(Limit limit) {
+    LimitExceededException reject(ResourceLimit limit) {
         return rejections.reject(limit, connection.getRemoteAddress());
     }
 
     /** Sends the error directly to a client for whose protocol Artemis would omit it, and returns the error. */
-    public LimitExceededException reported(LimitExceededException error) {
+    public LimitExceededException reportToClient(LimitExceededException error) {
         channel().ifPresent(channel -> ErrorFrames.send(connection.getProtocolName(), channel, error, false));
         return error;
     }

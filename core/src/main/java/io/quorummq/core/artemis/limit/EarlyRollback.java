@@ -2,7 +2,7 @@
 package io.quorummq.core.artemis.limit;
 
 import io.quorummq.core.artemis.extension.PrivateField;
-import io.quorummq.core.artemis.storage.Operation;
+import io.quorummq.core.artemis.storage.StorageOperation;
 import java.lang.invoke.VarHandle;
 import java.lang.reflect.Field;
 import java.util.List;
@@ -33,7 +33,7 @@ final class EarlyRollback {
      */
     static void perform(ActiveMQServer server, Transaction tx) throws Exception {
         var storage = server.getStorageManager();
-        var operation = new Operation(server);
+        var operation = new StorageOperation(server);
         var storageLock = storage.closeableReadLock();
         try (operation;
                 storageLock) {
@@ -48,9 +48,10 @@ final class EarlyRollback {
                     amqp.getDeliveries().clear();
                 }
                 var operations = tx.getAllOperations();
-                var kept =
-                        operations.stream().filter(EarlyRollback::belongsToEnd).toList();
-                operations.removeIf(EarlyRollback::belongsToEnd);
+                var kept = operations.stream()
+                        .filter(EarlyRollback::runsAtTransactionEnd)
+                        .toList();
+                operations.removeIf(EarlyRollback::runsAtTransactionEnd);
                 OPERATIONS.set(tx, operations);
                 try {
                     tx.rollback();
@@ -72,7 +73,7 @@ final class EarlyRollback {
      * Returns whether an operation must wait for the real end of the transaction. OpenWire's operations make the
      * connection forget the transaction's id.
      */
-    private static boolean belongsToEnd(TransactionOperation operation) {
+    private static boolean runsAtTransactionEnd(TransactionOperation operation) {
         return operation instanceof OpenTransaction
                 || operation.getClass().getName().contains(".OpenWireConnection$");
     }

@@ -2,7 +2,7 @@
 package io.quorummq.core.artemis.limit;
 
 import io.quorummq.core.CmqException;
-import io.quorummq.core.limit.Limit;
+import io.quorummq.core.limit.ResourceLimit;
 import org.apache.activemq.artemis.protocol.amqp.exceptions.ActiveMQAMQPResourceLimitExceededException;
 
 /** Tells a client that it exceeded a limit. The superclass makes Artemis report it to AMQP clients as a resource error. */
@@ -15,7 +15,7 @@ public final class LimitExceededException extends ActiveMQAMQPResourceLimitExcee
 
     /** Creates the exception for a limit that is expressed as a CMQ error, such as a tenant quota. */
     public static LimitExceededException of(CmqException exceeded) {
-        return new LimitExceededException(Limit.ERROR_PREFIX + ": " + exceeded.message());
+        return new LimitExceededException(ResourceLimit.ERROR_PREFIX + ": " + exceeded.message());
     }
 
     /** Returns the error text for the client. */

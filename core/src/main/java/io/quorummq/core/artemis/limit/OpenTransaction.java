@@ -3,7 +3,7 @@ package io.quorummq.core.artemis.limit;
 
 import io.quorummq.core.artemis.extension.PrivateField;
 import io.quorummq.core.artemis.storage.message.OpenWire;
-import io.quorummq.core.limit.Limit;
+import io.quorummq.core.limit.ResourceLimit;
 import java.lang.invoke.VarHandle;
 import java.util.Optional;
 import java.util.Set;
@@ -30,7 +30,7 @@ public final class OpenTransaction extends TransactionOperationAbstract {
             PrivateField.of(AbstractRemotingConnection.class, "executor", Executor.class);
 
     private final ActiveMQServer server;
-    private final OpenTransactions all;
+    private final TransactionLimiter all;
     private final Transaction tx;
 
     /** The owning connection, or null for a prepared transaction that was loaded from the journal. */
@@ -43,7 +43,7 @@ public final class OpenTransaction extends TransactionOperationAbstract {
     private boolean isCounted;
     private long bytes;
 
-    OpenTransaction(ActiveMQServer server, OpenTransactions all, Transaction tx, @Nullable ConnectionUsage owner) {
+    OpenTransaction(ActiveMQServer server, TransactionLimiter all, Transaction tx, @Nullable ConnectionUsage owner) {
         this.server = server;
         this.all = all;
         this.tx = tx;
@@ -54,7 +54,7 @@ public final class OpenTransaction extends TransactionOperationAbstract {
     void count() {
         if (owner != null) {
             try {
-                owner.acquire(Resource.TRANSACTION);
+                owner.acquire(LimitedResource.TRANSACTION);
                 markCounted();
             } catch (LimitExceededException e) {
                 owner.countRejection();
@@ -112,7 +112,7 @@ public final class OpenTransaction extends TransactionOperationAbstract {
         return owner != null && failure == null && !isEnded && !tx.isEffective();
     }
 
-    void fail(Limit limit) {
+    void fail(ResourceLimit limit) {
         if (owner != null && canFail()) {
             fail(owner.reject(limit));
         }
@@ -121,7 +121,7 @@ public final class OpenTransaction extends TransactionOperationAbstract {
     private void fail(LimitExceededException exceeded) {
         var reason = exceeded.withConsequence("The transaction was rolled back");
         // Mark the transaction first. From then on, messages can be dropped without the commit succeeding.
-        tx.markAsRollbackOnly(errorOfCommit(reason));
+        tx.markAsRollbackOnly(commitError(reason));
         if (tx.getState() == Transaction.State.ROLLBACK_ONLY) {
             failure = reason;
             releaseBytes();
@@ -129,7 +129,7 @@ public final class OpenTransaction extends TransactionOperationAbstract {
         }
     }
 
-    private ActiveMQException errorOfCommit(LimitExceededException reason) {
+    private ActiveMQException commitError(LimitExceededException reason) {
         return tx instanceof ProtonTransactionImpl
                 ? reason
                 : new ActiveMQException(reason.reason(), ActiveMQExceptionType.TRANSACTION_ROLLED_BACK);

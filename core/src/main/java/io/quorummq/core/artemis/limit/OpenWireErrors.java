@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.limit;
 
-import io.quorummq.core.limit.Limit;
+import io.quorummq.core.limit.ResourceLimit;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.Optional;
@@ -51,7 +51,7 @@ public final class OpenWireErrors {
     private void translate(Object command) throws ReflectiveOperationException {
         if (response.getMethod("getException").invoke(command) instanceof Throwable error
                 && !(error instanceof ActiveMQXAException)
-                && String.valueOf(error.getMessage()).startsWith(Limit.ERROR_PREFIX)) {
+                && String.valueOf(error.getMessage()).startsWith(ResourceLimit.ERROR_PREFIX)) {
             var translated = Class.forName("javax.jms.ResourceAllocationException")
                     .getConstructor(String.class)
                     .newInstance(error.getMessage());

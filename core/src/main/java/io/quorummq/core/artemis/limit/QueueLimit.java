@@ -4,7 +4,7 @@ package io.quorummq.core.artemis.limit;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.storage.message.OpenWire;
-import io.quorummq.core.limit.Limit;
+import io.quorummq.core.limit.ResourceLimit;
 import io.quorummq.core.memory.MemoryAlarm;
 import java.util.HashMap;
 import java.util.List;
@@ -35,7 +35,7 @@ public final class QueueLimit implements ActiveMQServerAddressPlugin, ActiveMQSe
     private final ActiveMQServer server;
     private final long max;
     private final MemoryAlarm alarm;
-    private final Rejections rejections;
+    private final RejectionRecorder rejections;
 
     /** The number of bindings of each address. */
     private final Map<SimpleString, Integer> bindings = new HashMap<>();
@@ -48,7 +48,7 @@ public final class QueueLimit implements ActiveMQServerAddressPlugin, ActiveMQSe
      */
     private boolean isCreatingQueue;
 
-    QueueLimit(ActiveMQServer server, long max, MemoryAlarm alarm, Rejections rejections) {
+    QueueLimit(ActiveMQServer server, long max, MemoryAlarm alarm, RejectionRecorder rejections) {
         this.server = server;
         this.max = max;
         this.alarm = alarm;
@@ -66,7 +66,7 @@ public final class QueueLimit implements ActiveMQServerAddressPlugin, ActiveMQSe
         }
         synchronized (postOffice) {
             if (!isCreatingQueue && !isExempt(queue)) {
-                requireRoom(queue, "a new queue");
+                requireCapacity(queue, "a new queue");
             }
             var wasCreating = isCreatingQueue;
             isCreatingQueue = true;
@@ -101,26 +101,26 @@ public final class QueueLimit implements ActiveMQServerAddressPlugin, ActiveMQSe
     @Override
     public void beforeAddAddress(AddressInfo address, boolean reload) throws ActiveMQException {
         if (!reload && !isCreatingQueue && server.isStarted() && !address.isInternal()) {
-            requireRoomForAddress(address.getName(), "a new address");
+            requireCapacityForAddress(address.getName(), "a new address");
         }
     }
 
     /** Rejects a new queue that would exceed the limit. Used for client queues, which are never exempt. */
-    public void requireRoom(QueueConfiguration queue, String client) throws ActiveMQException {
+    public void requireCapacity(QueueConfiguration queue, String client) throws ActiveMQException {
         if (queue.getName() != null && server.getPostOffice().getBinding(queue.getName()) == null) {
             admit(queue.getAddress(), isUnbound(queue.getAddress()) ? 0 : 1, client);
         }
     }
 
     /** Rejects a new address that would exceed the limit. */
-    public void requireRoomForAddress(SimpleString address, String client) throws ActiveMQException {
+    public void requireCapacityForAddress(SimpleString address, String client) throws ActiveMQException {
         if (server.getAddressInfo(address) == null) {
             admit(address, 1, client);
         }
     }
 
     /** Rejects another queue or subscription on this address with the given CMQ error if it would exceed the limit. */
-    public void requireRoomAt(SimpleString address, CmqError error) {
+    public void requireCapacityAt(SimpleString address, CmqError error) {
         try {
             admit(address, isUnbound(address) ? 0 : 1, "a CMQ API request");
         } catch (ActiveMQException rejected) {
@@ -130,9 +130,9 @@ public final class QueueLimit implements ActiveMQServerAddressPlugin, ActiveMQSe
     }
 
     /** Rejects a topic with a CMQ error if its address is new and would exceed the limit. */
-    public void requireRoomForTopic(SimpleString address) {
+    public void requireCapacityForTopic(SimpleString address) {
         if (server.getAddressInfo(address) == null) {
-            requireRoomAt(address, CmqError.TOO_MANY_TOPICS);
+            requireCapacityAt(address, CmqError.TOO_MANY_TOPICS);
         }
     }
 
@@ -146,7 +146,7 @@ public final class QueueLimit implements ActiveMQServerAddressPlugin, ActiveMQSe
             throw new LimitExceededException("New queues and addresses are rejected because " + alarm.reason());
         }
         if (added > 0 && used() + added > max) {
-            throw rejections.reject(Limit.QUEUES, client);
+            throw rejections.reject(ResourceLimit.QUEUES, client);
         }
     }
 

@@ -2,7 +2,7 @@
 package io.quorummq.core.artemis.limit;
 
 import io.quorummq.core.artemis.storage.message.OpenWire;
-import io.quorummq.core.thread.Unattended;
+import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -53,21 +53,21 @@ public final class SessionUsage {
      */
     synchronized void open(boolean isOfClient) throws LimitExceededException {
         if (connection.connection() instanceof StompConnection stomp) {
-            StompSessions.closeFinished(stomp);
+            StompSessionCleaner.closeFinished(stomp);
         }
         try {
             countSession();
         } catch (LimitExceededException e) {
             connection.countRejection();
             if (!(isOpenWire() && isOfClient) && !ErrorFrames.isMqtt(protocol)) {
-                throw connection.reported(e);
+                throw connection.reportToClient(e);
             }
         }
     }
 
     private void countSession() throws LimitExceededException {
         if (isLimited && !isCounted) {
-            connection.acquire(Resource.SESSION);
+            connection.acquire(LimitedResource.SESSION);
             isCounted = true;
         }
     }
@@ -94,11 +94,11 @@ public final class SessionUsage {
             addLink(id);
         } catch (LimitExceededException e) {
             if (!ErrorFrames.isMqtt(protocol)) {
-                throw connection.reported(e);
+                throw connection.reportToClient(e);
             }
             // If the consumer of an MQTT subscription cannot be created, Artemis deletes the subscription's queue and
             // its messages.
-            Unattended.after(server.getScheduledPool(), MQTT_DISCONNECT_DELAY, () -> connection.reported(e));
+            BackgroundTasks.after(server.getScheduledPool(), MQTT_DISCONNECT_DELAY, () -> connection.reportToClient(e));
         }
     }
 
@@ -134,7 +134,7 @@ public final class SessionUsage {
     private void addLink(Object key) throws LimitExceededException {
         if (isLimited && !isClosed && !links.contains(key)) {
             countSession();
-            connection.acquire(Resource.LINK);
+            connection.acquire(LimitedResource.LINK);
             links.add(key);
         }
     }
@@ -143,7 +143,7 @@ public final class SessionUsage {
     public synchronized void removeLink(@Nullable Object key) {
         uncountedProducers.remove(key);
         if (links.remove(key)) {
-            connection.release(Resource.LINK);
+            connection.release(LimitedResource.LINK);
         }
     }
 
@@ -153,7 +153,7 @@ public final class SessionUsage {
         List.copyOf(links).forEach(this::removeLink);
         if (isCounted) {
             isCounted = false;
-            connection.release(Resource.SESSION);
+            connection.release(LimitedResource.SESSION);
         }
     }
 }

@@ -6,7 +6,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.quorummq.core.artemis.extension.PrivateField;
 import io.quorummq.core.artemis.protocol.handshake.DisabledProtocols;
-import io.quorummq.core.limit.Limit;
+import io.quorummq.core.limit.ResourceLimit;
 import io.quorummq.core.limit.ResourceLimits;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -34,8 +34,8 @@ final class UnauthenticatedConnections {
 
     private final ActiveMQServer server;
     private final ResourceLimits limits;
-    private final Rejections rejections;
-    private final Counts ofBroker;
+    private final RejectionRecorder rejections;
+    private final LimitCounters ofBroker;
     private final InstantSource clock;
 
     /** The time at which each socket was accepted, oldest first. */
@@ -44,7 +44,11 @@ final class UnauthenticatedConnections {
     private long lastLoginMillis;
 
     UnauthenticatedConnections(
-            ActiveMQServer server, ResourceLimits limits, Rejections rejections, Counts ofBroker, InstantSource clock) {
+            ActiveMQServer server,
+            ResourceLimits limits,
+            RejectionRecorder rejections,
+            LimitCounters ofBroker,
+            InstantSource clock) {
         this.server = server;
         this.limits = limits;
         this.rejections = rejections;
@@ -86,8 +90,9 @@ final class UnauthenticatedConnections {
         var evicted = new ArrayList<Channel>();
         synchronized (this) {
             acceptedMillis.put(channel, clock.millis());
-            var free = limits.max(Limit.CONNECTIONS) - ofBroker.get(Limit.CONNECTIONS);
-            removeOldest(Math.max(limits.max(Limit.UNAUTHENTICATED_CONNECTIONS), free), Long.MAX_VALUE, evicted);
+            var free = limits.max(ResourceLimit.CONNECTIONS) - ofBroker.get(ResourceLimit.CONNECTIONS);
+            removeOldest(
+                    Math.max(limits.max(ResourceLimit.UNAUTHENTICATED_CONNECTIONS), free), Long.MAX_VALUE, evicted);
         }
         var unused = channel.closeFuture().addListener(closed -> remove(channel));
         evicted.forEach(this::close);
@@ -109,7 +114,7 @@ final class UnauthenticatedConnections {
         var evicted = new ArrayList<Channel>();
         synchronized (this) {
             var patience = now - lastLoginMillis < GRACE_PERIOD.toMillis() ? LOGIN_TIMEOUT : GRACE_PERIOD;
-            removeOldest(limits.max(Limit.UNAUTHENTICATED_CONNECTIONS), now - patience.toMillis(), evicted);
+            removeOldest(limits.max(ResourceLimit.UNAUTHENTICATED_CONNECTIONS), now - patience.toMillis(), evicted);
             acceptedMillis.forEach((channel, accepted) -> {
                 if (accepted <= now - LOGIN_TIMEOUT.toMillis() && !isCore(channel)) {
                     evicted.add(channel);
@@ -146,7 +151,7 @@ final class UnauthenticatedConnections {
     }
 
     private void close(Channel channel) {
-        rejections.reject(Limit.UNAUTHENTICATED_CONNECTIONS, String.valueOf(channel.remoteAddress()));
+        rejections.reject(ResourceLimit.UNAUTHENTICATED_CONNECTIONS, String.valueOf(channel.remoteAddress()));
         var unused = channel.close();
     }
 

@@ -44,7 +44,7 @@ final class ClearedMessages {
     }
 
     /** Marks every message that has entered the queue so far as cleared. */
-    void add() {
+    void markAllCleared() {
         synchronized (queue) {
             var next = new MessageReferenceImpl();
             queue.reloadSequence(next);

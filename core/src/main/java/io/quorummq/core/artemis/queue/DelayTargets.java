@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
-import io.quorummq.core.artemis.feature.delay.Destinations;
+import io.quorummq.core.artemis.feature.delay.DelayDestinations;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.message.MessageId;
-import io.quorummq.core.visibility.HiddenTotals;
+import io.quorummq.core.visibility.HiddenMessageTotals;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.server.MessageReference;
@@ -13,7 +13,7 @@ import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 
 /** Exposes the {@code GateQueue} instances of an engine to the delay scheduler as destinations for delayed messages. */
-public final class DelayTargets implements Destinations {
+public final class DelayTargets implements DelayDestinations {
     private final EngineContext context;
 
     public DelayTargets(EngineContext context) {
@@ -29,18 +29,18 @@ public final class DelayTargets implements Destinations {
     }
 
     @Override
-    public HiddenTotals hidden() {
+    public HiddenMessageTotals hidden() {
         return context.totals();
     }
 
     @Override
-    public long shownId(Message message, long id) {
-        return MessageMapper.shownId(message, id).value();
+    public long visibleId(Message message, long id) {
+        return MessageMapper.visibleId(message, id).value();
     }
 
     @Override
-    public void show(Message message, long id, long shownId) {
-        MessageMapper.show(message, id, new MessageId(shownId));
+    public void setVisibleId(Message message, long id, long shownId) {
+        MessageMapper.setVisibleId(message, id, new MessageId(shownId));
     }
 
     @Override
@@ -58,7 +58,7 @@ public final class DelayTargets implements Destinations {
 
         @Override
         public boolean drops() {
-            return gate.getPagingStore() instanceof EnginePagingStore pages && pages.drops();
+            return gate.getPagingStore() instanceof EnginePagingStore pages && pages.dropsMessages();
         }
 
         @Override

@@ -18,7 +18,7 @@ final class DepageLock {
     private DepageLock() {}
 
     /** Runs an operation that takes the monitor and then the lock. The caller must not hold the monitor. */
-    static <T> T takenFirst(QueueImpl queue, Callable<T> operation) throws Exception {
+    static <T> T callWithLock(QueueImpl queue, Callable<T> operation) throws Exception {
         var lock = (ReentrantLock) LOCK.get(queue);
         lock.lock();
         try {

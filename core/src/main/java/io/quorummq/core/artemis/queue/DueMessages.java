@@ -2,7 +2,7 @@
 package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.artemis.feature.delay.DelayEngine;
-import io.quorummq.core.artemis.queue.gate.PlaceJournal;
+import io.quorummq.core.artemis.queue.gate.QueuePositionJournal;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.visibility.Lease;
 import java.util.ArrayList;
@@ -26,10 +26,10 @@ public final class DueMessages {
     private final GateQueue queue;
     private final EngineContext context;
     private final DelayEngine delays;
-    private final PlaceJournal journal;
+    private final QueuePositionJournal journal;
     private Set<Long> unplaced = Set.of();
 
-    DueMessages(GateQueue queue, EngineContext context, DelayEngine delays, PlaceJournal journal) {
+    DueMessages(GateQueue queue, EngineContext context, DelayEngine delays, QueuePositionJournal journal) {
         this.queue = queue;
         this.context = context;
         this.delays = delays;
@@ -52,7 +52,7 @@ public final class DueMessages {
             var isNew = due > 0 && due == MessageMapper.dueMillis(ref.getMessage());
             traceEndOfLease(ref);
             ref.setScheduledDeliveryTime(0);
-            if (queue.removals().left(ref) || (isNew && wentBehindPages(ref, due))) {
+            if (queue.removals().tryEvict(ref) || (isNew && tryMoveBehindPagedBacklog(ref, due))) {
                 continue;
             }
             (isNew ? arrived : returned).add(ref);
@@ -60,9 +60,9 @@ public final class DueMessages {
                 delays.meter().delivered(now - due);
             }
         }
-        giveBack(returned);
+        requeue(returned);
         append(arrived);
-        queue.gate().ring();
+        queue.gate().scheduleWakeUp();
     }
 
     /**
@@ -87,7 +87,7 @@ public final class DueMessages {
         }
     }
 
-    private void giveBack(List<MessageReference> returned) {
+    private void requeue(List<MessageReference> returned) {
         if (!returned.isEmpty()) {
             // In queue order, each message is inserted next to the previous one. Otherwise every insertion would scan
             // from the head.
@@ -114,7 +114,7 @@ public final class DueMessages {
                     e);
         }
         queue.flushOnIntermediate(() -> arrived.forEach(ref -> {
-            if (!queue.purge().endIfCleared(ref, false)) { // This check needs the old sequence number.
+            if (!queue.purge().deleteIfCleared(ref, false)) { // This check needs the old sequence number.
                 queue.reloadSequence(ref);
                 queue.addSorted(ref, true);
             }
@@ -125,7 +125,7 @@ public final class DueMessages {
      * Moves the message to a bucket if the queue is paging, so that it reenters the queue behind the paged backlog.
      * Returns whether the message was moved.
      */
-    private boolean wentBehindPages(MessageReference ref, long due) {
+    private boolean tryMoveBehindPagedBacklog(MessageReference ref, long due) {
         var pages = queue.getPagingStore();
         if (pages == null
                 || !pages.isStorePaging()
@@ -135,7 +135,7 @@ public final class DueMessages {
             return false;
         }
         try {
-            var id = MessageMapper.shownId(ref.getMessage(), ref.getMessageID());
+            var id = MessageMapper.visibleId(ref.getMessage(), ref.getMessageID());
             delays.postpone(queue, ref, due, 0, 0, id.value());
             return true;
         } catch (Exception e) {

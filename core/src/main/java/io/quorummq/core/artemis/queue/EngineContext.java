@@ -7,8 +7,8 @@ import io.quorummq.core.artemis.feature.deadletter.QueueRules;
 import io.quorummq.core.artemis.feature.tenant.TenantEngine;
 import io.quorummq.core.artemis.queue.lease.LeaseLimits;
 import io.quorummq.core.memory.MemoryBudget;
-import io.quorummq.core.thread.Alarm;
-import io.quorummq.core.visibility.HiddenTotals;
+import io.quorummq.core.thread.DeadlineTimer;
+import io.quorummq.core.visibility.HiddenMessageTotals;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -19,7 +19,7 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 public final class EngineContext {
     private final InstantSource clock;
     private final RandomGenerator random;
-    private final GateQueues queues = new GateQueues();
+    private final GateQueueRegistry queues = new GateQueueRegistry();
     private final LeaseLimits leaseLimits;
     private final MemoryBudget budget;
     private final FeatureLevel level;
@@ -81,7 +81,7 @@ public final class EngineContext {
         return random;
     }
 
-    public HiddenTotals totals() {
+    public HiddenMessageTotals totals() {
         return leaseLimits.hidden();
     }
 
@@ -90,8 +90,8 @@ public final class EngineContext {
     }
 
     /** Creates an alarm that runs the task on the given queue's thread. */
-    Alarm alarm(ActiveMQServer server, GateQueue queue, Runnable task) {
-        return new Alarm(
+    DeadlineTimer alarm(ActiveMQServer server, GateQueue queue, Runnable task) {
+        return new DeadlineTimer(
                 server.getScheduledPool(), clock, () -> queue.getExecutor().execute(task));
     }
 
@@ -105,13 +105,13 @@ public final class EngineContext {
         return serving;
     }
 
-    public GateQueues queues() {
+    public GateQueueRegistry queues() {
         return queues;
     }
 
     /** Marks the engine as serving and releases the messages that became due while it was starting. */
     public void serve() {
         serving = true;
-        queues.all().forEach(queue -> queue.gate().ring());
+        queues.all().forEach(queue -> queue.gate().scheduleWakeUp());
     }
 }

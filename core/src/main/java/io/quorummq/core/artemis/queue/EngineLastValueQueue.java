@@ -34,7 +34,7 @@ final class EngineLastValueQueue extends LastValueQueue {
     @Override
     @SuppressWarnings("UnsynchronizedOverridesSynchronized")
     public boolean deleteReference(long id) throws Exception {
-        return DepageLock.takenFirst(this, () -> super.deleteReference(id));
+        return DepageLock.callWithLock(this, () -> super.deleteReference(id));
     }
 
     /** Does nothing; see {@link GateQueue#deleteQueue()}. */

@@ -1,21 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
+import io.quorummq.core.artemis.feature.deadletter.DeadLetterMover;
 import io.quorummq.core.artemis.feature.deadletter.DeadLetterSource;
-import io.quorummq.core.artemis.feature.deadletter.DeadLetters;
 import io.quorummq.core.artemis.feature.deadletter.QueueRules;
 import io.quorummq.core.artemis.feature.delay.DelayEngine;
 import io.quorummq.core.artemis.feature.trace.QueueTrace;
 import io.quorummq.core.artemis.feature.trace.TraceEngine;
-import io.quorummq.core.artemis.feature.trace.Traced;
-import io.quorummq.core.artemis.protocol.convert.Attempts;
-import io.quorummq.core.artemis.queue.gate.Gate;
+import io.quorummq.core.artemis.feature.trace.TraceableQueue;
+import io.quorummq.core.artemis.protocol.convert.DeliveryAttemptTracker;
 import io.quorummq.core.artemis.queue.gate.HiddenMessages;
-import io.quorummq.core.artemis.queue.gate.PlaceJournal;
-import io.quorummq.core.artemis.queue.lease.GivenBack;
-import io.quorummq.core.artemis.queue.lease.Leases;
-import io.quorummq.core.artemis.storage.commit.XaBranches;
-import io.quorummq.core.artemis.storage.message.BodySize;
+import io.quorummq.core.artemis.queue.gate.QueuePositionJournal;
+import io.quorummq.core.artemis.queue.gate.VisibilityGate;
+import io.quorummq.core.artemis.queue.lease.LeaseManager;
+import io.quorummq.core.artemis.queue.lease.RollbackWrites;
+import io.quorummq.core.artemis.storage.commit.XaBranchTracker;
+import io.quorummq.core.artemis.storage.message.BodySizeLimit;
 import io.quorummq.core.visibility.Lease;
 import io.quorummq.core.visibility.VisibilityTable;
 import java.util.ArrayList;
@@ -43,20 +43,20 @@ import org.jspecify.annotations.Nullable;
  * scheduled delivery is never used, because it follows the wall clock and persists nothing for a paged message. Leased
  * messages do not count as in delivery for Artemis, so they do not stop it from reading pages.
  */
-public final class GateQueue extends QueueImpl implements Traced, DeadLetterSource {
+public final class GateQueue extends QueueImpl implements TraceableQueue, DeadLetterSource {
     private final ActiveMQServer server;
     private final VisibilityTable<MessageReference> table;
     private final QueueRules rules;
     private final DueMessages due;
-    private final Gate gate;
-    private final Leases leases;
+    private final VisibilityGate gate;
+    private final LeaseManager leases;
     private final HiddenMessages hidden;
-    private final Clearing clearing;
+    private final ClearWatermark clearing;
     private final ClearedMessages cleared;
-    private final Purge purge;
-    private final Removals removals;
-    private final Redelivery redelivery;
-    private final Receiver receiver;
+    private final QueuePurger purge;
+    private final MessageEvictor removals;
+    private final RedeliveryHandler redelivery;
+    private final LongPollConsumer receiver;
     private final QueueTrace trace;
     private final NonDurableArrivals arrivals = new NonDurableArrivals();
     private volatile boolean closed;
@@ -68,7 +68,7 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
             ActiveMQServer server,
             QueueFactory factory,
             EngineContext context,
-            XaBranches branches) {
+            XaBranchTracker branches) {
         super(
                 configuration,
                 filter,
@@ -87,19 +87,20 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
         this.table = new VisibilityTable<>(rules.tenant().hidden());
 
         var storage = server.getStorageManager();
-        var places = new PlaceJournal(this, storage);
+        var places = new QueuePositionJournal(this, storage);
         var delays = context.part(DelayEngine.class);
         this.due = new DueMessages(this, context, delays, places);
-        this.gate = new Gate(this, table, rules, places, context.clock(), context.alarm(server, this, due::release));
-        this.leases = new Leases(this, gate, context.leaseLimits(rules), server, context.random());
+        this.gate = new VisibilityGate(
+                this, table, rules, places, context.clock(), context.alarm(server, this, due::release));
+        this.leases = new LeaseManager(this, gate, context.leaseLimits(rules), server, context.random());
         this.hidden = new HiddenMessages(this, table, delays);
-        this.clearing = new Clearing(this, storage);
+        this.clearing = new ClearWatermark(this, storage);
         this.cleared = new ClearedMessages(this, storage);
-        this.purge = new Purge(this, storage, delays, clearing, cleared, branches);
-        var deadLetters = new DeadLetters(server, context.clock());
-        this.removals = new Removals(this, rules, deadLetters);
-        this.redelivery = new Redelivery(this, rules, deadLetters, leases, delays, server, context);
-        this.receiver = new Receiver(this, server, new BodySize(context.budget()));
+        this.purge = new QueuePurger(this, storage, delays, clearing, cleared, branches);
+        var deadLetters = new DeadLetterMover(server, context.clock());
+        this.removals = new MessageEvictor(this, rules, deadLetters);
+        this.redelivery = new RedeliveryHandler(this, rules, deadLetters, leases, delays, server, context);
+        this.receiver = new LongPollConsumer(this, server, new BodySizeLimit(context.budget()));
     }
 
     public QueueRules rules() {
@@ -111,7 +112,7 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
         return trace;
     }
 
-    public Gate gate() {
+    public VisibilityGate gate() {
         return gate;
     }
 
@@ -119,7 +120,7 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
         return table;
     }
 
-    public Leases leases() {
+    public LeaseManager leases() {
         return leases;
     }
 
@@ -127,11 +128,11 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
         return due;
     }
 
-    public Clearing clearing() {
+    public ClearWatermark clearing() {
         return clearing;
     }
 
-    Purge purge() {
+    QueuePurger purge() {
         return purge;
     }
 
@@ -139,11 +140,11 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
         return hidden;
     }
 
-    public Removals removals() {
+    public MessageEvictor removals() {
         return removals;
     }
 
-    public Receiver receiver() {
+    public LongPollConsumer receiver() {
         return receiver;
     }
 
@@ -181,7 +182,7 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
         if (gate.isDeleted(ref) || gate.hideUntilCommitted(ref)) {
             return true;
         }
-        if (!gate.hide(ref) && !gate.holdIfItLeaves(ref)) {
+        if (!gate.hide(ref) && !gate.holdForDeadLettering(ref)) {
             return false;
         }
         if (!ref.isPaged()) {
@@ -209,7 +210,9 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
 
     @Override
     public synchronized void addSorted(MessageReference ref, boolean scheduling) {
-        if (!purge.endIfCleared(ref, false) && (scheduling || !gate.hideAgain(ref)) && new Ring(this).admits(ref)) {
+        if (!purge.deleteIfCleared(ref, false)
+                && (scheduling || !gate.hideAgain(ref))
+                && new RingSizeEnforcer(this).makeRoomFor(ref)) {
             super.addSorted(ref, true);
         }
     }
@@ -222,7 +225,7 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
     public void addSorted(List<MessageReference> refs, boolean scheduling) {
         super.addSorted(refs, scheduling);
         if (!scheduling) {
-            GivenBack.awaitThoseOfThisThread();
+            RollbackWrites.awaitCurrentRollback();
         }
     }
 
@@ -263,14 +266,14 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
             own.commit();
             return;
         }
-        var leaving = trace.leaving(ref, reason, consumer);
+        var leaving = trace.removalEvent(ref, reason, consumer);
         // The order matters: a crash between the two steps leaves only an orphaned lease record, which is dropped on
         // load.
         super.acknowledge(tx, ref, reason, consumer, delivering);
         if (lease.isPresent()) {
             leases.end(tx, lease.get());
         }
-        leaving.ifPresent(event -> trace.left(tx, event));
+        leaving.ifPresent(event -> trace.recordRemoval(tx, event));
     }
 
     /**
@@ -317,7 +320,7 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
         if (getQueueConfiguration().isInternal()) {
             return super.checkRedelivery(ref, timeBase, ignoreDelay);
         }
-        var returns = !purge.endIfCleared(ref, true) && redelivery.returns(ref, ignoreDelay);
+        var returns = !purge.deleteIfCleared(ref, true) && redelivery.prepareRedelivery(ref, ignoreDelay);
         if (returns) {
             decDelivering(ref);
         }
@@ -331,19 +334,19 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
     @Override
     public void errorProcessing(Consumer consumer, Throwable reason, MessageReference ref) {
         if (consumer instanceof ServerConsumer client) {
-            Attempts.blame(client, ref);
+            DeliveryAttemptTracker.chargeAttempt(client, ref);
         }
         super.errorProcessing(consumer, reason, ref);
     }
 
     @Override
     public boolean sendMessageToDeadLetterAddress(long id) throws Exception {
-        return redelivery.givingUp(() -> super.sendMessageToDeadLetterAddress(id));
+        return redelivery.runAsAdministrator(() -> super.sendMessageToDeadLetterAddress(id));
     }
 
     @Override
     public int sendMessagesToDeadLetterAddress(Filter filter) throws Exception {
-        return redelivery.givingUp(() -> super.sendMessagesToDeadLetterAddress(filter));
+        return redelivery.runAsAdministrator(() -> super.sendMessagesToDeadLetterAddress(filter));
     }
 
     /**
@@ -352,22 +355,22 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
      */
     @Override
     public boolean sendToDeadLetterAddress(@Nullable Transaction tx, MessageReference ref) throws Exception {
-        if (tx == null || !redelivery.isGivingUp()) {
-            return purge.endIfCleared(ref, true) || redelivery.reject(ref);
+        if (tx == null || !redelivery.isAdministratorRequest()) {
+            return purge.deleteIfCleared(ref, true) || redelivery.reject(ref);
         }
         redelivery.requireDeadLetters(ref);
-        givesUp(ref, "by an administrator");
+        beforeDeadLetter(ref, "by an administrator");
         return super.sendToDeadLetterAddress(tx, ref);
     }
 
     @Override
-    public void givesUp(MessageReference ref, String detail) {
-        removals.noteDeadLetter(ref, detail);
+    public void beforeDeadLetter(MessageReference ref, String detail) {
+        removals.recordDeadLetter(ref, detail);
     }
 
     /** Sends the message to the dead-letter queue that Artemis auto-creates for this queue. */
     boolean sendToOwnDeadLetterQueue(MessageReference ref) throws Exception {
-        givesUp(ref, Redelivery.reason(ref));
+        beforeDeadLetter(ref, RedeliveryHandler.reason(ref));
         return super.sendToDeadLetterAddress(null, ref);
     }
 
@@ -377,7 +380,7 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
      */
     @Override
     public void expire(MessageReference ref, @Nullable ServerConsumer consumer, boolean delivering) throws Exception {
-        if (!purge.endIfCleared(ref, delivering)) {
+        if (!purge.deleteIfCleared(ref, delivering)) {
             super.expire(ref, consumer, delivering);
         }
     }
@@ -405,8 +408,8 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
     @Override
     @SuppressWarnings("UnsynchronizedOverridesSynchronized")
     public boolean deleteReference(long id) throws Exception {
-        return purge.deleteKeptBack(id)
-                || DepageLock.takenFirst(this, () -> super.deleteReference(id))
+        return purge.deleteHiddenMessage(id)
+                || DepageLock.callWithLock(this, () -> super.deleteReference(id))
                 || hidden.deleteInBucket(id);
     }
 
@@ -454,7 +457,7 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
     public void deleteQueue(boolean removeConsumers) throws Exception {
         closed = true;
         receiver.close();
-        clearing.forget();
+        clearing.deleteRecord();
         super.deleteQueue(removeConsumers);
     }
 }

@@ -3,12 +3,12 @@ package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.feature.delay.BucketQueue;
-import io.quorummq.core.artemis.feature.delay.Buckets;
+import io.quorummq.core.artemis.feature.delay.BucketRegistry;
 import io.quorummq.core.artemis.feature.delay.DelayEngine;
-import io.quorummq.core.artemis.storage.commit.XaBranches;
+import io.quorummq.core.artemis.storage.commit.XaBranchTracker;
 import io.quorummq.core.artemis.storage.paging.PageCounterOrder;
 import io.quorummq.core.artemis.storage.paging.PagingMemory;
-import io.quorummq.core.delay.Wheel;
+import io.quorummq.core.delay.TimingWheel;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -26,10 +26,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GateQueueFactory extends QueueFactoryImpl {
     private final EngineContext context;
-    private final XaBranches branches;
+    private final XaBranchTracker branches;
     private final PagingMemory paging;
 
-    public GateQueueFactory(ActiveMQServer server, EngineContext context, XaBranches branches, PagingMemory paging) {
+    public GateQueueFactory(
+            ActiveMQServer server, EngineContext context, XaBranchTracker branches, PagingMemory paging) {
         super(
                 server.getExecutorFactory(),
                 server.getScheduledPool(),
@@ -52,7 +53,7 @@ public final class GateQueueFactory extends QueueFactoryImpl {
             return gateQueue(config, ownFilter(config.getName()), getPageSubscription(config, pagingManager, null));
         }
         var pages = getPageSubscription(config, pagingManager, filter);
-        var bucket = Buckets.bucketOf(config.getName());
+        var bucket = BucketRegistry.bucketOf(config.getName());
         if (bucket.isPresent()) {
             return bucketQueue(config, bucket.get(), pages);
         }
@@ -66,24 +67,24 @@ public final class GateQueueFactory extends QueueFactoryImpl {
         return config.getLastValueKey() != null && !config.getLastValueKey().isEmpty();
     }
 
-    private @Nullable PageSubscription limited(@Nullable PageSubscription pages) {
-        return pages == null ? null : paging.limitReadAhead(counted(pages));
+    private @Nullable PageSubscription withReadAheadLimit(@Nullable PageSubscription pages) {
+        return pages == null ? null : paging.limitReadAhead(withOrderedCounter(pages));
     }
 
-    private PageSubscription counted(PageSubscription pages) {
+    private PageSubscription withOrderedCounter(PageSubscription pages) {
         return PageCounterOrder.forAcknowledgements(pages, storageManager);
     }
 
     /** Creates a last-value queue as Artemis does, but with limited read-ahead. */
     private Queue lastValueQueue(QueueConfiguration config, Filter filter, @Nullable PageSubscription pages) {
         var keyed = hasLastValueKey(config) ? config : config.setLastValueKey(Message.HDR_LAST_VALUE_NAME);
-        var queue = new EngineLastValueQueue(keyed, filter, limited(pages), server, this);
+        var queue = new EngineLastValueQueue(keyed, filter, withReadAheadLimit(pages), server, this);
         server.getCriticalAnalyzer().add(queue);
         return queue;
     }
 
     private GateQueue gateQueue(QueueConfiguration config, @Nullable Filter filter, @Nullable PageSubscription pages) {
-        var queue = new GateQueue(config, filter, limited(pages), server, this, context, branches);
+        var queue = new GateQueue(config, filter, withReadAheadLimit(pages), server, this, context, branches);
         server.getCriticalAnalyzer().add(queue);
         context.queues().add(queue);
         return queue;
@@ -100,8 +101,8 @@ public final class GateQueueFactory extends QueueFactoryImpl {
                 .orElse(null);
     }
 
-    private BucketQueue bucketQueue(QueueConfiguration config, Wheel.Bucket bucket, PageSubscription pages) {
-        var queue = new BucketQueue(config, bucket, counted(pages), server, this);
+    private BucketQueue bucketQueue(QueueConfiguration config, TimingWheel.Bucket bucket, PageSubscription pages) {
+        var queue = new BucketQueue(config, bucket, withOrderedCounter(pages), server, this);
         server.getCriticalAnalyzer().add(queue);
         return queue;
     }

@@ -2,7 +2,7 @@
 package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.CmqError;
-import io.quorummq.core.artemis.storage.Operation;
+import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.visibility.Lease;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -35,13 +35,13 @@ final class LeasedDeliveries {
      *
      * @return false if none of the messages is readable, in which case the request is still pending
      */
-    <D> boolean answer(PendingReceive<D> receive, List<MessageReference> refs) {
+    <D> boolean leaseAndRespond(PendingReceive<D> receive, List<MessageReference> refs) {
         var unleased = new ArrayDeque<>(refs);
-        try (var operation = new Operation(server)) {
-            var fitting = refs.subList(0, queue.leases().fit(refs));
+        try (var operation = new StorageOperation(server)) {
+            var fitting = refs.subList(0, queue.leases().leasableCount(refs));
             if (fitting.isEmpty()) {
                 release(unleased);
-                receive.answer()
+                receive.result()
                         .completeExceptionally(CmqError.TOO_MANY_INACTIVE.because("queueName", queue.getName()));
                 return true;
             }
@@ -51,7 +51,7 @@ final class LeasedDeliveries {
                 var isLast = i == fitting.size() - 1;
                 var lease = queue.leases().grant(ref, receive.visibility().toMillis(), isLast, operation.completion());
                 unleased.remove();
-                queue.purge().endLeasedIfCleared(ref);
+                queue.purge().deleteLeasedIfCleared(ref);
                 read(receive.reading(), ref, lease).ifPresent(deliveries::add);
             }
             release(unleased);
@@ -59,11 +59,11 @@ final class LeasedDeliveries {
                 return false;
             }
             operation.whenDurable(
-                    () -> complete(receive, fitting, deliveries), receive.answer()::completeExceptionally);
+                    () -> complete(receive, fitting, deliveries), receive.result()::completeExceptionally);
         } catch (Throwable e) {
             LOG.error("Queue {}: failed to lease messages for a receive request", queue.getName(), e);
             release(unleased);
-            receive.answer().completeExceptionally(e);
+            receive.result().completeExceptionally(e);
         }
         return true;
     }
@@ -88,7 +88,7 @@ final class LeasedDeliveries {
         try {
             leased.forEach(ref -> queue.trace().delivered(ref, receive.client()));
         } finally {
-            receive.answer().complete(deliveries);
+            receive.result().complete(deliveries);
         }
     }
 
@@ -96,7 +96,7 @@ final class LeasedDeliveries {
      * Reads a leased message, or returns an empty result if it is unreadable. An unreadable message stays leased, so it
      * does not block other messages, and it counts as received.
      */
-    private <D> Optional<D> read(Reading<D> reading, MessageReference ref, Lease lease) {
+    private <D> Optional<D> read(ReceivedMessageReader<D> reading, MessageReference ref, Lease lease) {
         try {
             return Optional.of(reading.read(ref, lease));
         } catch (Throwable e) {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
-import io.quorummq.core.artemis.storage.message.BodySize;
+import io.quorummq.core.artemis.storage.message.BodySizeLimit;
 import io.quorummq.core.queue.BrokerClosedException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class PendingReceive<D> {
     private final int max;
     private final Duration visibility;
-    private final Reading<D> reading;
+    private final ReceivedMessageReader<D> reading;
     private final String client;
     private final CompletableFuture<List<D>> answer = new CompletableFuture<>();
     private final List<MessageReference> taken = new ArrayList<>();
@@ -35,7 +35,7 @@ final class PendingReceive<D> {
      *
      * @param visibility how long the messages are leased
      */
-    PendingReceive(int max, Duration visibility, Reading<D> reading, String client) {
+    PendingReceive(int max, Duration visibility, ReceivedMessageReader<D> reading, String client) {
         this.client = client;
         this.max = max;
         this.visibility = visibility;
@@ -51,15 +51,15 @@ final class PendingReceive<D> {
         return visibility;
     }
 
-    Reading<D> reading() {
+    ReceivedMessageReader<D> reading() {
         return reading;
     }
 
-    CompletableFuture<List<D>> answer() {
+    CompletableFuture<List<D>> result() {
         return answer;
     }
 
-    boolean isAnswered() {
+    boolean isCompleted() {
         return answer.isDone();
     }
 
@@ -78,12 +78,12 @@ final class PendingReceive<D> {
     }
 
     /** Returns whether the response has no room for more messages. */
-    boolean isFull(BodySize sizes) {
-        return taken.size() == max || sizes.fillAnswer(takenBytes);
+    boolean isFull(BodySizeLimit sizes) {
+        return taken.size() == max || sizes.fillsResponse(takenBytes);
     }
 
     /** Marks the wait time as elapsed, so that the request does not wait again if no message can be returned. */
-    void overdue() {
+    void markOverdue() {
         overdue = true;
     }
 
@@ -92,7 +92,7 @@ final class PendingReceive<D> {
     }
 
     /** Completes the request with no messages, or fails it if an engine shutdown cut the wait short. */
-    void endEmpty(boolean cutShort) {
+    void completeEmpty(boolean cutShort) {
         if (cutShort) {
             answer.completeExceptionally(new BrokerClosedException());
         } else {
@@ -101,7 +101,7 @@ final class PendingReceive<D> {
     }
 
     /** Schedules the action to run when the wait time has elapsed. */
-    void after(Duration wait, ScheduledExecutorService timer, Runnable end) {
+    void scheduleTimeout(Duration wait, ScheduledExecutorService timer, Runnable end) {
         timeout = timer.schedule(end, wait.toMillis(), TimeUnit.MILLISECONDS);
     }
 

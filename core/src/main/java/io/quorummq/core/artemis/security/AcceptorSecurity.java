@@ -63,11 +63,11 @@ public final class AcceptorSecurity {
             }
         }
         if (areHashed) {
-            tellOfHashes(others);
+            warnAboutHashedPasswords(others);
         }
     }
 
-    private static void tellOfHashes(List<String> others) {
+    private static void warnAboutHashedPasswords(List<String> others) {
         LOG.warn(
                 "Some passwords are stored only as hashes, which cannot be used to verify CMQ request"
                         + " signatures or for SCRAM. AMQP clients are offered only PLAIN{}. Give these users new"

@@ -20,12 +20,12 @@ final class AddressPattern {
     }
 
     /** Returns whether this pattern can match more than one address. */
-    boolean isMany() {
+    boolean isWildcard() {
         return wildcards.isRoutingEnabled() && words.stream().anyMatch(word -> isAnyWords(word) || isOneWord(word));
     }
 
     /** Returns whether some address can match both this pattern and the other one. */
-    boolean meets(AddressPattern other) {
+    boolean overlaps(AddressPattern other) {
         var those = other.words;
         // Element [i][j] is true if this pattern from word i on overlaps the other pattern from word j on.
         var meets = new boolean[words.size() + 1][those.size() + 1];

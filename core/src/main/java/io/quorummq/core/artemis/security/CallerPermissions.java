@@ -25,10 +25,10 @@ public final class CallerPermissions {
      * Returns the permission, by its name in broker.xml, that the credential lacks for this operation on the address.
      * Returns an empty result if the operation is allowed.
      */
-    public Optional<String> lacking(String account, Permission permission, SimpleString address) {
-        var lacking = looked(account, permission, address);
+    public Optional<String> missingPermission(String account, Permission permission, SimpleString address) {
+        var lacking = findMissingPermission(account, permission, address);
         if (permission != Permission.SEE) {
-            lacking.ifPresent(missing -> security.tell(account, "a CMQ client", missing, address.toString()));
+            lacking.ifPresent(missing -> security.logDenial(account, "a CMQ client", missing, address.toString()));
         }
         return lacking;
     }
@@ -39,7 +39,7 @@ public final class CallerPermissions {
 
     /** Returns whether the credential with this ID may manage the whole broker. */
     public boolean mayManage(String account) {
-        return security.lacking(account, server.getConfiguration().getManagementAddress(), CheckType.MANAGE)
+        return security.missingPermission(account, server.getConfiguration().getManagementAddress(), CheckType.MANAGE)
                 .isEmpty();
     }
 
@@ -50,26 +50,30 @@ public final class CallerPermissions {
     public boolean mayManageItsTenant(String account) {
         var own = tenantOf(account)
                 .addressOf(server.getConfiguration().getManagementAddress().toString());
-        return security.lacking(account, SimpleString.of(own), CheckType.MANAGE).isEmpty();
+        return security.missingPermission(account, SimpleString.of(own), CheckType.MANAGE)
+                .isEmpty();
     }
 
-    private Optional<String> looked(String account, Permission permission, SimpleString address) {
+    private Optional<String> findMissingPermission(String account, Permission permission, SimpleString address) {
         return switch (permission) {
-            case SEND -> security.lacking(account, address, CheckType.SEND);
-            case RECEIVE -> security.lacking(account, address, CheckType.CONSUME);
+            case SEND -> security.missingPermission(account, address, CheckType.SEND);
+            case RECEIVE -> security.missingPermission(account, address, CheckType.CONSUME);
             case BROWSE ->
-                security.lacking(account, address, CheckType.CONSUME)
-                        .flatMap(consume -> security.lacking(account, address, CheckType.BROWSE));
+                security.missingPermission(account, address, CheckType.CONSUME)
+                        .flatMap(consume -> security.missingPermission(account, address, CheckType.BROWSE));
             case CREATE ->
                 server.getAddressInfo(address) == null
-                        ? security.lacking(account, address, CheckType.CREATE_DURABLE_QUEUE, CheckType.CREATE_ADDRESS)
-                        : security.lacking(account, address, CheckType.CREATE_DURABLE_QUEUE);
-            case CHANGE -> security.lacking(account, address, CheckType.CREATE_DURABLE_QUEUE, CheckType.CONSUME);
-            case DELETE -> security.lacking(account, address, CheckType.DELETE_DURABLE_QUEUE, CheckType.DELETE_ADDRESS);
+                        ? security.missingPermission(
+                                account, address, CheckType.CREATE_DURABLE_QUEUE, CheckType.CREATE_ADDRESS)
+                        : security.missingPermission(account, address, CheckType.CREATE_DURABLE_QUEUE);
+            case CHANGE ->
+                security.missingPermission(account, address, CheckType.CREATE_DURABLE_QUEUE, CheckType.CONSUME);
+            case DELETE ->
+                security.missingPermission(account, address, CheckType.DELETE_DURABLE_QUEUE, CheckType.DELETE_ADDRESS);
             case SEE ->
                 Stream.of(CheckType.SEND, CheckType.CONSUME, CheckType.BROWSE, CheckType.CREATE_DURABLE_QUEUE)
-                                .anyMatch(any ->
-                                        security.lacking(account, address, any).isEmpty())
+                                .anyMatch(any -> security.missingPermission(account, address, any)
+                                        .isEmpty())
                         ? Optional.empty()
                         : Optional.of("send, consume or browse");
         };

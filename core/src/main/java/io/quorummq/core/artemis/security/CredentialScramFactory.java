@@ -41,8 +41,8 @@ public final class CredentialScramFactory implements ServerSASLFactory {
             return artemisOwn.create(server, manager, connection, remotingConnection);
         }
         try {
-            return new CredentialScram(
-                    credentials.scramSecrets(), credentials.refusals(), remotingConnection.getRemoteAddress());
+            return new CredentialScramExchange(
+                    credentials.scramSecrets(), credentials.loginFailures(), remotingConnection.getRemoteAddress());
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("this Java runtime does not support " + getMechanism(), e);
         }

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.security;
 
-import io.quorummq.core.artemis.feature.tenant.Owners;
+import io.quorummq.core.artemis.feature.tenant.TenantResolver;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.Credentials;
-import io.quorummq.core.credential.Refusals;
+import io.quorummq.core.credential.RejectionLog;
 import io.quorummq.core.tenant.TenantName;
 import java.security.Principal;
 import java.security.SecureRandom;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Authenticates and authorizes Artemis clients against QuorumMQ's credentials. For every protocol, the secretId is the
- * user name and the secretKey is the password. {@link Permissions} are granted to the roles of a credential.
+ * user name and the secretKey is the password. {@link AuthorizationPolicy} are granted to the roles of a credential.
  *
  * <p>An in-process connection without a user name belongs to the node itself or to a plugin. It does not have to
  * authenticate and has all permissions. Every other connection needs a credential.
@@ -36,28 +36,28 @@ import org.jspecify.annotations.Nullable;
  * so a changed credential also applies to open connections.
  */
 public final class CredentialSecurityManager implements ActiveMQSecurityManager5 {
-    private static final Subject INTERNAL =
-            new Subject(true, Set.<Principal>of(new UserPrincipal("internal"), new OwnProcess()), Set.of(), Set.of());
+    private static final Subject INTERNAL = new Subject(
+            true, Set.<Principal>of(new UserPrincipal("internal"), new InProcessPrincipal()), Set.of(), Set.of());
 
     private final Credentials credentials;
-    private final Permissions permissions;
-    private final PasswordCheck passwords;
+    private final AuthorizationPolicy permissions;
+    private final PasswordVerifier passwords;
     private final ScramSecrets scramSecrets;
-    private final Refusals refusals;
-    private final Refusals denials;
+    private final RejectionLog refusals;
+    private final RejectionLog denials;
 
     /**
      * Creates the manager. The random source salts the SCRAM secrets, and the clock is used to rate-limit log lines
      * about rejected logins and operations.
      */
     public CredentialSecurityManager(
-            Credentials credentials, Permissions permissions, InstantSource clock, SecureRandom random) {
+            Credentials credentials, AuthorizationPolicy permissions, InstantSource clock, SecureRandom random) {
         this.credentials = credentials;
         this.permissions = permissions;
-        this.passwords = new PasswordCheck(random);
+        this.passwords = new PasswordVerifier(random);
         this.scramSecrets = new ScramSecrets(credentials, random);
-        this.refusals = new Refusals("Login", clock);
-        this.denials = new Refusals("Operation", clock);
+        this.refusals = new RejectionLog("Login", clock);
+        this.denials = new RejectionLog("Operation", clock);
     }
 
     @Override
@@ -67,38 +67,41 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
             @Nullable RemotingConnection connection,
             @Nullable String securityDomain) {
         if (user == null) {
-            return isInternal(password, connection) ? INTERNAL : refused(null, connection, "no user name was given");
+            return isInternal(password, connection)
+                    ? INTERNAL
+                    : rejectLogin(null, connection, "no user name was given");
         }
         var credential = credentials.find(user).orElse(null);
         if (credential == null) {
-            return refused(user, connection, "there is no such credential");
+            return rejectLogin(user, connection, "there is no such credential");
         }
         if (!credential.tenant().isDefault()
                 && connection != null
                 && connection.getProtocolName().startsWith("MQTT")) {
             // MQTT client IDs, and the queues named after them, share one namespace.
-            return refused(user, connection, "MQTT is available only to the default tenant");
+            return rejectLogin(user, connection, "MQTT is available only to the default tenant");
         }
         var subject = connection == null ? null : connection.getSubject();
-        var login = Login.of(subject);
+        var login = ClientLogin.of(subject);
         if (login != null && login.isRepeated(credential, password)) {
             // This is the fast path, taken for each message.
             return login.credential().equals(credential) ? subject : subjectOf(login.with(credential));
         }
         if (password == null) {
-            return refused(user, connection, "no password was given");
+            return rejectLogin(user, connection, "no password was given");
         }
         var key = keyOf(credential, password);
         return key == null
-                ? refused(user, connection, "wrong password")
-                : subjectOf(Login.byPassword(credential, key, password, addressOf(connection)));
+                ? rejectLogin(user, connection, "wrong password")
+                : subjectOf(ClientLogin.byPassword(credential, key, password, addressOf(connection)));
     }
 
     @Override
     public boolean authorize(@Nullable Subject subject, Set<Role> roles, CheckType checkType, String address) {
-        var login = Login.of(subject);
+        var login = ClientLogin.of(subject);
         if (login == null) {
-            return subject != null && !subject.getPrincipals(OwnProcess.class).isEmpty();
+            return subject != null
+                    && !subject.getPrincipals(InProcessPrincipal.class).isEmpty();
         }
         // The address includes the queue name if there is one, as in orders::subscription.
         var bare = CompositeAddress.extractAddressName(address);
@@ -106,10 +109,10 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
         if (permissions.allow(login.credential(), roles, checkType, bare, queue)) {
             return true;
         }
-        tell(
+        logDenial(
                 login.credential().secretId(),
                 login.remoteAddress(),
-                Permissions.name(checkType),
+                AuthorizationPolicy.name(checkType),
                 address.equals(bare + "::" + bare) ? bare : address);
         return false;
     }
@@ -119,7 +122,7 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
      * denial is left to Artemis.
      */
     boolean maySend(SecurityAuth session, SimpleString address) {
-        var login = Login.of(session.getRemotingConnection().getSubject());
+        var login = ClientLogin.of(session.getRemotingConnection().getSubject());
         if (login == null || session.getUsername() == null) {
             return false;
         }
@@ -145,12 +148,12 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
     }
 
     /** Returns whether the address is visible to the user. All addresses are visible to this process itself. */
-    public boolean reaches(@Nullable String user, SimpleString address) {
+    public boolean isVisibleTo(@Nullable String user, SimpleString address) {
         return user == null
-                || !owners().areSeveral()
+                || !owners().isMultiTenant()
                 || credentials
                         .find(user)
-                        .map(credential -> permissions.reaches(credential, address.toString()))
+                        .map(credential -> permissions.isVisibleTo(credential, address.toString()))
                         .orElse(true);
     }
 
@@ -160,14 +163,14 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
      */
     public void checkClientId(@Nullable String user, @Nullable String clientId, RemotingConnection connection)
             throws ActiveMQSecurityException {
-        if (user == null || clientId == null || !owners().areSeveral()) {
+        if (user == null || clientId == null || !owners().isMultiTenant()) {
             return;
         }
         var owner = owners().of(clientId);
         if (!owner.isDefault()
                 && clientId.startsWith(owner.addressOf(""))
                 && tenantOf(user).isDefault()
-                && !reaches(user, SimpleString.of(clientId))) {
+                && !isVisibleTo(user, SimpleString.of(clientId))) {
             var reason = "client ids that begin with '" + owner.addressOf("") + "' are reserved for a tenant";
             denials.addOnce(user, connection.getRemoteAddress(), reason);
             throw new ActiveMQSecurityException("Client id " + clientId + " is not allowed: " + reason);
@@ -184,18 +187,18 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
                 .orElse(TenantName.DEFAULT);
     }
 
-    public Owners owners() {
+    public TenantResolver owners() {
         return permissions.owners();
     }
 
     /** Logs that an operation was denied for lack of a permission. */
-    public void tell(String secretId, @Nullable String from, String permission, String address) {
+    public void logDenial(String secretId, @Nullable String from, String permission, String address) {
         denials.addOnce(secretId, from, "the user lacks permission " + permission + " on address " + address);
     }
 
     /** Returns the ID of the credential with which the connection's client last logged in. */
     public static Optional<String> userOf(RemotingConnection connection) {
-        return Optional.ofNullable(Login.of(connection.getSubject()))
+        return Optional.ofNullable(ClientLogin.of(connection.getSubject()))
                 .map(login -> login.credential().secretId());
     }
 
@@ -203,7 +206,7 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
      * Returns the first of the given permissions that the credential lacks, by its name in broker.xml. This is for
      * callers that do not connect through Artemis.
      */
-    public Optional<String> lacking(String secretId, SimpleString address, CheckType... needed) {
+    public Optional<String> missingPermission(String secretId, SimpleString address, CheckType... needed) {
         var credential = credentials.find(secretId);
         return Arrays.stream(needed)
                 .filter(permission -> credential.isEmpty()
@@ -211,7 +214,7 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
                         // These callers never create temporary addresses.
                         || (permission == CheckType.CREATE_ADDRESS && isOnlyExempt(secretId, permission, address)))
                 .findFirst()
-                .map(Permissions::name);
+                .map(AuthorizationPolicy::name);
     }
 
     @Override
@@ -229,11 +232,12 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
         return scramSecrets;
     }
 
-    Refusals refusals() {
+    RejectionLog loginFailures() {
         return refusals;
     }
 
-    private @Nullable Subject refused(@Nullable String user, @Nullable RemotingConnection connection, String reason) {
+    private @Nullable Subject rejectLogin(
+            @Nullable String user, @Nullable RemotingConnection connection, String reason) {
         refusals.add(user, addressOf(connection), () -> reason);
         return null;
     }
@@ -249,14 +253,14 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
     /** Returns the credential's key that matches the password, or null if none does. */
     private @Nullable String keyOf(Credential credential, String password) {
         for (var key : credential.keys()) {
-            if (passwords.isOf(key, password)) {
+            if (passwords.matches(key, password)) {
                 return key;
             }
         }
         return null;
     }
 
-    static Subject subjectOf(Login login) {
+    static Subject subjectOf(ClientLogin login) {
         var user = new UserPrincipal(login.credential().secretId());
         return new Subject(true, Set.<Principal>of(user), Set.of(login), Set.of());
     }
@@ -265,7 +269,7 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
      * The principal that marks a connection from inside this process. A user name cannot serve as the marker, because a
      * credential may have any name.
      */
-    private record OwnProcess() implements Principal {
+    private record InProcessPrincipal() implements Principal {
         @Override
         public String getName() {
             return "this process";

@@ -54,7 +54,7 @@ final class ScramSecrets {
             derived.remove(user);
             return List.of();
         }
-        var keys = credential.get().clearKeys();
+        var keys = credential.get().plaintextKeys();
         return derived.compute(
                 user,
                 (id, known) -> known != null
@@ -80,7 +80,7 @@ final class ScramSecrets {
     }
 
     /** Returns decoy SCRAM data that matches no key. */
-    UserData ofNobody(String user) {
+    UserData decoyFor(String user) {
         var base64 = Base64.getEncoder();
         return new UserData(
                 base64.encodeToString(pseudoRandom("salt", user)),

@@ -2,10 +2,10 @@
 package io.quorummq.core.artemis.storage;
 
 import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.storage.paging.HeldPagedMessages;
 import io.quorummq.core.artemis.storage.paging.LazyMessageList;
 import io.quorummq.core.artemis.storage.paging.PageContent;
 import io.quorummq.core.artemis.storage.paging.PageCounterOrder;
-import io.quorummq.core.artemis.storage.paging.PagedSends;
 import io.quorummq.core.artemis.storage.paging.PagingMemory;
 import io.quorummq.core.memory.MemoryBudget.Share;
 import java.util.BitSet;
@@ -39,14 +39,14 @@ import org.apache.activemq.artemis.utils.runnables.AtomicRunnable;
 import org.jspecify.annotations.Nullable;
 
 /** The paging store for one address, which every {@link Storage} implementation of the engine uses. */
-public class EnginePagingStore extends PagingStoreImpl implements PagedSends.Source {
+public class EnginePagingStore extends PagingStoreImpl implements HeldPagedMessages.Source {
     private final PagingManager manager;
     private final HierarchicalRepository<AddressSettings> allSettings;
     /** The pages that were deleted while earlier pages still exist. */
     private final Set<Long> deletedBetween = ConcurrentHashMap.newKeySet();
 
     private final TransactionalPages transactionalPages = new TransactionalPages(this);
-    private final PagedSends pagedSends = new PagedSends(this);
+    private final HeldPagedMessages pagedSends = new HeldPagedMessages(this);
     private final PagingMemory memory;
     private final ConcurrentNavigableMap<Long, PageContent> contents = new ConcurrentSkipListMap<>();
     private final BooleanSupplier isConsumed = this::isConsumed;
@@ -142,7 +142,7 @@ public class EnginePagingStore extends PagingStoreImpl implements PagedSends.Sou
     }
 
     @Override
-    public PagedSends pagedSends() {
+    public HeldPagedMessages pagedSends() {
         return pagedSends;
     }
 
@@ -214,7 +214,7 @@ public class EnginePagingStore extends PagingStoreImpl implements PagedSends.Sou
     public void eraseTransactionIds(long pageId, BitSet numbers) throws Exception {
         if (!numbers.isEmpty()) {
             var page = newPageObject(pageId);
-            content(page).rewrite(() -> new PageFile(page.getFile()).settle(numbers));
+            content(page).rewrite(() -> new PageTransactionEraser(page.getFile()).eraseTransactionIds(numbers));
         }
     }
 
@@ -234,7 +234,7 @@ public class EnginePagingStore extends PagingStoreImpl implements PagedSends.Sou
             }
         } else if (!isStorePaging()
                 && getAddressFullMessagePolicy() == AddressFullMessagePolicy.PAGE
-                && !memory.hasRoomForUnpaged(getAddressSize(), manager.getGlobalSize(), isConsumed)) {
+                && !memory.hasCapacityForUnpaged(getAddressSize(), manager.getGlobalSize(), isConsumed)) {
             startPaging();
         }
     }
@@ -257,7 +257,7 @@ public class EnginePagingStore extends PagingStoreImpl implements PagedSends.Sou
      */
     boolean hasRoomToStopPaging() {
         return getAddressFullMessagePolicy() != AddressFullMessagePolicy.PAGE
-                || memory.hasRoomForUnpaged(
+                || memory.hasCapacityForUnpaged(
                         memory.budget().bytes(Share.UNPAGED_MESSAGES) / 100, manager.getGlobalSize(), () -> true);
     }
 
@@ -289,7 +289,7 @@ public class EnginePagingStore extends PagingStoreImpl implements PagedSends.Sou
     }
 
     /** Returns whether Artemis would accept a message that arrives now and then drop it. */
-    public boolean drops() {
+    public boolean dropsMessages() {
         if (manager.isDiskFull()
                 && allSettings.getMatch(getAddress().toString()).getDiskFullMessagePolicy()
                         == DiskFullMessagePolicy.DROP) {
@@ -306,7 +306,7 @@ public class EnginePagingStore extends PagingStoreImpl implements PagedSends.Sou
      * Sets the keeper that decides which pages are retained, and forces paging regardless of the address-full policy in
      * broker.xml. With null, only pages that still have to be read are kept.
      */
-    public void keep(@Nullable PageKeeper decides) {
+    public void setKeeper(@Nullable PageKeeper decides) {
         keeper = decides;
         enforceAddressFullMessagePolicy(decides == null ? null : AddressFullMessagePolicy.PAGE);
         if (decides == null) {
@@ -315,13 +315,13 @@ public class EnginePagingStore extends PagingStoreImpl implements PagedSends.Sou
     }
 
     /** Returns whether pages may be retained after all their messages were consumed. */
-    boolean isKept() {
+    boolean hasKeeper() {
         return keeper != null;
     }
 
     private boolean keeps(long page) {
         var decides = keeper;
-        return decides != null && decides.keeps(page);
+        return decides != null && decides.retainsPage(page);
     }
 
     /**
@@ -332,7 +332,7 @@ public class EnginePagingStore extends PagingStoreImpl implements PagedSends.Sou
     public void stopPaging() {
         super.stopPaging();
         addQueues(0);
-        if (isKept() || InternalQueues.DELAY.include(getAddress())) {
+        if (hasKeeper() || InternalQueues.DELAY.include(getAddress())) {
             startPaging();
         }
     }

@@ -5,5 +5,5 @@ package io.quorummq.core.artemis.storage;
 @FunctionalInterface
 public interface PageKeeper {
     /** Returns whether the page must not be deleted yet. */
-    boolean keeps(long page);
+    boolean retainsPage(long page);
 }

@@ -4,9 +4,9 @@ package io.quorummq.core.artemis.storage;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.memory.MemoryBudget.Share;
-import io.quorummq.core.thread.Calls;
+import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.thread.FutureExecutor;
 import io.quorummq.core.thread.FutureFailure;
-import io.quorummq.core.thread.Unattended;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -68,7 +68,7 @@ public final class PageTransactionCleaner implements EnginePart {
         }
         isRunning = true;
         var round = CompletableFuture.completedFuture(paging).thenCompose(this::clean);
-        Unattended.whenDone(round, (done, failure) -> {
+        BackgroundTasks.whenDone(round, (done, failure) -> {
             if (failure != null && !isClosed) {
                 LOG.warn(
                         "Failed to release the records of {} transactions with paged messages: {}. Will retry later.",
@@ -109,7 +109,7 @@ public final class PageTransactionCleaner implements EnginePart {
      * producers and consumers can make progress in between.
      */
     private CompletableFuture<?> erase(EnginePagingStore store, Set<Long> committed) {
-        var executor = new Calls(store.getExecutor());
+        var executor = new FutureExecutor(store.getExecutor());
         var pages = store.transactionalPages();
         return executor.call(pages::candidates).thenCompose(candidates -> {
             CompletableFuture<?> erased = CompletableFuture.completedFuture(null);

@@ -177,7 +177,7 @@ final class ConfigurationCheckTest {
 
         Files.writeString(file, "broken");
 
-        assertThat(read.again().acceptors()).isEqualTo(read.acceptors());
+        assertThat(read.freshCopy().acceptors()).isEqualTo(read.acceptors());
     }
 
     /** The XML parser splits text at entities and at the end of its buffer. */

@@ -123,13 +123,13 @@ class AmqpClientTest {
 
     @Test
     void rejectsMessageThatViolatesQueueLimit() throws Exception {
-        engine.create("small", Attributes.maxMessageBytes(1024));
-        engine.create("short", Attributes.maxMessages(1));
+        engine.create("small", TestQueueAttributes.maxMessageBytes(1024));
+        engine.create("short", TestQueueAttributes.maxMessages(1));
         client.send("short", Message.create("first"));
 
-        assertRefused("small", Message.create("x".repeat(1025)));
-        assertRefused("small", Message.create(new byte[400_000]));
-        assertRefused("short", Message.create("second"));
+        assertRejected("small", Message.create("x".repeat(1025)));
+        assertRejected("small", Message.create(new byte[400_000]));
+        assertRejected("short", Message.create("second"));
     }
 
     @Test
@@ -139,7 +139,7 @@ class AmqpClientTest {
             assertThat(client.send("delays", delayed()).isAccepted()).isTrue();
         }
 
-        assertRefused("delays", delayed());
+        assertRejected("delays", delayed());
         assertThat(client.send("delays", Message.create("now")).isAccepted()).isTrue();
     }
 
@@ -151,7 +151,7 @@ class AmqpClientTest {
      * Asserts only that the message is rejected, because this client does not expose the error condition.
      * {@link QueueRulesTest} checks the condition through Qpid JMS.
      */
-    private void assertRefused(String address, Message<?> message) throws Exception {
+    private void assertRejected(String address, Message<?> message) throws Exception {
         assertThat(client.send(address, message).getType()).isEqualTo(DeliveryState.Type.REJECTED);
     }
 
@@ -184,7 +184,7 @@ class AmqpClientTest {
 
     @Test
     void deliveryCountHeaderIncludesEarlierDeliveries() throws Exception {
-        var queue = engine.create("counted", Attributes.visibility(Duration.ofSeconds(1)));
+        var queue = engine.create("counted", TestQueueAttributes.visibility(Duration.ofSeconds(1)));
         engine.sendTo("counted", "again", Duration.ZERO);
         assertThat(now(engine.broker().receive(queue, 1, Duration.ZERO)))
                 .extracting(Delivery::receiveCount)

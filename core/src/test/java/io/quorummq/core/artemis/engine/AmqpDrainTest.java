@@ -29,13 +29,15 @@ class AmqpDrainTest {
 
     @Test
     void largeMessagesDoNotEndDrainEarly(@TempDir Path home) throws Exception {
-        assertDrained(TestEngine.in(home), List.of(LARGE, 2, LARGE, LARGE, 3, 4, LARGE), 10);
+        assertDrained(TestEngine.inMemory(home), List.of(LARGE, 2, LARGE, LARGE, 3, 4, LARGE), 10);
     }
 
     @Test
     void connectionBackpressureDoesNotEndDrainEarly(@TempDir Path home) throws Exception {
         assertDrained(
-                TestEngine.in(home), IntStream.range(60_000, 60_060).boxed().toList(), 100);
+                TestEngine.inMemory(home),
+                IntStream.range(60_000, 60_060).boxed().toList(),
+                100);
     }
 
     @Test
@@ -46,7 +48,7 @@ class AmqpDrainTest {
 
     @Test
     void drainEndsWhenCreditIsUsedUp(@TempDir Path home) throws Exception {
-        try (var engine = TestEngine.in(home);
+        try (var engine = TestEngine.inMemory(home);
                 var client = new AmqpClient(engine)) {
             send(client, List.of(LARGE, 1, 2, 3));
 
@@ -66,7 +68,7 @@ class AmqpDrainTest {
     /** Qpid JMS uses a drain to find out that no message is available. */
     @Test
     void drainEndsWhenNoMessageMatchesSelector(@TempDir Path home) throws Exception {
-        try (var engine = TestEngine.in(home);
+        try (var engine = TestEngine.inMemory(home);
                 var client = new AmqpClient(engine);
                 var connection = engine.amqp();
                 var session = connection.createSession()) {
@@ -84,7 +86,7 @@ class AmqpDrainTest {
      */
     @Test
     void drainEndsDespiteEndlessNonMatchingMessages(@TempDir Path home) throws Exception {
-        try (var engine = TestEngine.in(home);
+        try (var engine = TestEngine.inMemory(home);
                 var client = new AmqpClient(engine);
                 var connection = engine.amqp();
                 var session = connection.createSession()) {

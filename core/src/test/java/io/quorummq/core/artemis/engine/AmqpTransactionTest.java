@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 class AmqpTransactionTest {
     @Test
     void messagesOfOpenTransactionAreRedeliveredWhenSessionEnds(@TempDir Path home) throws Exception {
-        try (var engine = TestEngine.in(home);
+        try (var engine = TestEngine.inMemory(home);
                 var client = new AmqpClient(engine)) {
             client.send("undecided", Message.create("again"));
             var session = client.connection().openSession();

@@ -22,7 +22,7 @@ final class BrowsingTest {
 
     @Test
     void browserListsAllMessagesOverEveryProtocol() throws Exception {
-        try (var engine = TestEngine.in(home)) {
+        try (var engine = TestEngine.inMemory(home)) {
             engine.create();
             engine.send(IntStream.range(0, MESSAGES).mapToObj(n -> "body " + n).toArray(String[]::new));
 

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.artemis.configuration.EngineSettings;
-import io.quorummq.core.artemis.engine.Clients.Protocol;
-import io.quorummq.core.limit.Limit;
+import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
+import io.quorummq.core.limit.ResourceLimit;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSSecurityException;
@@ -44,7 +44,7 @@ final class ConnectionLimitsTest {
     @ParameterizedTest
     @CsvSource({"CORE", "AMQP"})
     void leakingConnectionIsRejectedWithoutAffectingOthers(Protocol protocol) throws Exception {
-        try (var engine = TestEngine.limited(
+        try (var engine = TestEngine.withLimits(
                 home, "connection-queues-max=2", "connection-sessions-max=3", "connection-links-max=6")) {
             try (var leaking = connect(engine, protocol);
                     var other = connect(engine, protocol)) {
@@ -57,7 +57,7 @@ final class ConnectionLimitsTest {
                 session.createTemporaryQueue();
 
                 var consumer = session.createConsumer(queue);
-                while (engine.used(Limit.CONNECTION_LINKS) < 6) {
+                while (engine.used(ResourceLimit.CONNECTION_LINKS) < 6) {
                     session.createConsumer(queue, "color = 'none'");
                 }
                 assertRejected(protocol, () -> session.createConsumer(queue), "connection-links-max=6");
@@ -84,7 +84,7 @@ final class ConnectionLimitsTest {
     @ParameterizedTest
     @CsvSource({"CORE", "AMQP"})
     void brokerLimitsApplyAcrossAllConnections(Protocol protocol) throws Exception {
-        try (var engine = TestEngine.limited(
+        try (var engine = TestEngine.withLimits(
                         home, "sessions-max=4", "connection-sessions-max=9", "links-max=1", "connection-links-max=9");
                 var first = connect(engine, protocol);
                 var second = connect(engine, protocol)) {
@@ -103,7 +103,7 @@ final class ConnectionLimitsTest {
 
     @Test
     void connectionLimitIsReportedToAllProtocolsAndLostConnectionIsReleased() throws Exception {
-        try (var engine = TestEngine.limited(home, "connections-max=1", "unauthenticated-connections-max=20")) {
+        try (var engine = TestEngine.withLimits(home, "connections-max=1", "unauthenticated-connections-max=20")) {
             try (var proxy = new TcpProxy(engine.port())) {
                 var lost = new JmsConnectionFactory("amqp://127.0.0.1:" + proxy.port()).createConnection(ID, KEY);
                 var session = lost.createSession(Session.SESSION_TRANSACTED);
@@ -123,7 +123,7 @@ final class ConnectionLimitsTest {
 
     @Test
     void linkLimitIsReportedToStompAndMqttWithoutLosingQueues() throws Exception {
-        try (var engine = TestEngine.limited(home, "connection-links-max=1", "connection-sessions-max=2")) {
+        try (var engine = TestEngine.withLimits(home, "connection-links-max=1", "connection-sessions-max=2")) {
             engine.create();
             engine.send("kept");
             var stomp = new StringBuilder(STOMP_CONNECT);
@@ -143,7 +143,7 @@ final class ConnectionLimitsTest {
 
     @Test
     void connectionThatIgnoresErrorsIsClosed() throws Exception {
-        try (var engine = TestEngine.limited(home, "connection-sessions-max=2");
+        try (var engine = TestEngine.withLimits(home, "connection-sessions-max=2");
                 var connection = engine.amqp()) {
             assertThatThrownBy(() -> {
                         while (true) {
@@ -157,26 +157,26 @@ final class ConnectionLimitsTest {
 
     @Test
     void unauthenticatedSocketsAreClosedOldestFirstWithoutBlockingLogins() throws Exception {
-        var clock = SettableClock.standing();
+        var clock = SettableClock.stopped();
         var settings = EngineSettings.of(Map.of("connections-max", "20", "unauthenticated-connections-max", "3"));
         var sockets = new ArrayList<Socket>();
         try (var engine = TestEngine.with(home, "", settings, clock)) {
             for (var i = 0; i < 30; i++) {
                 sockets.add(socket(engine));
                 if (i == 0) { // Wait for the first socket, because several threads register sockets in any order.
-                    await().until(() -> engine.used(Limit.UNAUTHENTICATED_CONNECTIONS) == 1);
+                    await().until(() -> engine.used(ResourceLimit.UNAUTHENTICATED_CONNECTIONS) == 1);
                 } else if (i % 2 == 1) {
                     sockets.get(i).getOutputStream().write("AMQP\3\1\0\0".getBytes(ISO_8859_1));
                 }
             }
             assertThat(sockets.get(0).getInputStream().read()).isEqualTo(-1);
-            await().until(() -> engine.used(Limit.UNAUTHENTICATED_CONNECTIONS) == 20);
+            await().until(() -> engine.used(ResourceLimit.UNAUTHENTICATED_CONNECTIONS) == 20);
 
-            try (var clients = new Clients(engine)) {
+            try (var clients = new ProtocolTestClients(engine)) {
                 clock.advance(Duration.ofSeconds(11));
-                await().until(() -> engine.used(Limit.UNAUTHENTICATED_CONNECTIONS) <= 3);
+                await().until(() -> engine.used(ResourceLimit.UNAUTHENTICATED_CONNECTIONS) <= 3);
                 clock.advance(Duration.ofSeconds(60));
-                await().until(() -> engine.used(Limit.UNAUTHENTICATED_CONNECTIONS) == 0);
+                await().until(() -> engine.used(ResourceLimit.UNAUTHENTICATED_CONNECTIONS) == 0);
 
                 clients.send(Protocol.AMQP, "orders", "served");
                 assertThat(clients.receive(Protocol.CORE, "orders")).isEqualTo("served");
@@ -200,7 +200,8 @@ final class ConnectionLimitsTest {
     }
 
     private static void awaitUnused(TestEngine engine) {
-        for (var limit : List.of(Limit.CONNECTIONS, Limit.SESSIONS, Limit.LINKS, Limit.TRANSACTIONS)) {
+        for (var limit : List.of(
+                ResourceLimit.CONNECTIONS, ResourceLimit.SESSIONS, ResourceLimit.LINKS, ResourceLimit.TRANSACTIONS)) {
             await().untilAsserted(
                             () -> assertThat(engine.used(limit)).as(limit.key()).isZero());
         }

@@ -3,7 +3,7 @@ package io.quorummq.core.artemis.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorummq.core.artemis.engine.Clients.Protocol;
+import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
 import io.quorummq.core.message.DeadLetter;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.queue.DeadLetterPolicy;
@@ -37,7 +37,7 @@ class DeadLetterOriginTest {
         engine.close();
     }
 
-    private static void rollBackTwice(Clients clients, Protocol protocol, String queue) throws Exception {
+    private static void rollBackTwice(ProtocolTestClients clients, Protocol protocol, String queue) throws Exception {
         try (var session = clients.session(protocol, Session.SESSION_TRANSACTED);
                 var consumer = session.createConsumer(session.createQueue(queue))) {
             for (int i = 0; i < 2; i++) {
@@ -47,7 +47,7 @@ class DeadLetterOriginTest {
         }
     }
 
-    private void readByAll(String from, String deadLetters) throws Exception {
+    private void assertOriginInAllProtocols(String from, String deadLetters) throws Exception {
         var letter = new DeadLetter(from, "received 2 times");
         assertThat(engine.counts(deadLetters).deadLetter()).contains(letter);
 
@@ -55,7 +55,7 @@ class DeadLetterOriginTest {
         assertThat(cmq.deadLetter()).contains(letter);
         engine.delete(deadLetters, cmq);
 
-        try (var clients = new Clients(engine)) {
+        try (var clients = new ProtocolTestClients(engine)) {
             var core = clients.receiveJms(Protocol.CORE, deadLetters, Message.class);
             assertThat(core.getStringProperty("_AMQ_ORIG_QUEUE")).isEqualTo(from);
             assertThat(core.getStringProperty("_AMQ_DEAD_LETTER_REASON")).isEqualTo(letter.reason());
@@ -79,7 +79,7 @@ class DeadLetterOriginTest {
                         new DeadLetterPolicy.ByReceiveCount(new QueueName("letters"), 2)));
         sendAndFail(queue, sender);
 
-        readByAll(queue, "letters");
+        assertOriginInAllProtocols(queue, "letters");
     }
 
     @ParameterizedTest
@@ -88,7 +88,7 @@ class DeadLetterOriginTest {
         var queue = "free-" + sender;
         sendAndFail(queue, sender);
 
-        readByAll(queue, "DLQ");
+        assertOriginInAllProtocols(queue, "DLQ");
     }
 
     @Test
@@ -107,7 +107,7 @@ class DeadLetterOriginTest {
     }
 
     private void sendAndFail(String queue, Protocol sender) throws Exception {
-        try (var clients = new Clients(engine)) {
+        try (var clients = new ProtocolTestClients(engine)) {
             for (int i = 0; i < 3; i++) {
                 clients.send(sender, queue, "poison");
             }

@@ -55,7 +55,7 @@ final class DelayCrashTest {
     Path crashed;
 
     /** How far the transaction that moves the messages has progressed at the time of the crash. */
-    enum Point {
+    enum CrashPoint {
         /** The copies and the acknowledgements have been written to pages or the journal, but nothing is committed. */
         BEFORE_COMMIT,
         /** The transaction is committed, but the source pages have not been deleted yet. */
@@ -76,8 +76,8 @@ final class DelayCrashTest {
     @Test
     void survivesCrashWhileMessagesAreDelayed() throws Exception {
         try (var engine = newEngine("");
-                var clients = new Clients(engine);
-                var session = clients.session(Clients.Protocol.CORE, Session.SESSION_TRANSACTED);
+                var clients = new ProtocolTestClients(engine);
+                var session = clients.session(ProtocolTestClients.Protocol.CORE, Session.SESSION_TRANSACTED);
                 var producer = session.createProducer(session.createQueue(OTHER))) {
             engine.sendTo(ORDERS, "soon", Duration.ofMinutes(10));
             producer.setDeliveryDelay(DAY.toMillis());
@@ -97,8 +97,8 @@ final class DelayCrashTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Point.class)
-    void survivesCrashWhileMessagesMoveToTheirQueue(Point point) {
+    @EnumSource(CrashPoint.class)
+    void survivesCrashWhileMessagesMoveToTheirQueue(CrashPoint point) {
         try (var engine = newEngine("")) {
             engine.sendTo(ORDERS, "a", Duration.ofMinutes(10));
             engine.sendTo(ORDERS, "b", Duration.ofMinutes(10));
@@ -108,7 +108,7 @@ final class DelayCrashTest {
         }
         try (var after = engine(crashed, "")) {
             assertThat(after.take(ORDERS, 2)).containsExactlyInAnyOrder("a", "b");
-            assertNothingComes(after);
+            assertNothingIsDelivered(after);
             assertThat(after.counts(ORDERS).delayed()).isEqualTo(1);
             clock.advance(Duration.ofMinutes(50));
             assertThat(after.take(ORDERS, 1)).containsExactly("not yet");
@@ -117,8 +117,8 @@ final class DelayCrashTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Point.class)
-    void survivesCrashWhileMessagesMoveToFinerBucketsAndPagedQueue(Point point) {
+    @EnumSource(CrashPoint.class)
+    void survivesCrashWhileMessagesMoveToFinerBucketsAndPagedQueue(CrashPoint point) {
         try (var engine = newEngine(TestEngine.PAGING)) {
             engine.sendTo(ORDERS, "a", DAY);
             engine.sendTo(OTHER, "b", DAY.plusMinutes(5));
@@ -128,7 +128,7 @@ final class DelayCrashTest {
         }
         try (var after = engine(crashed, TestEngine.PAGING)) {
             assertThat(after.take(ORDERS, 1)).containsExactly("a");
-            assertNothingComes(after);
+            assertNothingIsDelivered(after);
             clock.advance(Duration.ofMinutes(10));
             assertThat(after.take(ORDERS, 1)).containsExactly("c");
             assertThat(after.take(OTHER, 1)).containsExactly("b");
@@ -137,8 +137,8 @@ final class DelayCrashTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Point.class)
-    void survivesCrashWhileMessagesOfPurgedQueueAreDeleted(Point point) {
+    @EnumSource(CrashPoint.class)
+    void survivesCrashWhileMessagesOfPurgedQueueAreDeleted(CrashPoint point) {
         try (var engine = newEngine("")) {
             engine.sendTo(OTHER, "cleared", Duration.ofMinutes(10));
             engine.sendTo(ORDERS, "kept", Duration.ofMinutes(10));
@@ -157,19 +157,19 @@ final class DelayCrashTest {
     @ValueSource(booleans = {false, true})
     void survivesCrashWhileBucketIsCreated(boolean made) {
         try (var engine = newEngine("")) {
-            var crash = new Crash(engine);
+            var crash = new SimulatedCrash(engine);
             engine.engine().server().registerBrokerPlugin(new ActiveMQServerQueuePlugin() {
                 @Override
                 public void beforeCreateQueue(QueueConfiguration configuration) {
                     if (!made && InternalQueues.DELAY.include(configuration.getName())) {
-                        crash.happen();
+                        crash.trigger();
                     }
                 }
 
                 @Override
                 public void afterCreateQueue(Queue queue) {
                     if (made && InternalQueues.DELAY.include(queue.getName())) {
-                        crash.happen();
+                        crash.trigger();
                     }
                 }
             });
@@ -187,8 +187,8 @@ final class DelayCrashTest {
     /**
      * Runs the trigger, and copies the files to {@link #crashed} when the first resulting move reaches the given point.
      */
-    private void crashAt(Point point, TestEngine engine, Runnable trigger) {
-        var crash = new Crash(engine);
+    private void crashAt(CrashPoint point, TestEngine engine, Runnable trigger) {
+        var crash = new SimulatedCrash(engine);
         var server = engine.engine().server();
         server.getPagingManager().disableCleanup();
         server.registerBrokerPlugin(new ActiveMQServerMessagePlugin() {
@@ -205,34 +205,34 @@ final class DelayCrashTest {
     }
 
     /** Simulates a single crash by copying the engine's files. */
-    private final class Crash {
+    private final class SimulatedCrash {
         private final TestEngine engine;
         private final AtomicBoolean happened = new AtomicBoolean();
         private final CountDownLatch done = new CountDownLatch(1);
 
-        Crash(TestEngine engine) {
+        SimulatedCrash(TestEngine engine) {
             this.engine = engine;
         }
 
-        TransactionOperationAbstract at(Point point) {
+        TransactionOperationAbstract at(CrashPoint point) {
             return new TransactionOperationAbstract() {
                 @Override
                 public void beforeCommit(Transaction tx) {
-                    if (point == Point.BEFORE_COMMIT) {
-                        happen();
+                    if (point == CrashPoint.BEFORE_COMMIT) {
+                        trigger();
                     }
                 }
 
                 @Override
                 public void afterCommit(Transaction tx) {
-                    if (point == Point.BEFORE_PAGES_ARE_DELETED) {
-                        happen();
+                    if (point == CrashPoint.BEFORE_PAGES_ARE_DELETED) {
+                        trigger();
                     }
                 }
             };
         }
 
-        void happen() {
+        void trigger() {
             if (!happened.compareAndSet(false, true)) {
                 return;
             }
@@ -277,14 +277,14 @@ final class DelayCrashTest {
         }
     }
 
-    private static void assertNothingComes(TestEngine engine) {
+    private static void assertNothingIsDelivered(TestEngine engine) {
         var came = new ArrayList<>(engine.receiveFrom(ORDERS, 1, Duration.ofMillis(1200)));
         came.addAll(engine.receiveFrom(OTHER, 1, Duration.ZERO));
         assertThat(came).isEmpty();
     }
 
     private static void assertNothingIsLeft(TestEngine engine) {
-        assertNothingComes(engine);
+        assertNothingIsDelivered(engine);
         assertThat(engine.counts(ORDERS).delayed()).isZero();
         assertThat(engine.counts(OTHER).delayed()).isZero();
         await().atMost(PATIENCE)

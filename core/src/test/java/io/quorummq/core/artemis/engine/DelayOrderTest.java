@@ -4,7 +4,7 @@ package io.quorummq.core.artemis.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.core.artemis.engine.Clients.Protocol;
+import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
 import io.quorummq.core.message.NewMessage;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
@@ -41,37 +41,37 @@ final class DelayOrderTest {
     Path home;
 
     private TestEngine engine() {
-        var engine = TestEngine.by(clock, home);
+        var engine = TestEngine.withClock(clock, home);
         engine.create();
         return engine;
     }
 
     /** An event that occurs after a message becomes due and before it is received. */
-    private enum Meanwhile {
+    private enum InterveningEvent {
         NOTHING {
             @Override
-            void happens(TestEngine engine) {}
+            void applyTo(TestEngine engine) {}
         },
         RESTART {
             @Override
-            void happens(TestEngine engine) {
+            void applyTo(TestEngine engine) {
                 engine.restart();
             }
         },
         COMPACTION_AND_RESTART {
             @Override
-            void happens(TestEngine engine) throws Exception {
+            void applyTo(TestEngine engine) throws Exception {
                 engine.compact();
                 engine.restart();
             }
         };
 
-        abstract void happens(TestEngine engine) throws Exception;
+        abstract void applyTo(TestEngine engine) throws Exception;
     }
 
     @ParameterizedTest
-    @EnumSource(Meanwhile.class)
-    void dueMessageIsPlacedBetweenEarlierAndLaterMessages(Meanwhile meanwhile) throws Exception {
+    @EnumSource(InterveningEvent.class)
+    void dueMessageIsPlacedBetweenEarlierAndLaterMessages(InterveningEvent meanwhile) throws Exception {
         try (var engine = engine()) {
             engine.sendTo(ORDERS, "soon", SOON);
             engine.sendTo(ORDERS, "later", LATER);
@@ -81,7 +81,7 @@ final class DelayOrderTest {
             becomeDue(engine, LATER, 5);
             engine.send("3");
 
-            meanwhile.happens(engine);
+            meanwhile.applyTo(engine);
 
             assertThat(engine.take(ORDERS, 6)).containsExactly("0", "1", "soon", "2", "later", "3");
         }
@@ -133,7 +133,7 @@ final class DelayOrderTest {
             names = {"CORE", "AMQP"})
     void delayedMessageInTransactionDoesNotReorderOthers(Protocol protocol) throws Exception {
         try (var engine = engine();
-                var clients = new Clients(engine)) {
+                var clients = new ProtocolTestClients(engine)) {
             try (var session = clients.session(protocol, Session.SESSION_TRANSACTED);
                     var producer = session.createProducer(session.createQueue(ORDERS))) {
                 for (var i = 0; i < 8; i++) {
@@ -158,7 +158,7 @@ final class DelayOrderTest {
     void messageCommittedAfterDueTimeIsEnqueuedImmediately() throws Exception {
         try (var engine = engine()) {
             engine.send("0");
-            try (var clients = new Clients(engine);
+            try (var clients = new ProtocolTestClients(engine);
                     var session = clients.session(Protocol.CORE, Session.SESSION_TRANSACTED);
                     var producer = session.createProducer(session.createQueue(ORDERS))) {
                 producer.setDeliveryDelay(SOON.toMillis());
@@ -176,7 +176,7 @@ final class DelayOrderTest {
     @Test
     void higherPriorityIsStillDeliveredFirst() throws Exception {
         try (var engine = engine();
-                var clients = new Clients(engine)) {
+                var clients = new ProtocolTestClients(engine)) {
             sendUrgent(clients, "urgent", SOON);
             engine.send("0", "1");
             sendUrgent(clients, "more urgent", Duration.ZERO);
@@ -186,7 +186,7 @@ final class DelayOrderTest {
         }
     }
 
-    private static void sendUrgent(Clients clients, String text, Duration delay) throws JMSException {
+    private static void sendUrgent(ProtocolTestClients clients, String text, Duration delay) throws JMSException {
         clients.send(Protocol.CORE, ORDERS, session -> session.createTextMessage(text), producer -> {
             producer.setPriority(9);
             producer.setDeliveryDelay(delay.toMillis());
@@ -194,8 +194,8 @@ final class DelayOrderTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Meanwhile.class)
-    void pagedBacklogIsDeliveredBeforeDueMessage(Meanwhile meanwhile) throws Exception {
+    @EnumSource(InterveningEvent.class)
+    void pagedBacklogIsDeliveredBeforeDueMessage(InterveningEvent meanwhile) throws Exception {
         try (var engine = engine()) {
             engine.sendTo(ORDERS, "delayed", SOON);
             engine.sendTo(ORDERS, "delayed, too", SOON);
@@ -205,7 +205,7 @@ final class DelayOrderTest {
             becomeDue(engine, SOON, 5);
             engine.send("3");
 
-            meanwhile.happens(engine);
+            meanwhile.applyTo(engine);
 
             assertThat(engine.take(ORDERS, 6)).containsExactly("0", "1", "2", "delayed", "delayed, too", "3");
         }

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.configuration.EngineSettings;
-import io.quorummq.core.artemis.engine.Clients.Protocol;
+import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
 import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.message.NewMessage;
@@ -71,7 +71,7 @@ final class DelayTest {
     @EnumSource(Protocol.class)
     void messageOfAnyProtocolIsDeliveredWhenDueAndNotBefore(Protocol protocol) throws Exception {
         try (var engine = engine();
-                var clients = new Clients(engine)) {
+                var clients = new ProtocolTestClients(engine)) {
             send(engine, clients, protocol, "soon", Duration.ofMinutes(10));
             send(engine, clients, protocol, "later", DAY.multipliedBy(90));
 
@@ -158,7 +158,7 @@ final class DelayTest {
 
     @Test
     void backlogLargerThanMemoryIsDeliveredInOrder() {
-        var standing = SettableClock.standing();
+        var standing = SettableClock.stopped();
         var small = settings(EngineSettings.DEFAULT.delayedMessagesMax(), 1 << 20);
         try (var engine = TestEngine.with(home, "", small, standing)) {
             engine.create(ATTRIBUTES);
@@ -190,7 +190,7 @@ final class DelayTest {
     @Test
     void delayOfTransactedMessageStartsAtSend() throws Exception {
         try (var engine = engine();
-                var clients = new Clients(engine)) {
+                var clients = new ProtocolTestClients(engine)) {
             for (var protocol : List.of(Protocol.CORE, Protocol.AMQP)) {
                 try (var session = clients.session(protocol, Session.SESSION_TRANSACTED);
                         var producer = session.createProducer(session.createQueue(ORDERS))) {
@@ -300,7 +300,7 @@ final class DelayTest {
             names = {"CORE", "AMQP"})
     void largeBodyIsIntactAfterDelayOfMonths(Protocol protocol) throws Exception {
         try (var engine = engine();
-                var clients = new Clients(engine)) {
+                var clients = new ProtocolTestClients(engine)) {
             var body = "0123456789".repeat(60_000);
             send(engine, clients, protocol, body, DAY.multipliedBy(60));
             engine.restart();
@@ -361,7 +361,7 @@ final class DelayTest {
     @Test
     void delayedMessageLimitCountsMemoryAndBuckets() throws Exception {
         try (var engine = engine("", settings(3, EngineSettings.DEFAULT.delayedBytesMax()));
-                var clients = new Clients(engine)) {
+                var clients = new ProtocolTestClients(engine)) {
             engine.sendTo(ORDERS, "near", Duration.ofSeconds(60));
             engine.sendTo(ORDERS, "far", Duration.ofHours(1));
             engine.sendTo(ORDERS, "farther", DAY);
@@ -418,7 +418,8 @@ final class DelayTest {
                 "delayed-bytes-max", Long.toString(delayedBytesMax)));
     }
 
-    private static void send(TestEngine engine, Clients clients, Protocol protocol, String text, Duration delay)
+    private static void send(
+            TestEngine engine, ProtocolTestClients clients, Protocol protocol, String text, Duration delay)
             throws Exception {
         if (protocol == Protocol.CMQ) {
             engine.sendTo(ORDERS, text, delay);

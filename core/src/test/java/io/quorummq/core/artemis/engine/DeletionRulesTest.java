@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.Limits;
-import io.quorummq.core.artemis.engine.Clients.Protocol;
+import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
 import io.quorummq.core.message.QueueName;
+import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.queue.QueueAttributes;
-import io.quorummq.core.queue.Queues;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -36,8 +36,8 @@ class DeletionRulesTest {
 
     @BeforeAll
     void open(@TempDir Path home) throws Exception {
-        engine = TestEngine.in(home);
-        try (var clients = new Clients(engine)) {
+        engine = TestEngine.inMemory(home);
+        try (var clients = new ProtocolTestClients(engine)) {
             assertThat(clients.isEmpty(Protocol.CORE, "ExpiryQueue")).isTrue(); // Consuming from the queue creates it.
         }
     }
@@ -50,7 +50,7 @@ class DeletionRulesTest {
     @ParameterizedTest
     @CsvSource({"DLQ, dead-letter-address", "ExpiryQueue, expiry-address"})
     void deadLetterAndExpiryQueuesCannotBeDeleted(String name, String setting) throws Exception {
-        var queues = new Queues(() -> Optional.of(engine.broker()), Limits.DEFAULT);
+        var queues = new CmqQueueService(() -> Optional.of(engine.broker()), Limits.DEFAULT);
         assertThatThrownBy(() -> TestEngine.now(queues.delete(new QueueName(name))))
                 .isInstanceOf(CompletionException.class)
                 .cause()
@@ -83,7 +83,7 @@ class DeletionRulesTest {
         engine.create("jobs", QueueAttributes.DEFAULT);
         // This is how the management API deletes a queue.
         engine.engine().server().destroyQueue(SimpleString.of("jobs"));
-        try (var clients = new Clients(engine)) {
+        try (var clients = new ProtocolTestClients(engine)) {
             clients.send(Protocol.CORE, "jobs", "of JMS");
         }
 

@@ -3,7 +3,7 @@ package io.quorummq.core.artemis.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorummq.core.artemis.engine.Clients.Protocol;
+import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.Message;
 import java.nio.file.Path;
@@ -23,7 +23,8 @@ class DeliveryModeTest {
     private static final List<Protocol> JMS_PROTOCOLS = List.of(Protocol.CORE, Protocol.AMQP);
     private static final String LARGE = "x".repeat(200_000);
 
-    private static void send(Clients clients, Protocol from, String queue, String text, int mode) throws Exception {
+    private static void send(ProtocolTestClients clients, Protocol from, String queue, String text, int mode)
+            throws Exception {
         clients.send(
                 from, queue, session -> session.createTextMessage(text), producer -> producer.setDeliveryMode(mode));
     }
@@ -39,8 +40,8 @@ class DeliveryModeTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void consumersSeeOriginalDeliveryMode(boolean isPaging, @TempDir Path home) throws Exception {
-        try (var engine = isPaging ? TestEngine.paging(home) : TestEngine.in(home)) {
-            try (var clients = new Clients(engine)) {
+        try (var engine = isPaging ? TestEngine.paging(home) : TestEngine.inMemory(home)) {
+            try (var clients = new ProtocolTestClients(engine)) {
                 for (var from : JMS_PROTOCOLS) {
                     for (var to : JMS_PROTOCOLS) {
                         for (var text : texts(from, to)) {
@@ -52,7 +53,7 @@ class DeliveryModeTest {
             }
             engine.restart();
 
-            try (var clients = new Clients(engine)) {
+            try (var clients = new ProtocolTestClients(engine)) {
                 for (var from : JMS_PROTOCOLS) {
                     for (var to : JMS_PROTOCOLS) {
                         for (var text : texts(from, to)) {
@@ -73,8 +74,8 @@ class DeliveryModeTest {
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
     void selectorsMatchOriginalDeliveryMode(Protocol protocol, @TempDir Path home) throws Exception {
-        try (var engine = TestEngine.in(home);
-                var clients = new Clients(engine)) {
+        try (var engine = TestEngine.inMemory(home);
+                var clients = new ProtocolTestClients(engine)) {
             for (var from : JMS_PROTOCOLS) {
                 send(clients, from, "modes", from + " fleeting", DeliveryMode.NON_PERSISTENT);
                 send(clients, from, "modes", from + " kept", DeliveryMode.PERSISTENT);
@@ -89,7 +90,8 @@ class DeliveryModeTest {
         }
     }
 
-    private static List<String> selected(Clients clients, Protocol protocol, String selector) throws Exception {
+    private static List<String> selected(ProtocolTestClients clients, Protocol protocol, String selector)
+            throws Exception {
         var texts = new ArrayList<String>();
         try (var session = clients.session(protocol);
                 var browser = session.createBrowser(session.createQueue("modes"), selector)) {

@@ -52,7 +52,7 @@ final class DisabledProtocolsTest {
         appender.start();
         logger.addAppender(appender);
         logger.setLevel(Level.WARN);
-        engine = TestEngine.edited(home, xml -> xml.replace("name=\"all\"", "name=\"limited\""));
+        engine = TestEngine.withBrokerXml(home, xml -> xml.replace("name=\"all\"", "name=\"limited\""));
     }
 
     @AfterEach

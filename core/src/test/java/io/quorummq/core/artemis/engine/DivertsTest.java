@@ -3,7 +3,7 @@ package io.quorummq.core.artemis.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorummq.core.artemis.engine.Clients.Protocol;
+import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.apache.activemq.artemis.api.core.Message;
@@ -50,13 +50,13 @@ class DivertsTest {
               <address name="mixed"><anycast><queue name="mixed"/></anycast></address>
               <address name="europe"><anycast><queue name="europe"/></anycast></address>
               <address name="shops"><anycast><queue name="shops"/></anycast></address>
-            """.formatted(Stamp.class.getName());
+            """.formatted(MarkingTransformer.class.getName());
 
     private TestEngine engine;
-    private Clients clients;
+    private ProtocolTestClients clients;
 
     /** A transformer that marks each message that it processes. */
-    public static final class Stamp implements Transformer {
+    public static final class MarkingTransformer implements Transformer {
         @Override
         public Message transform(Message message) {
             return message.putStringProperty("seen", "yes");
@@ -65,8 +65,8 @@ class DivertsTest {
 
     @BeforeAll
     void open(@TempDir Path home) throws Exception {
-        engine = TestEngine.edited(home, file -> file.replace("<addresses>", DIVERTS));
-        clients = new Clients(engine);
+        engine = TestEngine.withBrokerXml(home, file -> file.replace("<addresses>", DIVERTS));
+        clients = new ProtocolTestClients(engine);
     }
 
     @AfterAll

@@ -3,7 +3,7 @@ package io.quorummq.core.artemis.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorummq.core.thread.FewAwakePool;
+import io.quorummq.core.thread.LazyWakeupThreadPool;
 import java.nio.file.Path;
 import org.apache.activemq.artemis.core.config.impl.ConfigurationImpl;
 import org.apache.activemq.artemis.core.server.impl.ActiveMQServerImpl;
@@ -17,8 +17,8 @@ final class EngineThreadsTest {
 
     @Test
     void engineUsesItsOwnThreadPoolByDefault() {
-        try (var engine = TestEngine.in(home)) {
-            assertThat(engine.engine().server().getThreadPool()).isInstanceOf(FewAwakePool.class);
+        try (var engine = TestEngine.inMemory(home)) {
+            assertThat(engine.engine().server().getThreadPool()).isInstanceOf(LazyWakeupThreadPool.class);
         }
     }
 

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
-import io.quorummq.core.artemis.engine.Clients.Protocol;
+import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
 import jakarta.jms.Session;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,7 +48,7 @@ final class FullAddressTest {
     @Test
     void messageStaysWhenDeadLetterQueueWouldDropIt() throws Exception {
         try (var engine = TestEngine.with(home, "<max-delivery-attempts>1</max-delivery-attempts>");
-                var clients = new Clients(engine)) {
+                var clients = new ProtocolTestClients(engine)) {
             var server = engine.engine().server();
             server.getAddressSettingsRepository()
                     .addMatch(

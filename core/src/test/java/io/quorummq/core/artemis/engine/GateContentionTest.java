@@ -65,7 +65,7 @@ class GateContentionTest {
     @ValueSource(booleans = {false, true})
     void everyMessageIsConsumedOnceAndLeasesNeverOverlap(boolean paging) throws Exception {
         var seed = TestSeed.get();
-        try (var engine = paging ? TestEngine.paging(home) : TestEngine.in(home)) {
+        try (var engine = paging ? TestEngine.paging(home) : TestEngine.inMemory(home)) {
             engine.create(visibility());
             var workers = new ArrayList<Future<?>>();
             for (int i = 0; i < SENDERS; i++) {
@@ -74,7 +74,7 @@ class GateContentionTest {
             for (int i = 0; i < 3; i++) {
                 workers.add(start(receiver(engine, new Random(seed + i))));
             }
-            workers.add(start(quitter(engine, new Random(seed + 3))));
+            workers.add(start(cancelingReceiver(engine, new Random(seed + 3))));
             for (int i = 0; i < 2; i++) {
                 workers.add(start(jmsConsumer(engine, new Random(seed + 4 + i))));
             }
@@ -84,7 +84,7 @@ class GateContentionTest {
 
             assertThat(violations).as("seed %d", seed).isEmpty();
             assertThat(finished).as("seed %d", seed).hasSize(MESSAGES);
-            leases.values().forEach(this::noOverlap);
+            leases.values().forEach(this::assertNoOverlap);
             assertThat(finished.values()).as("seed %d", seed).containsOnly(1);
             await().untilAsserted(() -> {
                 var counts = engine.broker().counts(engine.orders());
@@ -128,7 +128,7 @@ class GateContentionTest {
             while (!isDone()) {
                 var wait = Duration.ofMillis(random.nextBoolean() ? 0 : random.nextInt(50));
                 var received = now(engine.broker().receive(engine.orders(), 1 + random.nextInt(16), wait));
-                received.forEach(this::noteLease);
+                received.forEach(this::recordLease);
                 var kept =
                         received.stream().filter(one -> random.nextInt(20) != 0).toList();
                 if (!kept.isEmpty()) {
@@ -139,13 +139,13 @@ class GateContentionTest {
         };
     }
 
-    private void noteLease(Delivery delivery) {
+    private void recordLease(Delivery delivery) {
         leases.computeIfAbsent(delivery.body(), body -> new ConcurrentLinkedQueue<>())
                 .add(delivery);
         leasedUntil.put(delivery.body(), delivery.visibleAgain());
     }
 
-    private void noOverlap(Collection<Delivery> ofOneMessage) {
+    private void assertNoOverlap(Collection<Delivery> ofOneMessage) {
         var inOrder = ofOneMessage.stream()
                 .sorted(Comparator.comparing(Delivery::visibleAgain))
                 .toList();
@@ -173,7 +173,7 @@ class GateContentionTest {
     }
 
     /** Returns a worker that cancels its receives at random moments. */
-    private Callable<?> quitter(TestEngine engine, Random random) {
+    private Callable<?> cancelingReceiver(TestEngine engine, Random random) {
         return () -> {
             while (!isDone()) {
                 var receive = engine.broker().receive(engine.orders(), 16, Duration.ofSeconds(5));
@@ -181,7 +181,7 @@ class GateContentionTest {
                     Thread.onSpinWait();
                 }
                 if (!receive.cancel(false) && !receive.isCompletedExceptionally()) {
-                    receive.join().forEach(this::noteLease);
+                    receive.join().forEach(this::recordLease);
                     delete(engine, receive.join());
                 }
             }

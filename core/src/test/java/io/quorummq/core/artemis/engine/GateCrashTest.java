@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
-import static io.quorummq.core.artemis.engine.Attributes.visibility;
 import static io.quorummq.core.artemis.engine.TestEngine.now;
+import static io.quorummq.core.artemis.engine.TestQueueAttributes.visibility;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -33,7 +33,7 @@ class GateCrashTest {
     Path home;
 
     private TestEngine engine(Path directory, boolean paging) {
-        return paging ? TestEngine.paging(directory) : TestEngine.in(directory);
+        return paging ? TestEngine.paging(directory) : TestEngine.inMemory(directory);
     }
 
     @ParameterizedTest
@@ -58,11 +58,11 @@ class GateCrashTest {
     @ParameterizedTest
     @CsvSource({"CORE, 10", "CORE, 300000", "AMQP, 10", "AMQP, 300000"})
     void deliveryCountOfPagedMessageIsDurableWhenRollbackIsConfirmed(
-            Clients.Protocol protocol, int length, @TempDir Path crashed) throws Exception {
+            ProtocolTestClients.Protocol protocol, int length, @TempDir Path crashed) throws Exception {
         try (var engine = engine(home, true)) {
-            engine.create(Attributes.maxMessageBytes(1 << 20));
+            engine.create(TestQueueAttributes.maxMessageBytes(1 << 20));
             engine.send("keeps the address paging");
-            try (var clients = new Clients(engine)) {
+            try (var clients = new ProtocolTestClients(engine)) {
                 clients.send(protocol, "orders", "x".repeat(length));
                 try (var session = clients.session(protocol, Session.SESSION_TRANSACTED);
                         var consumer = session.createConsumer(session.createQueue("orders"))) {

@@ -3,7 +3,7 @@ package io.quorummq.core.artemis.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorummq.core.artemis.engine.Clients.Protocol;
+import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
 import io.quorummq.core.queue.QueueAttributes;
 import jakarta.jms.Connection;
 import jakarta.jms.Message;
@@ -45,7 +45,7 @@ class JmsContractTest {
 
     @BeforeAll
     static void open(@TempDir Path home) {
-        engine = TestEngine.in(home);
+        engine = TestEngine.inMemory(home);
     }
 
     @AfterAll

@@ -31,7 +31,7 @@ class LeaseLimitTest {
     @TempDir
     Path home;
 
-    private static EngineSettings bounds(long queueMessages, long queueBytes, long messages, long bytes) {
+    private static EngineSettings limits(long queueMessages, long queueBytes, long messages, long bytes) {
         return EngineSettings.of(Map.of(
                 "leased-messages-max",
                 Long.toString(queueMessages),
@@ -49,34 +49,34 @@ class LeaseLimitTest {
 
     @Test
     void receiveIsTruncatedAtQueueLimit() {
-        try (var engine = engine(bounds(BOUND, MANY << 20, MANY, MANY << 20))) {
-            engine.create(Attributes.visibility(600));
+        try (var engine = engine(limits(BOUND, MANY << 20, MANY, MANY << 20))) {
+            engine.create(TestQueueAttributes.visibility(600));
             send(engine, "orders", 10);
 
             var received = receiveAll(engine, "orders");
 
             assertThat(received).hasSize(BOUND);
-            assertRefused(engine, "orders");
+            assertRejected(engine, "orders");
             engine.delete("orders", received.get(0));
             assertThat(engine.receive(16)).hasSize(1);
-            assertRefused(engine, "orders");
+            assertRejected(engine, "orders");
             assertThat(engine.counts("orders").active()).isEqualTo(4);
         }
     }
 
     @Test
     void allQueuesShareBrokerLimit() {
-        try (var engine = engine(bounds(MANY, MANY << 20, BOUND, MANY << 20))) {
+        try (var engine = engine(limits(MANY, MANY << 20, BOUND, MANY << 20))) {
             for (var queue : List.of("one", "other")) {
-                engine.create(queue, Attributes.visibility(600));
+                engine.create(queue, TestQueueAttributes.visibility(600));
                 send(engine, queue, 10);
             }
             var first = engine.receiveFrom("one", 1, Duration.ofSeconds(5)).get(0);
 
             assertThat(receiveAll(engine, "other")).hasSize(BOUND - 1);
 
-            assertRefused(engine, "one");
-            assertRefused(engine, "other");
+            assertRejected(engine, "one");
+            assertRejected(engine, "other");
             engine.delete("one", first);
             now(engine.broker().delete(engine.find("other")));
             await().untilAsserted(() ->
@@ -87,20 +87,20 @@ class LeaseLimitTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void messageThatReachesByteLimitIsLastOneLeased(boolean ofBroker) {
-        var bounds = ofBroker ? bounds(MANY, MANY << 20, MANY, 1) : bounds(MANY, 1, MANY, MANY << 20);
+        var bounds = ofBroker ? limits(MANY, MANY << 20, MANY, 1) : limits(MANY, 1, MANY, MANY << 20);
         try (var engine = engine(bounds)) {
-            engine.create(Attributes.visibility(600));
+            engine.create(TestQueueAttributes.visibility(600));
             send(engine, "orders", 3);
 
             assertThat(engine.receive(16)).hasSize(1);
-            assertRefused(engine, "orders");
+            assertRejected(engine, "orders");
         }
     }
 
     @Test
     void longPollingReceivesRespectLimit() {
-        try (var engine = engine(bounds(BOUND, MANY << 20, MANY, MANY << 20))) {
-            engine.create(Attributes.visibility(600));
+        try (var engine = engine(limits(BOUND, MANY << 20, MANY, MANY << 20))) {
+            engine.create(TestQueueAttributes.visibility(600));
             var waiting = IntStream.range(0, 4)
                     .mapToObj(i -> engine.broker().receive(engine.orders(), 16, Duration.ofSeconds(2)))
                     .toList();
@@ -108,7 +108,8 @@ class LeaseLimitTest {
             send(engine, "orders", 16);
             send(engine, "orders", 16);
 
-            var received = waiting.stream().mapToInt(LeaseLimitTest::answered).sum();
+            var received =
+                    waiting.stream().mapToInt(LeaseLimitTest::receivedCount).sum();
             assertThat(received).isBetween(1, BOUND);
             assertThat(engine.gate().table().leased()).isEqualTo(received);
             // A rejected receive completes before its messages have returned to the queue.
@@ -117,7 +118,7 @@ class LeaseLimitTest {
         }
     }
 
-    private static int answered(CompletableFuture<List<Delivery>> receive) {
+    private static int receivedCount(CompletableFuture<List<Delivery>> receive) {
         return receive.handle((deliveries, failure) -> {
                     if (failure != null) {
                         assertThat(failure).hasMessageContaining(REFUSAL);
@@ -129,15 +130,15 @@ class LeaseLimitTest {
 
     @Test
     void leaseLoadedFromJournalCountsBeforeItsMessageIsRead() throws Exception {
-        try (var engine = TestEngine.with(home, TestEngine.PAGING, bounds(BOUND, MANY << 20, MANY, MANY << 20))) {
-            engine.create(Attributes.visibility(3));
+        try (var engine = TestEngine.with(home, TestEngine.PAGING, limits(BOUND, MANY << 20, MANY, MANY << 20))) {
+            engine.create(TestQueueAttributes.visibility(3));
             send(engine, "orders", 10);
             var received = receiveAll(engine, "orders");
             assertThat(received).hasSize(BOUND);
 
             engine.restart();
 
-            assertRefused(engine, "orders");
+            assertRejected(engine, "orders");
             assertThat(engine.counts("orders").leased()).isEqualTo(BOUND);
             await().atMost(Duration.ofSeconds(10))
                     .until(() -> engine.gate().table().leased() == 0);
@@ -163,7 +164,7 @@ class LeaseLimitTest {
         }
     }
 
-    private static void assertRefused(TestEngine engine, String queue) {
+    private static void assertRejected(TestEngine engine, String queue) {
         assertThatThrownBy(() -> engine.receiveFrom(queue, 1, Duration.ZERO)).hasMessageContaining(REFUSAL);
     }
 }

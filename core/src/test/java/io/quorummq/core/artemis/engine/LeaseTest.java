@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
-import static io.quorummq.core.artemis.engine.Attributes.visibility;
 import static io.quorummq.core.artemis.engine.TestEngine.now;
+import static io.quorummq.core.artemis.engine.TestQueueAttributes.visibility;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -34,7 +34,7 @@ class LeaseTest {
     Path home;
 
     private TestEngine engine(boolean paging) {
-        return paging ? TestEngine.paging(home) : TestEngine.in(home);
+        return paging ? TestEngine.paging(home) : TestEngine.inMemory(home);
     }
 
     @ParameterizedTest

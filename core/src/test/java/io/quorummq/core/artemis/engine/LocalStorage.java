@@ -47,7 +47,7 @@ final class LocalStorage implements Storage {
 
     @Override
     public PagingStoreFactory pagingStoreFactory(Engine engine) {
-        return new LocalPages(engine);
+        return new LocalPagingStoreFactory(engine);
     }
 
     @Override

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.configuration.EngineSettings;
-import io.quorummq.core.artemis.engine.Clients.Protocol;
+import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
 import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.queue.QueueAttributes;
@@ -38,7 +38,7 @@ final class MemoryAlarmRuleTest {
     private static TestEngine engine;
     private static int queues;
 
-    private Clients clients;
+    private ProtocolTestClients clients;
     private String queue;
 
     @BeforeAll
@@ -56,7 +56,7 @@ final class MemoryAlarmRuleTest {
     void connect() throws JMSException {
         queue = "queue" + queues++;
         engine.create(queue, QueueAttributes.DEFAULT);
-        clients = new Clients(engine);
+        clients = new ProtocolTestClients(engine);
     }
 
     @AfterEach

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.artemis.configuration.EngineSettings;
-import io.quorummq.core.artemis.engine.Clients.Protocol;
-import io.quorummq.core.management.Counts;
+import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
+import io.quorummq.core.management.QueueStatistics;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -20,12 +20,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that the age of a message without a timestamp is measured from its arrival. Metrics, alerts and the console all
- * use {@link Counts}.
+ * use {@link QueueStatistics}.
  */
 class MessageAgeTest {
     private static final List<String> QUEUES = List.of("amqp", "large", "core");
 
-    private final SettableClock clock = SettableClock.standing();
+    private final SettableClock clock = SettableClock.stopped();
 
     @TempDir
     Path home;
@@ -41,7 +41,7 @@ class MessageAgeTest {
                 }
             }
             try (var amqp = new AmqpClient(engine);
-                    var clients = new Clients(engine)) {
+                    var clients = new ProtocolTestClients(engine)) {
                 amqp.send("amqp", Message.create("undated"));
                 amqp.send("large", Message.create("x".repeat(200_000)));
                 clients.send(
@@ -61,7 +61,7 @@ class MessageAgeTest {
 
     @Test
     void consumersDoNotSeeTheArrivalTime() throws Exception {
-        try (var engine = TestEngine.edited(home, RawProducer::withProtocols);
+        try (var engine = TestEngine.withBrokerXml(home, RawProducer::withProtocols);
                 var amqp = new AmqpClient(engine);
                 var stomp = RawProducer.stomp(engine)) {
             amqp.send("undated", Message.create("text"));

@@ -38,11 +38,11 @@ final class MqttDeliveryTest {
     @TempDir
     static Path home;
 
-    private static MqttClients mqtt;
+    private static MqttTestFixture mqtt;
 
     @BeforeAll
     static void start() {
-        mqtt = new MqttClients(home, xml -> xml);
+        mqtt = new MqttTestFixture(home, xml -> xml);
     }
 
     @AfterAll

@@ -27,11 +27,11 @@ final class MqttDurabilityTest {
     @TempDir
     static Path home;
 
-    private static MqttClients mqtt;
+    private static MqttTestFixture mqtt;
 
     @BeforeAll
     static void start() {
-        mqtt = new MqttClients(home, xml -> xml);
+        mqtt = new MqttTestFixture(home, xml -> xml);
     }
 
     @AfterAll
@@ -85,7 +85,7 @@ final class MqttDurabilityTest {
         assertThat(journalFiles(crashed).stream().filter(file -> eraseFrom(file, "value that is cut off")))
                 .hasSize(1);
 
-        try (var recovered = new MqttClients(crashed, xml -> xml)) {
+        try (var recovered = new MqttTestFixture(crashed, xml -> xml)) {
             assertThat(recovered.subscriber("crash").takeAll("crash")).containsExactly("old value");
         }
     }

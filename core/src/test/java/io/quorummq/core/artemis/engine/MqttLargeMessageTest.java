@@ -27,7 +27,7 @@ final class MqttLargeMessageTest {
         for (var i = 0; i < body.length; i++) {
             body[i] = (byte) (i % 251);
         }
-        try (var mqtt = new MqttClients(home, xml -> xml)) {
+        try (var mqtt = new MqttTestFixture(home, xml -> xml)) {
             var subscriber = mqtt.connect(persistent(MQTT_3_1_1, "subscriber"));
             subscriber.subscribe("large", 2);
             subscriber.disconnect();

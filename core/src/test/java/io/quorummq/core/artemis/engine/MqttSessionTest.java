@@ -49,11 +49,11 @@ final class MqttSessionTest {
     @TempDir
     static Path home;
 
-    private static MqttClients mqtt;
+    private static MqttTestFixture mqtt;
 
     @BeforeAll
     static void start() {
-        mqtt = new MqttClients(home, xml -> xml.replace("<address-settings>", PERMISSIONS + "<address-settings>"));
+        mqtt = new MqttTestFixture(home, xml -> xml.replace("<address-settings>", PERMISSIONS + "<address-settings>"));
         List.of(OTHER, SENDER).forEach(user -> mqtt.engine.credentials().put(user.secretId(), user));
     }
 
@@ -70,30 +70,30 @@ final class MqttSessionTest {
         assertThat(mqtt.connect(as(OTHER, clean(MQTT_3_1_1, "owned"))).returnCode())
                 .isEqualTo(MqttConnectReturnCode.CONNECTION_REFUSED_IDENTIFIER_REJECTED);
         assertThat(owner.takeAll("owned")).isEmpty();
-        leaveWithAMessage(owner, "owned");
+        disconnectWithPendingMessage(owner, "owned");
         mqtt.engine.restart();
 
         for (var connect : List.of(clean(MQTT_5, "owned"), persistent(MQTT_5, "owned"))) {
             assertThat(mqtt.connect(as(OTHER, connect)).returnCode())
                     .isEqualTo(MqttConnectReturnCode.CONNECTION_REFUSED_CLIENT_IDENTIFIER_NOT_VALID);
         }
-        assertHasItsMessage(persistent(MQTT_3_1_1, "owned"), "owned");
+        assertHasPendingMessage(persistent(MQTT_3_1_1, "owned"), "owned");
     }
 
     @Test
     void failedLoginDoesNotAffectSessionOfClientId() throws Exception {
-        subscribeAndLeave(persistent(MQTT_3_1_1, "mistyped"), "mistyped");
+        subscribeAndDisconnect(persistent(MQTT_3_1_1, "mistyped"), "mistyped");
 
         var rejected = mqtt.connect(clean(MQTT_3_1_1, "mistyped").password("wrong".getBytes(UTF_8)));
 
         assertThat(rejected.returnCode()).isEqualTo(MqttConnectReturnCode.CONNECTION_REFUSED_NOT_AUTHORIZED);
         assertThat(rejected.read()).isNull();
-        assertHasItsMessage(persistent(MQTT_3_1_1, "mistyped"), "mistyped");
+        assertHasPendingMessage(persistent(MQTT_3_1_1, "mistyped"), "mistyped");
     }
 
     @Test
     void otherClientsCannotChangeSubscriptionsOfSession() throws Exception {
-        subscribeAndLeave(persistent(MQTT_3_1_1, "plant"), "hall/door");
+        subscribeAndDisconnect(persistent(MQTT_3_1_1, "plant"), "hall/door");
 
         var colliding = mqtt.connect(as(OTHER, clean(MQTT_5, "plant.hall")));
         assertThat(colliding.subscribe("door", 1)).isEqualTo(0x87);
@@ -107,7 +107,7 @@ final class MqttSessionTest {
         quoted.disconnect();
         mqtt.engine.restart();
 
-        assertHasItsMessage(persistent(MQTT_3_1_1, "plant"), "hall/door");
+        assertHasPendingMessage(persistent(MQTT_3_1_1, "plant"), "hall/door");
     }
 
     @Test
@@ -143,7 +143,7 @@ final class MqttSessionTest {
         leaving.disconnect();
         mqtt.connect().publish("jobs", "waiting");
 
-        assertHasItsMessage(persistent(MQTT_5, "offline"), "jobs");
+        assertHasPendingMessage(persistent(MQTT_5, "offline"), "jobs");
         mqtt.connect(clean(MQTT_5, "offline"));
         assertThat(mqtt.hasQueue("workers.jobs")).isFalse();
     }
@@ -152,14 +152,14 @@ final class MqttSessionTest {
     void ownerlessSessionPassesToFirstUserWithConsumePermission() throws Exception {
         mqtt.engine.featureLevel(FeatureLevel.OWNERSHIP - 1);
         try {
-            subscribeAndLeave(persistent(MQTT_3_1_1, "ownerless"), "ownerless");
+            subscribeAndDisconnect(persistent(MQTT_3_1_1, "ownerless"), "ownerless");
             mqtt.engine.restart();
         } finally {
             mqtt.engine.featureLevel(Integer.MAX_VALUE);
         }
 
         assertThat(isAccepted(as(SENDER, clean(MQTT_3_1_1, "ownerless")))).isFalse();
-        assertHasItsMessage(as(OTHER, persistent(MQTT_3_1_1, "ownerless")), "ownerless");
+        assertHasPendingMessage(as(OTHER, persistent(MQTT_3_1_1, "ownerless")), "ownerless");
         assertThat(isAccepted(persistent(MQTT_3_1_1, "ownerless"))).isFalse();
     }
 
@@ -167,17 +167,17 @@ final class MqttSessionTest {
     void sessionOfRemovedCredentialPassesToNextUser() throws Exception {
         var removed = new Credential("AKIDremoved", "secretKeyOfTheRemoved");
         mqtt.engine.credentials().put(removed.secretId(), removed);
-        subscribeAndLeave(as(removed, persistent(MQTT_5, "inherited")), "inherited");
+        subscribeAndDisconnect(as(removed, persistent(MQTT_5, "inherited")), "inherited");
 
         mqtt.engine.credentials().remove(removed.secretId());
 
-        assertHasItsMessage(persistent(MQTT_5, "inherited"), "inherited");
+        assertHasPendingMessage(persistent(MQTT_5, "inherited"), "inherited");
     }
 
     @Test
     void sessionsExpireOnTimeAcrossRestart() throws Exception {
-        subscribeAndLeave(persistent(MQTT_5, "month"), "month");
-        subscribeAndLeave(
+        subscribeAndDisconnect(persistent(MQTT_5, "month"), "month");
+        subscribeAndDisconnect(
                 persistent(MQTT_5, "hour").properties(property(MqttPropertyType.SESSION_EXPIRY_INTERVAL, 3600)),
                 "hour");
         mqtt.connect(clean(MQTT_5, "clean-5")).subscribe("clean", 1);
@@ -192,7 +192,7 @@ final class MqttSessionTest {
         await().atMost(PATIENCE).until(() -> !mqtt.hasQueue("hour.hour") && !mqtt.hasQueue("clean-5.clean"));
         assertThat(mqtt.connect(as(OTHER, persistent(MQTT_5, "hour"))).isSessionPresent())
                 .isFalse();
-        assertHasItsMessage(persistent(MQTT_5, "month"), "month");
+        assertHasPendingMessage(persistent(MQTT_5, "month"), "month");
     }
 
     @Test
@@ -282,18 +282,19 @@ final class MqttSessionTest {
         return mqtt.connect(connect).returnCode() == MqttConnectReturnCode.CONNECTION_ACCEPTED;
     }
 
-    private static void subscribeAndLeave(MqttMessageBuilders.ConnectBuilder connect, String topic) throws IOException {
+    private static void subscribeAndDisconnect(MqttMessageBuilders.ConnectBuilder connect, String topic)
+            throws IOException {
         var client = mqtt.connect(connect);
         client.subscribe(topic, 1);
-        leaveWithAMessage(client, topic);
+        disconnectWithPendingMessage(client, topic);
     }
 
-    private static void leaveWithAMessage(RawMqttClient subscriber, String topic) throws IOException {
+    private static void disconnectWithPendingMessage(RawMqttClient subscriber, String topic) throws IOException {
         subscriber.disconnect();
         mqtt.connect().publish(topic, "waiting");
     }
 
-    private static void assertHasItsMessage(MqttMessageBuilders.ConnectBuilder connect, String topic)
+    private static void assertHasPendingMessage(MqttMessageBuilders.ConnectBuilder connect, String topic)
             throws IOException {
         var client = mqtt.connect(connect);
         assertThat(client.isSessionPresent()).isTrue();

@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorummq.core.Limits;
 import io.quorummq.core.message.NewMessage;
-import io.quorummq.core.queue.Attribute;
 import io.quorummq.core.queue.AttributeChanges;
 import io.quorummq.core.queue.HalfMessages;
+import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,11 +23,11 @@ final class OwnerlessHalfMessagesTest {
 
     @Test
     void anyUserIsAskedAboutThemAndDecidesThem(@TempDir Path home) {
-        try (var engine = TestEngine.in(home)) {
+        try (var engine = TestEngine.inMemory(home)) {
             var queue = engine.create(
                     "half",
                     AttributeChanges.none()
-                            .with(Attribute.TRANSACTION, 1)
+                            .with(QueueAttribute.TRANSACTION, 1)
                             .applyTo(QueueAttributes.DEFAULT, Limits.DEFAULT));
             var before = engine.broker().halfMessages(queue);
             var owned = now(before.prepare(List.of(message("owned")), "AKIDowner", Duration.ZERO));

@@ -75,7 +75,7 @@ final class PageCounterTest {
     }
 
     private TestEngine pagingEngine() throws Exception {
-        var engine = TestEngine.in(home);
+        var engine = TestEngine.inMemory(home);
         engine.create();
         engine.gate().getPagingStore().disableCleanup();
         engine.gate().getPagingStore().startPaging();

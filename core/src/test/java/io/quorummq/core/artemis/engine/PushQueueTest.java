@@ -19,8 +19,8 @@ import io.quorummq.core.topic.RetryPolicy;
 import io.quorummq.core.topic.RoutingKey;
 import io.quorummq.core.topic.Subscription;
 import io.quorummq.core.topic.SubscriptionFilter;
+import io.quorummq.core.topic.SubscriptionTarget;
 import io.quorummq.core.topic.Tags;
-import io.quorummq.core.topic.Target;
 import jakarta.jms.Session;
 import java.net.URI;
 import java.nio.file.Path;
@@ -49,10 +49,10 @@ import org.junit.jupiter.api.io.TempDir;
 class PushQueueTest {
     private static final Duration LEASE = Duration.ofSeconds(20);
 
-    private final SettableClock clock = SettableClock.standing();
+    private final SettableClock clock = SettableClock.stopped();
     private TestEngine engine;
     private TestTopics topics;
-    private Opened opened;
+    private RecordingPushListener opened;
 
     @BeforeAll
     void open(@TempDir Path home) {
@@ -62,7 +62,7 @@ class PushQueueTest {
                 EngineSettings.of(Map.of("pushed-bytes-max", "100000")),
                 clock);
         topics = new TestTopics(engine);
-        opened = new Opened(engine);
+        opened = new RecordingPushListener(engine);
     }
 
     @AfterAll
@@ -110,7 +110,7 @@ class PushQueueTest {
             assertThat(message.id()).isEqualTo(id);
             assertThat(message.attempt()).isEqualTo(attempt);
             assertThat(message.tags()).containsExactly("tag");
-            now(queue.giveBack(message));
+            now(queue.releaseUnattempted(message));
         }
     }
 
@@ -122,7 +122,7 @@ class PushQueueTest {
         for (var i = 0; i < 3; i++) {
             var message = take(queue);
             assertThat(message.attempt()).isOne();
-            now(queue.giveBack(message));
+            now(queue.releaseUnattempted(message));
         }
     }
 
@@ -137,7 +137,7 @@ class PushQueueTest {
         take(queue);
 
         engine.restart();
-        opened = new Opened(engine);
+        opened = new RecordingPushListener(engine);
         var again = opened.of(queue.subscription());
         var early = again.take(8, LEASE).toCompletableFuture();
         await().during(Duration.ofMillis(300)).until(() -> !early.isDone());
@@ -167,7 +167,7 @@ class PushQueueTest {
             topics.publish(
                     queue.subscription().topic().value(),
                     "of " + queue.subscription().topic());
-            now(queue.giveUp(take(queue)));
+            now(queue.deadLetter(take(queue)));
             assertThat(count(queue)).isZero();
         }
 
@@ -194,7 +194,7 @@ class PushQueueTest {
         var queue = subscribed("troubled", Optional.of(new QueueName("broken-letters")));
         topics.publish("troubled", "stays");
 
-        assertThatThrownBy(() -> now(queue.giveUp(take(queue)))).hasMessageContaining("out of order");
+        assertThatThrownBy(() -> now(queue.deadLetter(take(queue)))).hasMessageContaining("out of order");
 
         var again = take(queue);
         assertThat(again.attempt()).isEqualTo(2);
@@ -215,7 +215,7 @@ class PushQueueTest {
         topics.publish("large", "small");
 
         assertThat(take(queue).body().get().text()).isEqualTo("small");
-        await().until(() -> gone("large-letters") == 1);
+        await().until(() -> deadLetterCount("large-letters") == 1);
     }
 
     @Test
@@ -241,11 +241,11 @@ class PushQueueTest {
         for (var i = 0; i < 15; i++) {
             topics.publish("old", "x".repeat(10_000));
         }
-        await().atMost(Duration.ofSeconds(30)).until(() -> gone("old-letters") == 6 && count(queue) == 9);
+        await().atMost(Duration.ofSeconds(30)).until(() -> deadLetterCount("old-letters") == 6 && count(queue) == 9);
 
         clock.advance(Duration.ofDays(1));
 
-        await().atMost(Duration.ofSeconds(30)).until(() -> gone("old-letters") == 15 && count(queue) == 0);
+        await().atMost(Duration.ofSeconds(30)).until(() -> deadLetterCount("old-letters") == 15 && count(queue) == 0);
     }
 
     @Test
@@ -260,7 +260,7 @@ class PushQueueTest {
         await().during(Duration.ofMillis(300)).until(() -> !next.isDone());
 
         engine.restart();
-        opened = new Opened(engine);
+        opened = new RecordingPushListener(engine);
         var again = opened.of(queue.subscription());
         var early = again.take(8, LEASE).toCompletableFuture();
         await().during(Duration.ofMillis(300)).until(() -> !early.isDone());
@@ -294,7 +294,7 @@ class PushQueueTest {
 
     private PushQueue subscribed(String topic, Optional<QueueName> deadLetters, boolean ordered) {
         topics.create(topic);
-        var target = new Target.OfHttp(
+        var target = new SubscriptionTarget.HttpTarget(
                 URI.create("http://127.0.0.1/"),
                 RetryPolicy.BACKOFF_RETRY,
                 ContentFormat.SIMPLIFIED,
@@ -308,7 +308,7 @@ class PushQueueTest {
         return now(queue.take(1, LEASE)).get(0);
     }
 
-    private long gone(String deadLetters) {
+    private long deadLetterCount(String deadLetters) {
         return engine.counts(deadLetters).active();
     }
 
@@ -321,11 +321,11 @@ class PushQueueTest {
     }
 
     /** Records the push queues that an engine opens. */
-    private static final class Opened implements PushListener {
+    private static final class RecordingPushListener implements PushListener {
         final Map<String, PushQueue> queues = new ConcurrentHashMap<>();
         final List<Boolean> gaveUp = new CopyOnWriteArrayList<>();
 
-        Opened(TestEngine engine) {
+        RecordingPushListener(TestEngine engine) {
             engine.engine().pushTo(this);
         }
 
@@ -339,7 +339,7 @@ class PushQueueTest {
         }
 
         @Override
-        public void gaveUp(boolean isKept) {
+        public void deliveryAbandoned(boolean isKept) {
             gaveUp.add(isKept);
         }
     }

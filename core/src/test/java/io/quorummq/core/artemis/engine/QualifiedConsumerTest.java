@@ -28,7 +28,7 @@ class QualifiedConsumerTest {
 
     @BeforeAll
     void start(@TempDir Path home) throws JMSException {
-        engine = TestEngine.in(home);
+        engine = TestEngine.inMemory(home);
         connection = engine.core();
     }
 

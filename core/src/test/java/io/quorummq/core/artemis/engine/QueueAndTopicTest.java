@@ -4,7 +4,7 @@ package io.quorummq.core.artemis.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.core.artemis.engine.Clients.Protocol;
+import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
 import io.quorummq.core.queue.QueueAttributes;
 import jakarta.jms.Connection;
 import jakarta.jms.Destination;
@@ -32,12 +32,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class QueueAndTopicTest {
     private TestEngine engine;
-    private Clients clients;
+    private ProtocolTestClients clients;
 
     @BeforeAll
     void open(@TempDir Path home) throws Exception {
-        engine = TestEngine.in(home);
-        clients = new Clients(engine);
+        engine = TestEngine.inMemory(home);
+        clients = new ProtocolTestClients(engine);
     }
 
     @AfterAll
@@ -97,7 +97,7 @@ class QueueAndTopicTest {
         try (var subscriber = subscriber(protocol, "reader-of-" + name)) {
             var session = subscriber.createSession(Session.AUTO_ACKNOWLEDGE);
             var subscription = session.createDurableSubscriber(session.createTopic(name), "all");
-            engine.create(name, Attributes.visibility(Duration.ofSeconds(30)));
+            engine.create(name, TestQueueAttributes.visibility(Duration.ofSeconds(30)));
             var large = "x".repeat(100 << 10);
 
             publish(protocol, name, large);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.core.artemis.engine.Clients.Protocol;
+import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
 import io.quorummq.core.message.QueueName;
 import jakarta.jms.JMSException;
 import java.nio.file.Path;
@@ -34,12 +34,12 @@ class QueueKindsTest {
             """;
 
     private TestEngine engine;
-    private Clients clients;
+    private ProtocolTestClients clients;
 
     @BeforeAll
     void open(@TempDir Path home) throws Exception {
-        engine = TestEngine.edited(home, file -> file.replace("<addresses>", QUEUES));
-        clients = new Clients(engine);
+        engine = TestEngine.withBrokerXml(home, file -> file.replace("<addresses>", QUEUES));
+        clients = new ProtocolTestClients(engine);
     }
 
     @AfterAll
@@ -58,7 +58,8 @@ class QueueKindsTest {
 
     @Test
     void ringQueueKeepsNewestMessagesWhenLeaseExpires() throws Exception {
-        TestEngine.now(engine.broker().update(engine.find("ring"), Attributes.visibility(Duration.ofSeconds(1))));
+        TestEngine.now(
+                engine.broker().update(engine.find("ring"), TestQueueAttributes.visibility(Duration.ofSeconds(1))));
         clients.send(Protocol.CMQ, "ring", "a");
         clients.send(Protocol.CORE, "ring", "b");
         assertThat(engine.receiveFrom("ring", 1, Duration.ofSeconds(10)))
@@ -93,7 +94,7 @@ class QueueKindsTest {
             send(Protocol.AMQP, "prices", "tin " + price, "symbol", "tin");
         }
 
-        assertThat(engine.broker().inTheWay(new QueueName("prices")))
+        assertThat(engine.broker().nameConflict(new QueueName("prices")))
                 .hasValueSatisfying(kind -> assertThat(kind).contains("last-value"));
         assertThat(List.of(clients.receive(Protocol.AMQP, "prices"), clients.receive(Protocol.CORE, "prices")))
                 .containsExactlyInAnyOrder("gold 3", "tin 3");
@@ -105,7 +106,7 @@ class QueueKindsTest {
         clients.send(Protocol.CORE, "kept", "stays");
 
         assertThat(engine.broker().find(new QueueName("kept"))).isEmpty();
-        assertThat(engine.broker().inTheWay(new QueueName("kept")))
+        assertThat(engine.broker().nameConflict(new QueueName("kept")))
                 .hasValueSatisfying(kind -> assertThat(kind).contains("non-destructive"));
         assertThat(clients.receive(Protocol.AMQP, "kept")).isEqualTo("stays");
         assertThat(clients.receive(Protocol.CORE, "kept")).isEqualTo("stays");

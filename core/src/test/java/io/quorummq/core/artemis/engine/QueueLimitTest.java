@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.configuration.EngineSettings;
-import io.quorummq.core.artemis.engine.Clients.Protocol;
-import io.quorummq.core.limit.Limit;
+import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
+import io.quorummq.core.limit.ResourceLimit;
 import io.quorummq.core.queue.QueueAttributes;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
@@ -30,7 +30,7 @@ final class QueueLimitTest {
     @Test
     void allQueueAndAddressCreationIsRejectedUntilOneIsDeleted() throws Exception {
         try (var engine = engine("", MAX);
-                var clients = new Clients(engine)) {
+                var clients = new ProtocolTestClients(engine)) {
             var topic = clients.session(Protocol.CORE).createTopic("news");
             clients.session(Protocol.CORE).createConsumer(topic);
             fill(engine);
@@ -58,7 +58,7 @@ final class QueueLimitTest {
             assertThatThrownBy(() ->
                             engine.engine().server().getActiveMQServerControl().createAddress("new", "ANYCAST"))
                     .hasMessageContaining(SETTING);
-            assertThat(engine.used(Limit.QUEUES)).isEqualTo(MAX);
+            assertThat(engine.used(ResourceLimit.QUEUES)).isEqualTo(MAX);
 
             TestEngine.now(engine.broker().delete(engine.find("q0")));
             clients.send(Protocol.AMQP, "new", "fits");
@@ -78,10 +78,10 @@ final class QueueLimitTest {
             engine.restart(xml -> xml.replace(
                     "<addresses>",
                     "<addresses><address name=\"new\"><anycast><queue name=\"new\"/></anycast></address>"));
-            assertThat(engine.used(Limit.QUEUES)).isEqualTo(MAX + 1);
+            assertThat(engine.used(ResourceLimit.QUEUES)).isEqualTo(MAX + 1);
 
             engine.sendTo("new", "delayed", Duration.ofDays(30));
-            try (var clients = new Clients(engine)) {
+            try (var clients = new ProtocolTestClients(engine)) {
                 var session = clients.session(Protocol.CORE, Session.SESSION_TRANSACTED);
                 assertThat(session.createConsumer(session.createQueue("q0")).receive(10_000))
                         .isNotNull();
@@ -100,7 +100,7 @@ final class QueueLimitTest {
     }
 
     private static void fill(TestEngine engine) {
-        for (var i = 0; engine.used(Limit.QUEUES) < MAX; i++) {
+        for (var i = 0; engine.used(ResourceLimit.QUEUES) < MAX; i++) {
             engine.create("q" + i, QueueAttributes.DEFAULT);
         }
     }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.core.artemis.engine.Clients.Protocol;
+import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.queue.DeadLetterPolicy;
@@ -37,13 +37,13 @@ class QueueRulesTest {
     private static final Duration AGE = Duration.ofSeconds(1);
 
     private TestEngine engine;
-    private Clients clients;
+    private ProtocolTestClients clients;
     private int queues;
 
     @BeforeAll
     void open(@TempDir Path home) throws Exception {
-        engine = TestEngine.in(home);
-        clients = new Clients(engine);
+        engine = TestEngine.inMemory(home);
+        clients = new ProtocolTestClients(engine);
     }
 
     @AfterAll
@@ -58,7 +58,7 @@ class QueueRulesTest {
         return name;
     }
 
-    private static Clients.Making bytes(int size) {
+    private static ProtocolTestClients.TestMessageFactory bytes(int size) {
         return session -> {
             var message = session.createBytesMessage();
             message.writeBytes(new byte[size]);
@@ -66,7 +66,8 @@ class QueueRulesTest {
         };
     }
 
-    private void assertRefused(Protocol protocol, String queue, Clients.Making making, String reason) {
+    private void assertRejected(
+            Protocol protocol, String queue, ProtocolTestClients.TestMessageFactory making, String reason) {
         var refusal = assertThatThrownBy(() -> clients.send(protocol, queue, making))
                 .hasMessageContaining(reason)
                 .hasMessageContaining(queue);
@@ -81,12 +82,12 @@ class QueueRulesTest {
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
     void oversizedMessageIsRejectedAndConnectionStaysUsable(Protocol protocol) throws Exception {
-        var queue = queue(Attributes.maxMessageBytes(1024));
+        var queue = queue(TestQueueAttributes.maxMessageBytes(1024));
 
         clients.send(protocol, queue, bytes(1024));
-        assertRefused(protocol, queue, bytes(1025), "exceed maximum message size");
-        assertRefused(protocol, queue, bytes(500_000), "exceed maximum message size");
-        assertRefused(
+        assertRejected(protocol, queue, bytes(1025), "exceed maximum message size");
+        assertRejected(protocol, queue, bytes(500_000), "exceed maximum message size");
+        assertRejected(
                 protocol, queue, session -> session.createTextMessage("é".repeat(513)), "exceed maximum message size");
         clients.send(protocol, queue, session -> session.createTextMessage("é".repeat(512)));
 
@@ -103,7 +104,7 @@ class QueueRulesTest {
 
         // 65536 bytes of UTF-8 become 128 KB of UTF-16 in a core message, which is sent as a large message.
         clients.send(protocol, queue, "x".repeat(65_536));
-        assertRefused(
+        assertRejected(
                 protocol,
                 queue,
                 session -> session.createTextMessage("x".repeat(65_537)),
@@ -115,18 +116,18 @@ class QueueRulesTest {
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
     void fullQueueRejectsSendsUntilSpaceIsFree(Protocol protocol) throws Exception {
-        var queue = queue(Attributes.maxMessages(2));
+        var queue = queue(TestQueueAttributes.maxMessages(2));
         clients.send(protocol, queue, "one");
         clients.send(Protocol.CMQ, queue, "two");
 
-        assertRefused(
+        assertRejected(
                 protocol,
                 queue,
                 session -> session.createTextMessage("three"),
                 "reach maximum retention number of message");
         // A leased message also counts toward the limit.
         var leased = engine.receiveFrom(queue, 1, Duration.ZERO);
-        assertRefused(
+        assertRejected(
                 protocol,
                 queue,
                 session -> session.createTextMessage("three"),
@@ -141,7 +142,7 @@ class QueueRulesTest {
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
     void transactionWithRejectedMessageStoresNothing(Protocol protocol) throws Exception {
-        var queue = queue(Attributes.maxMessageBytes(1024));
+        var queue = queue(TestQueueAttributes.maxMessageBytes(1024));
         try (var session = clients.session(protocol, Session.SESSION_TRANSACTED);
                 var producer = session.createProducer(session.createQueue(queue))) {
             producer.send(session.createTextMessage("before"));
@@ -164,7 +165,7 @@ class QueueRulesTest {
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
     void messageOlderThanRetentionIsDeleted(Protocol protocol) throws Exception {
-        var queue = queue(Attributes.retention(AGE));
+        var queue = queue(TestQueueAttributes.retention(AGE));
         clients.send(protocol, queue, "old");
 
         await().untilAsserted(() -> assertThat(engine.counts(queue).active()).isZero());
@@ -177,7 +178,7 @@ class QueueRulesTest {
     @EnumSource(names = {"CORE", "AMQP"})
     void agedMessageIsDeadLetteredAsNewMessage(Protocol protocol) throws Exception {
         var dead = queue(QueueAttributes.DEFAULT);
-        var queue = queue(Attributes.deadLetters(new DeadLetterPolicy.ByAge(new QueueName(dead), AGE)));
+        var queue = queue(TestQueueAttributes.deadLetters(new DeadLetterPolicy.ByAge(new QueueName(dead), AGE)));
         clients.send(protocol, queue, session -> {
             var message = session.createTextMessage("late");
             message.setStringProperty("mine", "kept");
@@ -196,7 +197,7 @@ class QueueRulesTest {
     @EnumSource(names = {"CORE", "AMQP"})
     void messageRolledBackTooOftenGoesToTheDeadLetterQueue(Protocol protocol) throws Exception {
         var dead = queue(QueueAttributes.DEFAULT);
-        var queue = queue(Attributes.deadLetters(new DeadLetterPolicy.ByReceiveCount(new QueueName(dead), 2)));
+        var queue = queue(TestQueueAttributes.deadLetters(new DeadLetterPolicy.ByReceiveCount(new QueueName(dead), 2)));
         clients.send(protocol, queue, "poison");
         try (var session = clients.session(protocol, Session.SESSION_TRANSACTED);
                 var consumer = session.createConsumer(session.createQueue(queue))) {
@@ -216,8 +217,8 @@ class QueueRulesTest {
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
     void largeDeadLetterIsIntact(Protocol protocol) throws Exception {
-        var dead = queue(Attributes.maxMessageBytes(2 << 20));
-        var queue = queue(Attributes.deadLetters(new DeadLetterPolicy.ByReceiveCount(new QueueName(dead), 1)));
+        var dead = queue(TestQueueAttributes.maxMessageBytes(2 << 20));
+        var queue = queue(TestQueueAttributes.deadLetters(new DeadLetterPolicy.ByReceiveCount(new QueueName(dead), 1)));
         var body = "größe ".repeat(50_000);
         clients.send(protocol, queue, body);
         try (var session = clients.session(protocol, Session.SESSION_TRANSACTED);
@@ -228,7 +229,7 @@ class QueueRulesTest {
 
         clients.close();
         engine.restart();
-        clients = new Clients(engine);
+        clients = new ProtocolTestClients(engine);
 
         assertThat(clients.receive(protocol, dead)).isEqualTo(body);
     }
@@ -288,9 +289,9 @@ class QueueRulesTest {
         var queue = "governed-later-" + ++queues;
         clients.send(protocol, queue, bytes(5000));
 
-        now(engine.broker().update(engine.find(queue), Attributes.maxMessageBytes(1024)));
+        now(engine.broker().update(engine.find(queue), TestQueueAttributes.maxMessageBytes(1024)));
 
-        assertRefused(protocol, queue, bytes(5000), "exceed maximum message size");
+        assertRejected(protocol, queue, bytes(5000), "exceed maximum message size");
         assertThat(clients.receiveCmq(queue).body()).hasSize(5000);
     }
 }

@@ -3,7 +3,7 @@ package io.quorummq.core.artemis.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorummq.core.artemis.engine.Clients.Protocol;
+import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.Session;
@@ -24,12 +24,12 @@ class RequestReplyTest {
     private static final long PATIENCE = 5000;
 
     private TestEngine engine;
-    private Clients clients;
+    private ProtocolTestClients clients;
 
     @BeforeAll
     void open(@TempDir Path home) throws Exception {
-        engine = TestEngine.in(home);
-        clients = new Clients(engine);
+        engine = TestEngine.inMemory(home);
+        clients = new ProtocolTestClients(engine);
     }
 
     @AfterAll
@@ -38,7 +38,7 @@ class RequestReplyTest {
         engine.close();
     }
 
-    private void answerByMessageId(Protocol server, String requests) throws JMSException {
+    private void replyByMessageId(Protocol server, String requests) throws JMSException {
         try (var session = clients.session(server, Session.SESSION_TRANSACTED);
                 var consumer = session.createConsumer(session.createQueue(requests))) {
             var first = consumer.receive(PATIENCE).getJMSMessageID();
@@ -62,7 +62,7 @@ class RequestReplyTest {
             request.setJMSReplyTo(replies);
             session.createProducer(session.createQueue(requests)).send(request);
 
-            answerByMessageId(server, requests);
+            replyByMessageId(server, requests);
 
             try (var consumer =
                     session.createConsumer(replies, "JMSCorrelationID = '" + request.getJMSMessageID() + "'")) {
@@ -81,7 +81,7 @@ class RequestReplyTest {
                         .replyTo("answers");
                 assertThat(client.send("typed", request).isAccepted()).isTrue();
 
-                answerByMessageId(Protocol.CORE, "typed");
+                replyByMessageId(Protocol.CORE, "typed");
 
                 assertThat(receiver.receive().message().correlationId()).isEqualTo(id);
             }

@@ -4,7 +4,7 @@ package io.quorummq.core.artemis.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.core.artemis.engine.Clients.Protocol;
+import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.queue.QueueAttributes;
 import jakarta.jms.DeliveryMode;
@@ -42,7 +42,7 @@ class RestartTest {
     private static final Duration REDELIVERY_DELAY = Duration.ofMillis(1500);
 
     private static TestEngine engine;
-    private static Clients clients;
+    private static ProtocolTestClients clients;
     private static int queues;
 
     private final boolean paging;
@@ -64,7 +64,7 @@ class RestartTest {
                   <dead-letter-address>not-there</dead-letter-address>
                   <auto-create-dead-letter-resources>false</auto-create-dead-letter-resources>
                 """.formatted(paging ? TestEngine.PAGING : "", REDELIVERY_DELAY.toMillis()));
-        clients = new Clients(engine);
+        clients = new ProtocolTestClients(engine);
     }
 
     @AfterParameterizedClassInvocation
@@ -76,7 +76,7 @@ class RestartTest {
     private static void restart() throws Exception {
         clients.close();
         engine.restart();
-        clients = new Clients(engine);
+        clients = new ProtocolTestClients(engine);
     }
 
     private String queue() throws Exception {
@@ -151,7 +151,7 @@ class RestartTest {
     @Test
     void enqueueTimeIsKeptForAnyMessageSize() throws Exception {
         var queue = "timed-" + ++queues;
-        engine.create(queue, Attributes.maxMessageBytes(1 << 20));
+        engine.create(queue, TestQueueAttributes.maxMessageBytes(1 << 20));
         fill(queue);
         try (var client = new AmqpClient(engine)) {
             for (var size : List.of(10, 300_000)) {
@@ -261,7 +261,7 @@ class RestartTest {
     @ValueSource(booleans = {true, false})
     void preparedReceiveCanBeCompletedAfterRestart(boolean commit) throws Exception {
         var queue = queue("xa.");
-        engine.create("xa-leased-" + queues, Attributes.visibility(Duration.ofSeconds(1)));
+        engine.create("xa-leased-" + queues, TestQueueAttributes.visibility(Duration.ofSeconds(1)));
         var leasedBefore = "xa-leased-" + queues;
         fill(leasedBefore);
         clients.send(Protocol.CORE, queue, "taken");
@@ -334,7 +334,7 @@ class RestartTest {
         assertThat(clients.receive(Protocol.CMQ, "orders")).isEqualTo("promised");
     }
 
-    private Xid prepare(String name, Work work) throws Exception {
+    private Xid prepare(String name, XaWork work) throws Exception {
         var xid =
                 new XidImpl(name.getBytes(StandardCharsets.UTF_8), 1, (name + paging).getBytes(StandardCharsets.UTF_8));
         try (var connection = engine.xa();
@@ -362,7 +362,7 @@ class RestartTest {
     }
 
     /** The work to perform within a transaction. */
-    private interface Work {
+    private interface XaWork {
         void in(XASession session) throws Exception;
     }
 }

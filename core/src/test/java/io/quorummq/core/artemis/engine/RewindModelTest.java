@@ -36,7 +36,7 @@ class RewindModelTest {
     private static final Duration WINDOW = Duration.ofHours(10);
 
     /** A stopped clock, so that the time of every message is known. */
-    private final SettableClock clock = SettableClock.standing();
+    private final SettableClock clock = SettableClock.stopped();
 
     private final TreeMap<Integer, Instant> produced = new TreeMap<>();
     private final TreeMap<Integer, Delivery> held = new TreeMap<>();
@@ -57,7 +57,7 @@ class RewindModelTest {
         var random = new Random(seed);
         try (var engine =
                 TestEngine.with(home, "<page-size-bytes>200K</page-size-bytes>", EngineSettings.DEFAULT, clock)) {
-            engine.create(Attributes.rewind(WINDOW));
+            engine.create(TestQueueAttributes.rewind(WINDOW));
             for (var step = 0; step < STEPS; step++) {
                 clock.advance(Duration.ofSeconds(1 + random.nextInt(3)));
                 switch (random.nextInt(10)) {

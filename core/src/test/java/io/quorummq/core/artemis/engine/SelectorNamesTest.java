@@ -4,7 +4,7 @@ package io.quorummq.core.artemis.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorummq.core.artemis.engine.Clients.Protocol;
+import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
 import jakarta.jms.Connection;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
@@ -39,7 +39,7 @@ class SelectorNamesTest {
 
     @BeforeAll
     static void open(@TempDir Path home) {
-        engine = TestEngine.in(home);
+        engine = TestEngine.inMemory(home);
     }
 
     @AfterAll

@@ -46,7 +46,7 @@ class SendOnceTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void retryReturnsSameIdsAndIsStoredOnceAcrossRestart(boolean paging) throws Exception {
-        try (var engine = paging ? TestEngine.paging(home) : TestEngine.in(home)) {
+        try (var engine = paging ? TestEngine.paging(home) : TestEngine.inMemory(home)) {
             engine.create();
             engine.send("in front"); // This makes a paging address start to page.
 
@@ -73,7 +73,7 @@ class SendOnceTest {
 
     @Test
     void deletedMessageIsNotStoredAgain() {
-        try (var engine = TestEngine.in(home)) {
+        try (var engine = TestEngine.inMemory(home)) {
             engine.create();
             sendOnce(engine, "id-1", NO_DELAY, "x");
             engine.delete("orders", engine.receive(1).get(0));
@@ -86,7 +86,7 @@ class SendOnceTest {
 
     @Test
     void delayedMessageIsStoredOnce() {
-        try (var engine = TestEngine.in(home)) {
+        try (var engine = TestEngine.inMemory(home)) {
             engine.create();
             var first = sendOnce(engine, "id-1", Duration.ofSeconds(1), "later");
 
@@ -104,7 +104,7 @@ class SendOnceTest {
 
     @Test
     void batchIsStoredOnceAsAWhole() {
-        try (var engine = TestEngine.in(home)) {
+        try (var engine = TestEngine.inMemory(home)) {
             engine.create();
             var first = sendOnce(engine, "id-1", NO_DELAY, "a", "b", "c");
 
@@ -119,7 +119,7 @@ class SendOnceTest {
 
     @Test
     void concurrentSendsAreStoredOnceAndReturnSameIds() throws InterruptedException {
-        try (var engine = TestEngine.in(home)) {
+        try (var engine = TestEngine.inMemory(home)) {
             engine.create();
             var threads = Executors.newFixedThreadPool(4);
             for (var round = 0; round < 20; round++) {
@@ -172,8 +172,8 @@ class SendOnceTest {
 
     @Test
     void retrySucceedsEvenWhenQueueHasFilledUp() {
-        try (var engine = TestEngine.in(home)) {
-            engine.create(Attributes.maxMessages(1));
+        try (var engine = TestEngine.inMemory(home)) {
+            engine.create(TestQueueAttributes.maxMessages(1));
             var first = sendOnce(engine, "id-1", NO_DELAY, "x");
             await().until(() -> engine.counts("orders").active() == 1); // Artemis updates the count slightly later.
 
@@ -186,7 +186,7 @@ class SendOnceTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void jmsAndCmqProducersShareOneDuplicateWindow(boolean amqp) throws JMSException {
-        try (var engine = TestEngine.in(home);
+        try (var engine = TestEngine.inMemory(home);
                 var connection = amqp ? engine.amqp() : engine.core()) {
             engine.create();
 
@@ -205,7 +205,7 @@ class SendOnceTest {
 
     @Test
     void forwardedMessageIsNotTreatedAsDuplicate() throws JMSException {
-        try (var engine = TestEngine.in(home);
+        try (var engine = TestEngine.inMemory(home);
                 var connection = engine.core();
                 var session = connection.createSession();
                 var producer = session.createProducer(session.createQueue("orders"))) {
@@ -223,9 +223,10 @@ class SendOnceTest {
 
     @Test
     void deadLetterGetsNewMessageId() {
-        try (var engine = TestEngine.in(home)) {
-            engine.create("dead", Attributes.visibility(30));
-            engine.create(Attributes.visibility(1, new DeadLetterPolicy.ByReceiveCount(new QueueName("dead"), 1)));
+        try (var engine = TestEngine.inMemory(home)) {
+            engine.create("dead", TestQueueAttributes.visibility(30));
+            engine.create(
+                    TestQueueAttributes.visibility(1, new DeadLetterPolicy.ByReceiveCount(new QueueName("dead"), 1)));
             var first = sendOnce(engine, "id-1", NO_DELAY, "x");
             assertThat(engine.receive(1)).extracting(Delivery::id).isEqualTo(first);
 
@@ -238,7 +239,7 @@ class SendOnceTest {
 
     @Test
     void recreatedQueueDoesNotKnowOldDeduplicationIds() {
-        try (var engine = TestEngine.in(home)) {
+        try (var engine = TestEngine.inMemory(home)) {
             engine.create();
             var first = sendOnce(engine, "id-1", NO_DELAY, "old");
             now(engine.broker().delete(engine.orders()));
@@ -253,7 +254,7 @@ class SendOnceTest {
 
     @Test
     void purgedQueueStoresRetriedSendAgain() {
-        try (var engine = TestEngine.in(home)) {
+        try (var engine = TestEngine.inMemory(home)) {
             engine.create();
             sendOnce(engine, "id-1", NO_DELAY, "old");
             now(engine.broker().clear(engine.orders()));

@@ -66,7 +66,7 @@ class SendOrderTest {
 
     @BeforeAll
     void start(@TempDir Path home) {
-        engine = TestEngine.edited(
+        engine = TestEngine.withBrokerXml(
                 home,
                 xml -> RawProducer.withProtocols(xml)
                         .replace("</address-settings>", PAGING_AT_ONCE + "</address-settings>"));

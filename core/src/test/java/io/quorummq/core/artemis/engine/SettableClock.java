@@ -20,7 +20,7 @@ final class SettableClock implements InstantSource {
     }
 
     /** Returns a stopped clock, on which time passes only when the test advances it. */
-    static SettableClock standing() {
+    static SettableClock stopped() {
         return new SettableClock(InstantSource.fixed(Instant.now()));
     }
 

@@ -37,7 +37,7 @@ final class TcpProxy implements AutoCloseable {
         }
     }
 
-    private static void start(Carrying carrying) {
+    private static void start(SocketTask carrying) {
         var thread = new Thread(() -> {
             try {
                 carrying.carry();
@@ -59,7 +59,7 @@ final class TcpProxy implements AutoCloseable {
 
     /** A task that runs until its socket is closed. */
     @FunctionalInterface
-    private interface Carrying {
+    private interface SocketTask {
         void carry() throws IOException;
     }
 }

@@ -9,7 +9,7 @@ import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.core.credential.Credential;
-import io.quorummq.core.limit.Limit;
+import io.quorummq.core.limit.ResourceLimit;
 import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.message.MessageId;
@@ -91,12 +91,12 @@ public final class TestEngine implements AutoCloseable {
     }
 
     /** Starts an engine that keeps messages in memory. */
-    static TestEngine in(Path home) {
+    static TestEngine inMemory(Path home) {
         return with(home, "");
     }
 
     /** Starts an engine that keeps messages in memory and uses the given clock instead of the system clock. */
-    public static TestEngine by(InstantSource clock, Path home) {
+    public static TestEngine withClock(InstantSource clock, Path home) {
         return with(home, "", EngineSettings.DEFAULT, clock);
     }
 
@@ -119,11 +119,11 @@ public final class TestEngine implements AutoCloseable {
     }
 
     /** Starts an engine whose {@code broker.xml} is modified by the given function. */
-    static TestEngine edited(Path home, UnaryOperator<String> edit) {
-        return edited(home, InstantSource.system(), edit);
+    static TestEngine withBrokerXml(Path home, UnaryOperator<String> edit) {
+        return withBrokerXml(home, InstantSource.system(), edit);
     }
 
-    static TestEngine edited(Path home, InstantSource clock, UnaryOperator<String> edit) {
+    static TestEngine withBrokerXml(Path home, InstantSource clock, UnaryOperator<String> edit) {
         return new TestEngine(home, "", EngineSettings.DEFAULT, clock, edit);
     }
 
@@ -131,7 +131,7 @@ public final class TestEngine implements AutoCloseable {
      * Starts an engine with STOMP and MQTT enabled and with the given {@code QueuePlugin} properties, each written as
      * {@code key=value}.
      */
-    static TestEngine limited(Path home, String... properties) {
+    static TestEngine withLimits(Path home, String... properties) {
         var values = Arrays.stream(properties)
                 .map(property -> property.split("=", 2))
                 .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
@@ -230,7 +230,7 @@ public final class TestEngine implements AutoCloseable {
 
     QueueRecord create(QueueAttributes attributes) {
         var created = now(broker().create(ORDERS, attributes));
-        pageFromNowOn();
+        forcePaging();
         return created;
     }
 
@@ -238,7 +238,7 @@ public final class TestEngine implements AutoCloseable {
      * Forces paging if the engine is configured for it. Artemis keeps the first message of an address in memory, and
      * stops paging when an address has drained.
      */
-    private void pageFromNowOn() {
+    private void forcePaging() {
         if (settings.equals(PAGING)) {
             try {
                 gate().getPagingStore().startPaging();
@@ -338,7 +338,7 @@ public final class TestEngine implements AutoCloseable {
         return ids;
     }
 
-    long used(Limit limit) {
+    long used(ResourceLimit limit) {
         return broker().limits().stream()
                 .filter(usage -> usage.limit() == limit)
                 .findAny()
@@ -369,7 +369,7 @@ public final class TestEngine implements AutoCloseable {
     }
 
     void send(String... bodies) {
-        pageFromNowOn();
+        forcePaging();
         for (var body : bodies) {
             now(broker().send(orders(), List.of(new NewMessage(body, Duration.ZERO))));
         }

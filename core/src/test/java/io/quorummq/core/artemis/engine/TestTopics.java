@@ -7,7 +7,7 @@ import io.quorummq.core.Limits;
 import io.quorummq.core.artemis.storage.message.MessageBody;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.QueueName;
-import io.quorummq.core.topic.Account;
+import io.quorummq.core.topic.CmqTopicService;
 import io.quorummq.core.topic.ContentFormat;
 import io.quorummq.core.topic.FilterType;
 import io.quorummq.core.topic.PublishedMessage;
@@ -16,11 +16,11 @@ import io.quorummq.core.topic.SignatureKey;
 import io.quorummq.core.topic.Subscription;
 import io.quorummq.core.topic.SubscriptionFilter;
 import io.quorummq.core.topic.SubscriptionName;
+import io.quorummq.core.topic.SubscriptionTarget;
 import io.quorummq.core.topic.Tags;
-import io.quorummq.core.topic.Target;
 import io.quorummq.core.topic.Topic;
+import io.quorummq.core.topic.TopicCaller;
 import io.quorummq.core.topic.TopicName;
-import io.quorummq.core.topic.Topics;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,9 +32,9 @@ import java.util.function.Supplier;
 
 /** Provides access to the topics of a test engine as a caller with all permissions. */
 record TestTopics(TestEngine engine) {
-    Topics domain() {
-        return new Topics(
-                engine.broker().topics(), Limits.DEFAULT, engine.broker().level(), new Account() {
+    CmqTopicService domain() {
+        return new CmqTopicService(
+                engine.broker().topics(), Limits.DEFAULT, engine.broker().level(), new TopicCaller() {
                     @Override
                     public String id() {
                         return "";
@@ -46,7 +46,7 @@ record TestTopics(TestEngine engine) {
                     }
 
                     @Override
-                    public <T> CompletionStage<T> inTurn(Supplier<CompletionStage<T>> change) {
+                    public <T> CompletionStage<T> runSequentially(Supplier<CompletionStage<T>> change) {
                         return change.get();
                     }
                 });
@@ -66,12 +66,12 @@ record TestTopics(TestEngine engine) {
     }
 
     Subscription subscribe(String topic, String name, String queue, SubscriptionFilter filter) {
-        return subscribe(topic, name, new Target.OfQueue(new QueueName(queue)), filter);
+        return subscribe(topic, name, new SubscriptionTarget.QueueTarget(new QueueName(queue)), filter);
     }
 
     /** Creates a push subscription whose messages are never actually posted. */
     Subscription subscribeHttp(String topic, String name) {
-        var target = new Target.OfHttp(
+        var target = new SubscriptionTarget.HttpTarget(
                 URI.create("http://receiver.example/" + name),
                 RetryPolicy.BACKOFF_RETRY,
                 ContentFormat.SIMPLIFIED,
@@ -80,7 +80,7 @@ record TestTopics(TestEngine engine) {
         return subscribe(topic, name, target, SubscriptionFilter.ALL);
     }
 
-    Subscription subscribe(String topic, String name, Target target, SubscriptionFilter filter) {
+    Subscription subscribe(String topic, String name, SubscriptionTarget target, SubscriptionFilter filter) {
         return now(domain().subscribe(new TopicName(topic), new SubscriptionName(name), target, filter));
     }
 
@@ -93,7 +93,7 @@ record TestTopics(TestEngine engine) {
     }
 
     /** Returns the bodies of the messages that wait to be pushed. */
-    List<String> waiting(Subscription subscription) throws Exception {
+    List<String> pendingBodies(Subscription subscription) throws Exception {
         var queue = engine.engine().server().locateQueue("quorummq.push." + subscription.id());
         // A browser does not see messages that the queue's executor has not added yet, and flushExecutor() returns
         // immediately if that task has not started.

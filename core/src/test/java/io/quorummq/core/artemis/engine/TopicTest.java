@@ -16,7 +16,7 @@ import io.quorummq.core.topic.SignatureKey;
 import io.quorummq.core.topic.Subscription;
 import io.quorummq.core.topic.SubscriptionFilter;
 import io.quorummq.core.topic.SubscriptionName;
-import io.quorummq.core.topic.Target;
+import io.quorummq.core.topic.SubscriptionTarget;
 import io.quorummq.core.topic.TopicName;
 import java.net.URI;
 import java.nio.file.Path;
@@ -39,7 +39,7 @@ class TopicTest {
     @BeforeAll
     void open(@TempDir Path directory) {
         home = directory;
-        engine = TestEngine.in(home);
+        engine = TestEngine.inMemory(home);
         topics = new TestTopics(engine);
     }
 
@@ -70,7 +70,7 @@ class TopicTest {
     void newSubscriptionSettingsAreStoredOnlyFromFeatureLevelFour() {
         topics.create("levels");
         engine.create("levels-queue", QueueAttributes.DEFAULT);
-        var queue = new Target.OfQueue(new QueueName("levels-queue"), RetryPolicy.BACKOFF_RETRY);
+        var queue = new SubscriptionTarget.QueueTarget(new QueueName("levels-queue"), RetryPolicy.BACKOFF_RETRY);
         var signed = httpTarget("http://127.0.0.1/", SignatureKey.of("whsec_a2V5"));
         var underscore = httpTarget("http://my_service/", SignatureKey.of("key"));
         engine.featureLevel(FeatureLevel.TOPICS);
@@ -91,19 +91,19 @@ class TopicTest {
         assertThat(topics.domain().subscriptions(topics.domain().get(new TopicName("levels"))))
                 .extracting(Subscription::target)
                 .containsExactly(
-                        new Target.OfQueue(queue.queue()),
+                        new SubscriptionTarget.QueueTarget(queue.queue()),
                         httpTarget("http://127.0.0.1/", new SignatureKey("whsec_a2V5", false)),
                         queue,
                         signed,
                         underscore);
     }
 
-    private void subscribeToLevels(String name, Target target) {
+    private void subscribeToLevels(String name, SubscriptionTarget target) {
         topics.subscribe("levels", name, target, SubscriptionFilter.ALL);
     }
 
-    private static Target httpTarget(String url, SignatureKey key) {
-        return new Target.OfHttp(
+    private static SubscriptionTarget httpTarget(String url, SignatureKey key) {
+        return new SubscriptionTarget.HttpTarget(
                 URI.create(url), RetryPolicy.BACKOFF_RETRY, ContentFormat.JSON, Optional.empty(), Optional.of(key));
     }
 
@@ -115,7 +115,7 @@ class TopicTest {
         topics.publish("alerts", "fire");
 
         await().until(() -> topics.domain().count(pushed) == 1);
-        assertThat(topics.waiting(pushed)).containsExactly("fire");
+        assertThat(topics.pendingBodies(pushed)).containsExactly("fire");
     }
 
     @Test
@@ -132,7 +132,7 @@ class TopicTest {
         topics.publish("lasting", "other", "b");
 
         assertThat(engine.take("kept", 2)).containsExactly("before", "after");
-        assertThat(topics.waiting(pushed)).containsExactly("before", "after", "other");
+        assertThat(topics.pendingBodies(pushed)).containsExactly("before", "after", "other");
         assertThat(topics.domain().subscription(pushed.topic(), pushed.name())).isEqualTo(pushed);
         assertThat(topics.domain().get(declared.name())).isEqualTo(declared);
     }
@@ -158,19 +158,19 @@ class TopicTest {
 
         TestEngine.copy(home, crashed);
 
-        try (var next = TestEngine.in(crashed)) {
+        try (var next = TestEngine.inMemory(crashed)) {
             var found = new TestTopics(next);
             assertThat(found.domain()
                             .subscriptions(topic, new Page.Query("", 0, 50))
                             .items())
                     .containsExactly(kept);
             assertThat(next.broker().topics().find(gone)).isEmpty();
-            assertThat(found.waiting(kept)).containsExactly("text");
+            assertThat(found.pendingBodies(kept)).containsExactly("text");
             assertThat(next.take("survivor", 1)).containsExactly("text");
             assertThat(next.engine().server().locateQueue("quorummq.push.subsc-unborn"))
                     .isNull();
             found.publish("crash", "later");
-            assertThat(found.waiting(kept)).containsExactly("text", "later");
+            assertThat(found.pendingBodies(kept)).containsExactly("text", "later");
             assertThat(next.counts("survivor").active()).isZero();
         }
     }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.core.artemis.engine.Clients.Protocol;
-import io.quorummq.core.limit.Limit;
+import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
+import io.quorummq.core.limit.ResourceLimit;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
 import jakarta.jms.XASession;
@@ -32,8 +32,8 @@ final class TransactionLimitsTest {
     @ParameterizedTest
     @CsvSource({"CORE", "AMQP"})
     void oversizedTransactionIsRolledBackBeforeClientEndsIt(Protocol protocol) throws Exception {
-        try (var engine = TestEngine.limited(home, "transaction-bytes-max=100000");
-                var clients = new Clients(engine)) {
+        try (var engine = TestEngine.withLimits(home, "transaction-bytes-max=100000");
+                var clients = new ProtocolTestClients(engine)) {
             engine.create();
             var session = clients.session(protocol, Session.SESSION_TRANSACTED);
             send(session, 2, 1000);
@@ -43,7 +43,7 @@ final class TransactionLimitsTest {
             send(session, 1, 300_000);
 
             await().until(() -> engine.gate().getPagingStore().getAddressSize() == 0);
-            assertThat(engine.used(Limit.BROKER_TRANSACTION_BYTES)).isZero();
+            assertThat(engine.used(ResourceLimit.BROKER_TRANSACTION_BYTES)).isZero();
             assertThatThrownBy(session::commit).hasMessageContaining("(transaction-bytes-max=100000");
             await().until(() -> engine.largeBodies().isEmpty());
             send(session, 1, 10);
@@ -54,8 +54,8 @@ final class TransactionLimitsTest {
 
     @Test
     void transactionIsPagedSoItCanExceedItsMemoryLimit() throws Exception {
-        try (var engine = TestEngine.limited(home, "transaction-bytes-max=200000");
-                var clients = new Clients(engine)) {
+        try (var engine = TestEngine.withLimits(home, "transaction-bytes-max=200000");
+                var clients = new ProtocolTestClients(engine)) {
             engine.create();
             var session = clients.session(Protocol.AMQP, Session.SESSION_TRANSACTED);
 
@@ -70,10 +70,10 @@ final class TransactionLimitsTest {
     @CsvSource({"CORE", "AMQP"})
     void tooManyAcknowledgementsAreRolledBackAndRedelivered(Protocol protocol) throws Exception {
         var bodies = IntStream.range(0, 60).mapToObj(String::valueOf).toArray(String[]::new);
-        try (var engine = TestEngine.limited(home, "transaction-bytes-max=10000")) {
+        try (var engine = TestEngine.withLimits(home, "transaction-bytes-max=10000")) {
             engine.create();
             engine.send(bodies);
-            try (var clients = new Clients(engine)) {
+            try (var clients = new ProtocolTestClients(engine)) {
                 var session = clients.session(protocol, Session.SESSION_TRANSACTED);
                 var consumer = session.createConsumer(session.createQueue("orders"));
                 for (var i = 0; i < bodies.length; i++) {
@@ -91,15 +91,15 @@ final class TransactionLimitsTest {
 
     @Test
     void largestTransactionFailsWhenMemoryIsExhausted() throws Exception {
-        try (var engine = TestEngine.limited(
+        try (var engine = TestEngine.withLimits(
                         home, "broker-transaction-bytes-max=100000", "transaction-bytes-max=100000");
-                var clients = new Clients(engine)) {
+                var clients = new ProtocolTestClients(engine)) {
             engine.create();
             var large = clients.session(Protocol.AMQP, Session.SESSION_TRANSACTED);
             var small = clients.session(Protocol.CORE, Session.SESSION_TRANSACTED);
             send(large, 1, 60_000);
-            await().untilAsserted(() ->
-                    assertThat(engine.used(Limit.BROKER_TRANSACTION_BYTES)).isGreaterThan(60_000));
+            await().untilAsserted(() -> assertThat(engine.used(ResourceLimit.BROKER_TRANSACTION_BYTES))
+                    .isGreaterThan(60_000));
 
             send(small, 80, 10);
             small.commit();
@@ -112,11 +112,11 @@ final class TransactionLimitsTest {
     @ParameterizedTest
     @CsvSource({"CORE", "AMQP"})
     void transactionBeyondCountLimitFails(Protocol protocol) throws Exception {
-        try (var engine = TestEngine.limited(home, "transactions-max=1", "connection-transactions-max=9");
-                var clients = new Clients(engine)) {
+        try (var engine = TestEngine.withLimits(home, "transactions-max=1", "connection-transactions-max=9");
+                var clients = new ProtocolTestClients(engine)) {
             var first = clients.session(Protocol.CORE, Session.SESSION_TRANSACTED);
             send(first, 1, 10);
-            await().until(() -> engine.used(Limit.TRANSACTIONS) == 1);
+            await().until(() -> engine.used(ResourceLimit.TRANSACTIONS) == 1);
             var second = clients.session(protocol, Session.SESSION_TRANSACTED);
 
             send(second, 1, 20);
@@ -129,14 +129,14 @@ final class TransactionLimitsTest {
 
     @Test
     void preparedBranchCountsAfterRestartAndIsNeverRolledBack() throws Exception {
-        try (var engine = TestEngine.limited(
+        try (var engine = TestEngine.withLimits(
                 home, "broker-transaction-bytes-max=100000", "transactions-max=2", "connection-transactions-max=9")) {
             engine.create();
             try (var connection = engine.xa()) {
                 branch(connection.createXASession(), "prepared", 1, 30_000).prepare(xid("prepared"));
             }
             engine.restart();
-            assertThat(engine.used(Limit.BROKER_TRANSACTION_BYTES)).isGreaterThan(30_000);
+            assertThat(engine.used(ResourceLimit.BROKER_TRANSACTION_BYTES)).isGreaterThan(30_000);
 
             try (var connection = engine.xa()) {
                 var session = connection.createXASession();
@@ -158,8 +158,8 @@ final class TransactionLimitsTest {
                 resource.commit(xid("prepared"), false);
             }
 
-            assertThat(engine.used(Limit.TRANSACTIONS)).isZero();
-            assertThat(engine.used(Limit.BROKER_TRANSACTION_BYTES)).isZero();
+            assertThat(engine.used(ResourceLimit.TRANSACTIONS)).isZero();
+            assertThat(engine.used(ResourceLimit.BROKER_TRANSACTION_BYTES)).isZero();
             assertThat(engine.take("orders", 1)).containsExactly("x".repeat(30_000));
         }
     }

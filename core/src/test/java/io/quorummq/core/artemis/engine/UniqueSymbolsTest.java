@@ -20,7 +20,7 @@ final class UniqueSymbolsTest {
     @Test
     void unusedSymbolsAreEvictedAndUsedOnesKeepTheirIdentity(@TempDir Path home) throws Exception {
         var table = (Map<?, ?>) PrivateField.ofStatic(Symbol.class, "_symbols");
-        try (var engine = TestEngine.in(home);
+        try (var engine = TestEngine.inMemory(home);
                 var client = new AmqpClient(engine)) {
             engine.create();
             sendUniqueAnnotations(client, 0, 2);

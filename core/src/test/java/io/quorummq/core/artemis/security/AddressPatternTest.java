@@ -29,8 +29,8 @@ final class AddressPatternTest {
             ord*.a,         orders.*,     true,  false
             """)
     void detectsOverlapAndCoverage(String one, String other, boolean meets, boolean covers) {
-        assertThat(pattern(one).meets(pattern(other))).isEqualTo(meets);
-        assertThat(pattern(other).meets(pattern(one))).isEqualTo(meets);
+        assertThat(pattern(one).overlaps(pattern(other))).isEqualTo(meets);
+        assertThat(pattern(other).overlaps(pattern(one))).isEqualTo(meets);
         assertThat(pattern(one).covers(pattern(other))).isEqualTo(covers);
     }
 
@@ -39,9 +39,9 @@ final class AddressPatternTest {
     void patternWithManyWildcardsIsEvaluatedQuickly() {
         var many = pattern("#.".repeat(2_000) + "a");
 
-        assertThat(many.meets(pattern("a.".repeat(100) + "b"))).isFalse();
-        assertThat(many.isMany()).isTrue();
-        assertThat(pattern("orders.a").isMany()).isFalse();
+        assertThat(many.overlaps(pattern("a.".repeat(100) + "b"))).isFalse();
+        assertThat(many.isWildcard()).isTrue();
+        assertThat(pattern("orders.a").isWildcard()).isFalse();
     }
 
     private static AddressPattern pattern(String text) {

@@ -4,7 +4,7 @@ package io.quorummq.core.artemis.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.core.credential.Credential;
-import io.quorummq.core.credential.Refusals;
+import io.quorummq.core.credential.RejectionLog;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,7 +30,7 @@ final class FailedLoginsTest {
 
     private final List<String> lines = new CopyOnWriteArrayList<>();
     private final AtomicReference<Instant> now = new AtomicReference<>(NOON);
-    private final Logger logger = (Logger) LogManager.getLogger(Refusals.class);
+    private final Logger logger = (Logger) LogManager.getLogger(RejectionLog.class);
     private final AbstractAppender appender = new AbstractAppender("lines", null, null, true, Property.EMPTY_ARRAY) {
         @Override
         public void append(LogEvent event) {
@@ -40,7 +40,7 @@ final class FailedLoginsTest {
     private final CredentialSecurityManager securityManager = new CredentialSecurityManager(
             secretId -> Optional.of(new Credential("known", "the-right-key"))
                     .filter(known -> known.secretId().equals(secretId)),
-            new Permissions(new ConfigurationImpl(), () -> null),
+            new AuthorizationPolicy(new ConfigurationImpl(), () -> null),
             now::get,
             new SecureRandom());
 

@@ -44,7 +44,10 @@ final class SecuredBroker {
         new AcceptorSecurity(new SecureRandom()).applyTo(configuration, credentials.haveHashes());
         var held = new AtomicReference<ActiveMQServerImpl>();
         var securityManager = new CredentialSecurityManager(
-                credentials, new Permissions(configuration, held::get), InstantSource.system(), new SecureRandom());
+                credentials,
+                new AuthorizationPolicy(configuration, held::get),
+                InstantSource.system(),
+                new SecureRandom());
         var server = new ActiveMQServerImpl(configuration, securityManager);
         held.set(server);
         server.start();
@@ -55,8 +58,8 @@ final class SecuredBroker {
         return ((NettyAcceptor) server.getRemotingService().getAcceptor("all")).getActualPort();
     }
 
-    OpenConnections connections() {
-        return new OpenConnections(server, credentials);
+    RevokedConnectionCloser connections() {
+        return new RevokedConnectionCloser(server, credentials);
     }
 
     Set<Subject> subjects() {

@@ -5,11 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.cluster.Json;
 import io.quorummq.core.credential.Credential;
-import io.quorummq.core.thread.DaemonThreads;
+import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.thread.DaemonThreadFactory;
 import io.quorummq.core.thread.FutureFailure;
-import io.quorummq.core.thread.Unattended;
 import io.quorummq.replication.peer.NotSentException;
-import io.quorummq.replication.peer.PeerRefusal;
+import io.quorummq.replication.peer.PeerRejectedException;
 import java.io.IOException;
 import java.util.Map;
 import java.util.UUID;
@@ -52,17 +52,17 @@ public final class Console implements Request.Handler, AutoCloseable {
     private static final int CALL_BYTES_MAX = 1 << 20;
 
     private final String cookieName;
-    private final Logins logins;
-    private final ActionCalls actions;
-    private final ClusterCalls cluster;
-    private final CallSlots calls = new CallSlots();
+    private final ConsoleAuthenticator logins;
+    private final ConsoleActionHandler actions;
+    private final ConsoleClusterHandler cluster;
+    private final ConsoleCallLimiter calls = new ConsoleCallLimiter();
     private final ExecutorService threads = new ThreadPoolExecutor(
             THREADS,
             THREADS,
             0,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(WAITING_MAX),
-            new DaemonThreads("console"));
+            new DaemonThreadFactory("console"));
 
     /**
      * Creates the console.
@@ -70,7 +70,8 @@ public final class Console implements Request.Handler, AutoCloseable {
      * @param clusterId used in the cookie name, to distinguish two clusters that are reached through the same host
      *     name
      */
-    public Console(UUID clusterId, Logins logins, ActionCalls actions, ClusterCalls cluster) {
+    public Console(
+            UUID clusterId, ConsoleAuthenticator logins, ConsoleActionHandler actions, ConsoleClusterHandler cluster) {
         this.cookieName = "quorummq-" + Integer.toHexString(clusterId.hashCode());
         this.logins = logins;
         this.actions = actions;
@@ -89,34 +90,34 @@ public final class Console implements Request.Handler, AutoCloseable {
         if (!path.startsWith(PATH)) {
             return false;
         }
-        var exchange = new Exchange(request, response, callback, cookieName);
+        var exchange = new ConsoleExchange(request, response, callback, cookieName);
         var name = path.equals(PATH) ? "index.html" : path.substring(PATH.length());
         var serving = CompletableFuture.completedFuture(exchange).thenComposeAsync(same -> serve(name, same), threads);
-        Unattended.whenDone(serving, (served, failure) -> {
+        BackgroundTasks.whenDone(serving, (served, failure) -> {
             if (failure != null) {
-                refuse(exchange, FutureFailure.cause(failure));
+                sendError(exchange, FutureFailure.cause(failure));
             }
         });
         return true;
     }
 
-    private CompletableFuture<Void> serve(String name, Exchange exchange) {
+    private CompletableFuture<Void> serve(String name, ConsoleExchange exchange) {
         exchange.site().requirePrivate();
         if (!name.startsWith(CALLS)) {
             exchange.requireMethod("GET", "HEAD");
-            exchange.answer(HttpStatus.OK_200, MimeTypes.DEFAULTS.getMimeByExtension(name), ConsoleFiles.read(name));
+            exchange.respond(HttpStatus.OK_200, MimeTypes.DEFAULTS.getMimeByExtension(name), ConsoleFiles.read(name));
             return CompletableFuture.completedFuture(null);
         }
         exchange.requireMethod("POST");
-        exchange.site().requireOwn(exchange.request().getHeaders().get(HttpHeader.ORIGIN));
+        exchange.site().requireSameOrigin(exchange.request().getHeaders().get(HttpHeader.ORIGIN));
         var call = name.substring(CALLS.length());
         var answer = call.equals("LogIn")
                 ? logIn(exchange)
-                : logins.userOf(exchange.token()).thenCompose(user -> admit(call, user, exchange));
-        return answer.thenAccept(json -> exchange.answer(HttpStatus.OK_200, "application/json", json));
+                : logins.userForToken(exchange.token()).thenCompose(user -> admit(call, user, exchange));
+        return answer.thenAccept(json -> exchange.respond(HttpStatus.OK_200, "application/json", json));
     }
 
-    private CompletableFuture<byte[]> logIn(Exchange exchange) {
+    private CompletableFuture<byte[]> logIn(ConsoleExchange exchange) {
         var address = exchange.site().client().getHostAddress();
         return exchange.form(LOGIN_BYTES_MAX)
                 .thenComposeAsync(
@@ -130,14 +131,14 @@ public final class Console implements Request.Handler, AutoCloseable {
      * Acquires a call slot, then reads the request body and executes the call. Large bodies are thus read only from
      * logged-in users, and only a few at a time.
      */
-    private CompletableFuture<byte[]> admit(String call, Credential user, Exchange exchange) {
+    private CompletableFuture<byte[]> admit(String call, Credential user, ConsoleExchange exchange) {
         calls.acquire(user.secretId());
         Request.addCompletionListener(exchange.request(), failure -> calls.release(user.secretId()));
         return exchange.form(CALL_BYTES_MAX).thenComposeAsync(form -> perform(call, user, form, exchange), threads);
     }
 
     private CompletableFuture<byte[]> perform(
-            String call, Credential user, Map<String, String> form, Exchange exchange) {
+            String call, Credential user, Map<String, String> form, ConsoleExchange exchange) {
         var other = form.getOrDefault("user", "");
         var roles = form.getOrDefault("roles", "");
         return switch (call) {
@@ -155,22 +156,25 @@ public final class Console implements Request.Handler, AutoCloseable {
         };
     }
 
-    private static void refuse(Exchange exchange, Throwable failure) {
+    private static void sendError(ConsoleExchange exchange, Throwable failure) {
         if (failure instanceof ConsoleException refusal) {
-            exchange.refuse(refusal.status(), refusal.getMessage());
-        } else if (failure instanceof PeerRefusal) {
-            exchange.refuse(HttpStatus.CONFLICT_409, failure.getMessage());
+            exchange.respondWithError(refusal.status(), refusal.getMessage());
+        } else if (failure instanceof PeerRejectedException) {
+            exchange.respondWithError(HttpStatus.CONFLICT_409, failure.getMessage());
         } else if (failure instanceof RejectedExecutionException) {
-            exchange.refuse(HttpStatus.SERVICE_UNAVAILABLE_503, "The console is busy. Try again in a moment.");
+            exchange.respondWithError(
+                    HttpStatus.SERVICE_UNAVAILABLE_503, "The console is busy. Try again in a moment.");
         } else if (failure instanceof NotSentException) {
-            exchange.refuse(HttpStatus.SERVICE_UNAVAILABLE_503, "The leader cannot be reached. Nothing was done.");
+            exchange.respondWithError(
+                    HttpStatus.SERVICE_UNAVAILABLE_503, "The leader cannot be reached. Nothing was done.");
         } else if (failure instanceof IOException || failure instanceof TimeoutException) {
-            exchange.refuse(
+            exchange.respondWithError(
                     HttpStatus.SERVICE_UNAVAILABLE_503,
                     "The leader did not respond. The change may or may not have been applied.");
         } else {
             LOG.error("Failed to process a console request", failure);
-            exchange.refuse(HttpStatus.INTERNAL_SERVER_ERROR_500, "Internal error. See the node's log for details.");
+            exchange.respondWithError(
+                    HttpStatus.INTERNAL_SERVER_ERROR_500, "Internal error. See the node's log for details.");
         }
     }
 

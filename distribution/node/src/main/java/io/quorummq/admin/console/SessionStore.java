@@ -10,13 +10,13 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface SessionStore {
     /** Stores a session. The future completes once the session can be looked up. */
-    CompletableFuture<Void> begin(Session session);
+    CompletableFuture<Void> begin(ConsoleSession session);
 
     /**
      * Looks up a session, which may have expired. The future fails if it cannot be determined whether the session
      * exists.
      */
-    CompletableFuture<Optional<Session>> find(String id);
+    CompletableFuture<Optional<ConsoleSession>> find(String id);
 
     /** Ends a session. If the future fails, the session may still be valid. */
     CompletableFuture<Void> end(String id);

@@ -2,9 +2,9 @@
 package io.quorummq.node.administration;
 
 import io.quorummq.cluster.ClusterRequest;
-import io.quorummq.node.metadata.ClusterSessions;
-import io.quorummq.node.shard.LeaderCalls;
-import io.quorummq.replication.peer.PeerRefusal;
+import io.quorummq.node.metadata.ReplicatedSessionStore;
+import io.quorummq.node.shard.LeaderRequestRouter;
+import io.quorummq.replication.peer.PeerRejectedException;
 import io.quorummq.replication.peer.PeerService;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -18,22 +18,22 @@ import org.slf4j.LoggerFactory;
 public final class ClusterService implements PeerService {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterService.class);
 
-    private final LeaderCalls leader;
-    private final StatusReport status;
-    private final Verification verification;
-    private final ClusterCommands commands;
-    private final Backups backups;
-    private final Certificates certificates;
-    private final ClusterSessions sessions;
+    private final LeaderRequestRouter leader;
+    private final ClusterStatusCollector status;
+    private final ReplicaVerifier verification;
+    private final ClusterCommandHandler commands;
+    private final BackupHandler backups;
+    private final CertificateRenewalHandler certificates;
+    private final ReplicatedSessionStore sessions;
 
     public ClusterService(
-            LeaderCalls leader,
-            StatusReport status,
-            Verification verification,
-            ClusterCommands commands,
-            Backups backups,
-            Certificates certificates,
-            ClusterSessions sessions) {
+            LeaderRequestRouter leader,
+            ClusterStatusCollector status,
+            ReplicaVerifier verification,
+            ClusterCommandHandler commands,
+            BackupHandler backups,
+            CertificateRenewalHandler certificates,
+            ReplicatedSessionStore sessions) {
         this.leader = leader;
         this.status = status;
         this.verification = verification;
@@ -54,12 +54,12 @@ public final class ClusterService implements PeerService {
         try {
             request = ClusterRequest.parse(bytes);
         } catch (IllegalArgumentException e) {
-            return refuse("invalid cluster request: " + e.getMessage());
+            return reject("invalid cluster request: " + e.getMessage());
         }
         try {
             return switch (request.command()) {
                 case ClusterRequest.STATUS -> status.of(request);
-                case Verification.HASH -> verification.hash(request);
+                case ReplicaVerifier.HASH -> verification.hash(request);
                 case ClusterRequest.BACKUP -> backups.write(request);
                 case ClusterRequest.RENEW -> certificates.renew(request);
                 case ClusterRequest.BARRIER -> leader.call(request, serving -> backups.barrier());
@@ -75,21 +75,21 @@ public final class ClusterService implements PeerService {
                         ClusterRequest.CREDENTIAL_ADD_TO_TENANT,
                         ClusterRequest.CREDENTIAL_REMOVE ->
                     leader.call(request, serving -> commands.perform(request, serving));
-                case ClusterSessions.BEGIN, ClusterSessions.FIND, ClusterSessions.END ->
+                case ReplicatedSessionStore.BEGIN, ReplicatedSessionStore.FIND, ReplicatedSessionStore.END ->
                     leader.call(request, serving -> sessions.perform(request, serving.files()));
-                default -> refuse("unknown command '" + request.command() + "'");
+                default -> reject("unknown command '" + request.command() + "'");
             };
-        } catch (PeerRefusal e) {
+        } catch (PeerRejectedException e) {
             return CompletableFuture.failedFuture(e);
         } catch (IllegalArgumentException e) {
-            return refuse(String.valueOf(e.getMessage()));
+            return reject(String.valueOf(e.getMessage()));
         } catch (IOException e) {
             LOG.warn("{} failed", request, e);
             return CompletableFuture.failedFuture(e);
         }
     }
 
-    private static CompletableFuture<byte[]> refuse(String reason) {
-        return CompletableFuture.failedFuture(new PeerRefusal(reason));
+    private static CompletableFuture<byte[]> reject(String reason) {
+        return CompletableFuture.failedFuture(new PeerRejectedException(reason));
     }
 }

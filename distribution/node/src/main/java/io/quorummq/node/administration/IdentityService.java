@@ -3,7 +3,7 @@ package io.quorummq.node.administration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorummq.replication.peer.PeerRefusal;
+import io.quorummq.replication.peer.PeerRejectedException;
 import io.quorummq.replication.peer.PeerService;
 import java.util.Optional;
 import java.util.UUID;
@@ -33,6 +33,6 @@ public final class IdentityService implements PeerService {
         return member.get()
                 .map(uuid -> CompletableFuture.completedFuture(uuid.toString().getBytes(UTF_8)))
                 .orElseGet(() -> CompletableFuture.failedFuture(
-                        new PeerRefusal("this node has no identity yet: start it, or wait a moment")));
+                        new PeerRejectedException("this node has no identity yet: start it, or wait a moment")));
     }
 }

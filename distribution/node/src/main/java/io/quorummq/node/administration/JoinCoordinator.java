@@ -3,18 +3,18 @@ package io.quorummq.node.administration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorummq.core.thread.Unattended;
+import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.node.metadata.ClusterFiles;
-import io.quorummq.node.shard.LeaderBroker.Serving;
+import io.quorummq.node.shard.LeaderBrokerLifecycle.LeaderContext;
 import io.quorummq.node.shard.Shard;
 import io.quorummq.replication.identity.AdmissionList;
+import io.quorummq.replication.identity.AdmissionLookup;
 import io.quorummq.replication.identity.AdmissionRecord;
 import io.quorummq.replication.identity.AdmissionRecord.State;
-import io.quorummq.replication.identity.Admissions;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.peer.NodeAddress;
-import io.quorummq.replication.peer.Peers;
+import io.quorummq.replication.peer.PeerClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -33,16 +33,16 @@ import org.slf4j.LoggerFactory;
  * is the leader, drives each admission to completion. A recorded step survives a leader change, and the next leader
  * repeats any step that was not recorded.
  */
-public final class JoinCoordinator implements Admissions {
+public final class JoinCoordinator implements AdmissionLookup {
     private static final Logger LOG = LoggerFactory.getLogger(JoinCoordinator.class);
     private static final Duration QUESTION_MAX = Duration.ofSeconds(5);
 
     private final Shard shard;
-    private final Peers peers;
+    private final PeerClient peers;
     private boolean busy;
     private @Nullable String lastTrouble;
 
-    public JoinCoordinator(Shard shard, Peers peers) {
+    public JoinCoordinator(Shard shard, PeerClient peers) {
         this.shard = shard;
         this.peers = peers;
     }
@@ -52,16 +52,17 @@ public final class JoinCoordinator implements Admissions {
      * leader.
      */
     @Override
-    public CompletableFuture<Answer> find(String label) {
+    public CompletableFuture<AdmissionResult> find(String label) {
         var serving = shard.serving();
         if (serving.isEmpty()) {
-            return CompletableFuture.completedFuture(new Answer.Unknown());
+            return CompletableFuture.completedFuture(new AdmissionResult.Unknown());
         }
         try {
             var files = serving.get().files();
             return write(files, read(files))
-                    .thenApply(list ->
-                            list.open(label).<Answer>map(Answer.Open::new).orElseGet(Answer.None::new));
+                    .thenApply(list -> list.open(label)
+                            .<AdmissionResult>map(AdmissionResult.Open::new)
+                            .orElseGet(AdmissionResult.None::new));
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -86,7 +87,7 @@ public final class JoinCoordinator implements Admissions {
     }
 
     /** Advances the next unfinished admission if this node is the leader. Must be called periodically on every node. */
-    public void carryOn() {
+    public void advanceAdmissions() {
         var serving = shard.serving();
         if (serving.isEmpty()) {
             return;
@@ -97,22 +98,22 @@ public final class JoinCoordinator implements Admissions {
             }
             busy = true;
         }
-        Unattended.whenDone(next(serving.get()), (done, failure) -> {
+        BackgroundTasks.whenDone(next(serving.get()), (done, failure) -> {
             synchronized (this) {
                 busy = false;
             }
-            tell(failure);
+            logIfStalled(failure);
         });
     }
 
-    private CompletableFuture<Void> next(Serving serving) {
+    private CompletableFuture<Void> next(LeaderContext serving) {
         try {
             var list = read(serving.files());
             for (var record : list.records()) {
                 if (record.state() != State.DONE) {
                     return record.state() == State.OPEN
-                            ? takeNote(serving.files(), list, record)
-                            : letIn(serving.files(), list, record);
+                            ? confirmIdentity(serving.files(), list, record)
+                            : addToMembership(serving.files(), list, record);
                 }
             }
             return CompletableFuture.completedFuture(null);
@@ -125,7 +126,7 @@ public final class JoinCoordinator implements Admissions {
      * Marks the UUID as taken once the node has stored it on its disk, so that it is never handed out again. Only then
      * may the node become a voting member.
      */
-    private CompletableFuture<Void> takeNote(LeaderFiles files, AdmissionList list, AdmissionRecord record) {
+    private CompletableFuture<Void> confirmIdentity(LeaderFiles files, AdmissionList list, AdmissionRecord record) {
         return peers.call(record.address(), IdentityService.NAME, new byte[0], QUESTION_MAX)
                 .thenCompose(answer -> {
                     if (!new String(answer, UTF_8).equals(record.member().toString())) {
@@ -135,7 +136,7 @@ public final class JoinCoordinator implements Admissions {
                 });
     }
 
-    private CompletableFuture<Void> letIn(LeaderFiles files, AdmissionList list, AdmissionRecord record) {
+    private CompletableFuture<Void> addToMembership(LeaderFiles files, AdmissionList list, AdmissionRecord record) {
         var group = shard.raft().membership();
         var now = group.members();
         if (now.stream().anyMatch(member -> member.id().equals(record.member()))) {
@@ -181,7 +182,7 @@ public final class JoinCoordinator implements Admissions {
      * Logs why an admission is stalled. A recurring reason, such as a node that has not been started yet, is logged
      * only once.
      */
-    private synchronized void tell(@Nullable Throwable failure) {
+    private synchronized void logIfStalled(@Nullable Throwable failure) {
         var trouble = failure == null ? null : String.valueOf(failure.getMessage());
         if (trouble != null && !trouble.equals(lastTrouble)) {
             LOG.info("A node admission cannot proceed yet and will be retried: {}", trouble);
@@ -190,7 +191,7 @@ public final class JoinCoordinator implements Admissions {
     }
 
     /** Returns the unfinished admissions, for the cluster status. */
-    public List<AdmissionRecord> waiting() {
+    public List<AdmissionRecord> pendingAdmissions() {
         return shard.serving()
                 .map(serving -> {
                     try {
@@ -206,7 +207,7 @@ public final class JoinCoordinator implements Admissions {
     }
 
     /** Deletes the admission of a removed node, so that its label can be admitted again. */
-    CompletableFuture<Void> forget(LeaderFiles files, String label) throws IOException {
+    CompletableFuture<Void> removeAdmission(LeaderFiles files, String label) throws IOException {
         var list = read(files);
         return list.of(label).isEmpty()
                 ? CompletableFuture.completedFuture(null)

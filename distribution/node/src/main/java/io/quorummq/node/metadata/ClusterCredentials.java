@@ -2,8 +2,8 @@
 package io.quorummq.node.metadata;
 
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.credential.ClusterCredentialStore;
 import io.quorummq.core.credential.Credential;
-import io.quorummq.core.credential.CredentialBook;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.credential.HashedKey;
@@ -31,7 +31,7 @@ public final class ClusterCredentials implements Credentials {
     private static final String TAKEN_OVER = "taken over from artemis-users.properties";
 
     private final ClusterFiles files;
-    private final CredentialBook book;
+    private final ClusterCredentialStore book;
     private final DurableFile copy;
     private volatile @Nullable FileId read;
     private boolean isToldWhoNeedsNoRole;
@@ -47,7 +47,7 @@ public final class ClusterCredentials implements Credentials {
         var seed = copy.read()
                 .orElseThrow(() -> new ConfigurationException(
                         "there are no credentials in " + copy + ": restore the file, or copy it from another node"));
-        book = new CredentialBook(copy.toString(), seed);
+        book = new ClusterCredentialStore(copy.toString(), seed);
     }
 
     @Override
@@ -74,7 +74,7 @@ public final class ClusterCredentials implements Credentials {
      *
      * @return whether any users were imported
      */
-    synchronized boolean takeOver(List<Credential> users) {
+    synchronized boolean importUsers(List<Credential> users) {
         refresh();
         var added = users.stream()
                 .filter(user -> book.find(user.secretId()).isEmpty())
@@ -107,7 +107,7 @@ public final class ClusterCredentials implements Credentials {
      * Logs a one-time warning about credentials without roles. They were created before permissions were configured and
      * are unrestricted, which would otherwise go unnoticed.
      */
-    public synchronized void tellWhoNeedsNoRole() {
+    public synchronized void warnAboutUnrestrictedCredentials() {
         var unlimited = list().stream()
                 .filter(credential -> credential.roles() == null)
                 .map(Credential::secretId)
@@ -157,25 +157,25 @@ public final class ClusterCredentials implements Credentials {
     /** Checks for changes and notifies the listeners of removals. */
     public void poll() {
         refresh();
-        book.tellRemoved();
+        book.notifyRemoved();
     }
 
     /** Reloads the credentials if the replicated file has changed. Otherwise this costs only an in-memory lookup. */
     private void refresh() {
         var now = files.version(ClusterFiles.CREDENTIALS);
         if (now.isPresent() && !now.get().equals(read)) {
-            take(now.get());
+            load(now.get());
         }
     }
 
-    private synchronized void take(FileId version) {
+    private synchronized void load(FileId version) {
         if (version.equals(read)) {
             return;
         }
         files.text(version).ifPresent(text -> {
             try {
                 book.replaceBy(text);
-                keep(text);
+                updateLocalCopy(text);
             } catch (CredentialException e) {
                 LOG.error(
                         "Failed to load the updated credentials; the previous credentials remain in effect: {}",
@@ -185,7 +185,7 @@ public final class ClusterCredentials implements Credentials {
         });
     }
 
-    private void keep(String text) {
+    private void updateLocalCopy(String text) {
         try {
             if (!copy.read().equals(Optional.of(text))) {
                 copy.write(text);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node.metadata;
 
-import io.quorummq.admin.console.Session;
+import io.quorummq.admin.console.ConsoleSession;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,21 +9,21 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** An immutable list of console sessions, oldest first. It is serialized as text with one session per line. */
-record SessionTable(List<Session> sessions) {
+record SessionTable(List<ConsoleSession> sessions) {
     static final SessionTable EMPTY = new SessionTable(List.of());
 
     private static final int SESSIONS_MAX = 1000;
     private static final int SESSIONS_OF_USER_MAX = 20;
 
     static SessionTable parse(String text) {
-        return new SessionTable(text.lines().map(Session::parse).toList());
+        return new SessionTable(text.lines().map(ConsoleSession::parse).toList());
     }
 
     String text() {
         return sessions.stream().map(session -> session.line() + "\n").collect(Collectors.joining());
     }
 
-    Optional<Session> find(String id) {
+    Optional<ConsoleSession> find(String id) {
         return sessions.stream().filter(session -> session.id().equals(id)).findFirst();
     }
 
@@ -31,9 +31,9 @@ record SessionTable(List<Session> sessions) {
      * Returns a table with the session added. A user who logs in repeatedly evicts their own sessions rather than those
      * of other users.
      */
-    SessionTable with(Session added, Instant now) {
+    SessionTable with(ConsoleSession added, Instant now) {
         var next = new ArrayList<>(sessions);
-        next.removeIf(session -> session.isOver(now));
+        next.removeIf(session -> session.isExpired(now));
         var own = next.stream()
                 .filter(session -> session.user().equals(added.user()))
                 .toList();

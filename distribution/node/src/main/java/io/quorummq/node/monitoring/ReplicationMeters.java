@@ -7,7 +7,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import io.quorummq.node.shard.Shard;
-import io.quorummq.replication.consensus.ReplicationFigures;
+import io.quorummq.replication.consensus.ReplicationMetricsSnapshot;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +25,7 @@ public final class ReplicationMeters {
 
     private final Shard shard;
     private final LongSupplier nanoTicker;
-    private @Nullable ReplicationFigures last;
+    private @Nullable ReplicationMetricsSnapshot last;
     private long lookedAt;
     private @Nullable MultiGauge lags;
 
@@ -36,7 +36,7 @@ public final class ReplicationMeters {
 
     /** Registers the meters. Values that are not available yet are reported as NaN. */
     public void bindTo(MeterRegistry registry) {
-        gauge(registry, "quorummq.raft.term", "Raft's term", ReplicationFigures::term);
+        gauge(registry, "quorummq.raft.term", "Raft's term", ReplicationMetricsSnapshot::term);
         gauge(
                 registry,
                 "quorummq.raft.leader",
@@ -46,23 +46,27 @@ public final class ReplicationMeters {
                 registry,
                 "quorummq.raft.leader.changes",
                 "Leader changes observed by this node",
-                ReplicationFigures::leaderChanges);
-        counter(registry, "quorummq.raft.entries", "Raft log entries applied", ReplicationFigures::entriesApplied);
+                ReplicationMetricsSnapshot::leaderChanges);
+        counter(
+                registry,
+                "quorummq.raft.entries",
+                "Raft log entries applied",
+                ReplicationMetricsSnapshot::entriesApplied);
         counter(
                 registry,
                 "quorummq.raft.bytes",
                 "Total size of the Raft log entries applied",
-                ReplicationFigures::bytesApplied);
+                ReplicationMetricsSnapshot::bytesApplied);
         gauge(
                 registry,
                 "quorummq.raft.entry.bytes.max",
                 "Size of the largest Raft log entry",
-                ReplicationFigures::entryBytesMax);
+                ReplicationMetricsSnapshot::entryBytesMax);
         counter(
                 registry,
                 "quorummq.raft.commits",
                 "Raft log entries committed by this node as the leader",
-                ReplicationFigures::commits);
+                ReplicationMetricsSnapshot::commits);
         counter(
                 registry,
                 "quorummq.raft.commit.seconds",
@@ -73,7 +77,11 @@ public final class ReplicationMeters {
                 "quorummq.raft.commit.seconds.max",
                 "Longest time from submission to commit of a Raft log entry",
                 one -> seconds(one.commitNanosMax()));
-        counter(registry, "quorummq.raft.fsyncs", "Number of fsyncs of the Raft log", ReplicationFigures::fsyncs);
+        counter(
+                registry,
+                "quorummq.raft.fsyncs",
+                "Number of fsyncs of the Raft log",
+                ReplicationMetricsSnapshot::fsyncs);
         gauge(
                 registry,
                 "quorummq.raft.fsync.seconds.mean",
@@ -84,7 +92,11 @@ public final class ReplicationMeters {
                 "quorummq.raft.fsync.seconds.p99",
                 "99th percentile duration of recent Raft log fsyncs",
                 one -> seconds(one.fsyncNanosP99()));
-        counter(registry, "quorummq.raft.checkpoints", "Completed checkpoints", ReplicationFigures::checkpoints);
+        counter(
+                registry,
+                "quorummq.raft.checkpoints",
+                "Completed checkpoints",
+                ReplicationMetricsSnapshot::checkpoints);
         gauge(
                 registry,
                 "quorummq.raft.checkpoint.age.seconds",
@@ -95,7 +107,11 @@ public final class ReplicationMeters {
                 "quorummq.raft.checkpoint.seconds",
                 "Duration of the last checkpoint",
                 one -> seconds(one.checkpointNanosLast()));
-        gauge(registry, "quorummq.raft.log.bytes", "Size of the Raft log on disk", ReplicationFigures::logBytes);
+        gauge(
+                registry,
+                "quorummq.raft.log.bytes",
+                "Size of the Raft log on disk",
+                ReplicationMetricsSnapshot::logBytes);
         Gauge.builder(
                         "quorummq.activation.seconds",
                         () -> shard.leaderBroker().lastActivation().toNanos() / NANOS_PER_SECOND)
@@ -126,7 +142,7 @@ public final class ReplicationMeters {
         var rows = lags;
         if (rows != null) {
             rows.register(
-                    now().map(ReplicationFigures::lags).stream()
+                    now().map(ReplicationMetricsSnapshot::lags).stream()
                             .flatMap(List::stream)
                             .map(lag -> MultiGauge.Row.of(
                                     Tags.of("shard", shard.name(), "node", lag.label()), (Number) lag.entries()))
@@ -135,7 +151,8 @@ public final class ReplicationMeters {
         }
     }
 
-    private void gauge(MeterRegistry registry, String name, String what, ToDoubleFunction<ReplicationFigures> figure) {
+    private void gauge(
+            MeterRegistry registry, String name, String what, ToDoubleFunction<ReplicationMetricsSnapshot> figure) {
         Gauge.builder(name, () -> now().map(figure::applyAsDouble).orElse(Double.NaN))
                 .description(what)
                 .tag("shard", shard.name())
@@ -143,7 +160,7 @@ public final class ReplicationMeters {
     }
 
     private void counter(
-            MeterRegistry registry, String name, String what, ToDoubleFunction<ReplicationFigures> figure) {
+            MeterRegistry registry, String name, String what, ToDoubleFunction<ReplicationMetricsSnapshot> figure) {
         FunctionCounter.builder(
                         name,
                         this,
@@ -153,7 +170,7 @@ public final class ReplicationMeters {
                 .register(registry);
     }
 
-    private synchronized Optional<ReplicationFigures> now() {
+    private synchronized Optional<ReplicationMetricsSnapshot> now() {
         var ticks = nanoTicker.getAsLong();
         if (last == null || ticks - lookedAt > LOOK_NANOS) {
             last = shard.figures().orElse(null);

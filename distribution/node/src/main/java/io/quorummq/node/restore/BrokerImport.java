@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node.restore;
 
-import io.quorummq.config.Home;
-import io.quorummq.config.JournalFileSize;
+import io.quorummq.config.InstanceDirectory;
+import io.quorummq.config.JournalFileSizeUpdater;
 import io.quorummq.core.ConfigurationException;
-import io.quorummq.core.artemis.storage.survey.OldBroker;
-import io.quorummq.core.artemis.storage.survey.OldInstance;
-import io.quorummq.core.artemis.storage.survey.StoppedLock;
-import io.quorummq.core.artemis.storage.survey.Survey;
-import io.quorummq.core.artemis.storage.survey.Surveyor;
-import io.quorummq.replication.backup.Adoption;
+import io.quorummq.core.artemis.storage.survey.BrokerInventory;
+import io.quorummq.core.artemis.storage.survey.BrokerInventoryScanner;
+import io.quorummq.core.artemis.storage.survey.SourceBroker;
+import io.quorummq.core.artemis.storage.survey.SourceBrokerLocator;
+import io.quorummq.core.artemis.storage.survey.SourceBrokerLock;
+import io.quorummq.replication.backup.InitialStateImport;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -28,12 +28,12 @@ public final class BrokerImport implements AutoCloseable {
     /** The free disk space that a node needs to operate, in addition to the imported messages. */
     private static final long SPARE_BYTES = 256L << 20;
 
-    private final OldBroker broker;
-    private final StoppedLock lock;
+    private final SourceBroker broker;
+    private final SourceBrokerLock lock;
     private final SortedMap<String, Path> files;
     private final long bytes;
 
-    private BrokerImport(OldBroker broker, StoppedLock lock) throws IOException {
+    private BrokerImport(SourceBroker broker, SourceBrokerLock lock) throws IOException {
         this.broker = broker;
         this.lock = lock;
         this.files = broker.files();
@@ -51,8 +51,8 @@ public final class BrokerImport implements AutoCloseable {
      * @throws ConfigurationException if the broker is running or cannot be imported
      */
     public static BrokerImport of(Path directory) throws IOException {
-        var broker = new OldInstance(directory).broker();
-        var lock = StoppedLock.of(broker);
+        var broker = new SourceBrokerLocator(directory).broker();
+        var lock = SourceBrokerLock.of(broker);
         try {
             return new BrokerImport(broker, lock);
         } catch (IOException | RuntimeException e) {
@@ -62,7 +62,7 @@ public final class BrokerImport implements AutoCloseable {
     }
 
     /** Returns the stored data that is not imported because it is useful only to the original broker. */
-    public List<String> notTaken() {
+    public List<String> skippedData() {
         return broker.notTaken();
     }
 
@@ -77,21 +77,21 @@ public final class BrokerImport implements AutoCloseable {
      * @param clock determines which messages are still delayed
      * @throws ConfigurationException if data is corrupt or missing
      */
-    public Survey survey(InstantSource clock) throws IOException {
-        return new Surveyor(broker, clock).survey();
+    public BrokerInventory survey(InstantSource clock) throws IOException {
+        return new BrokerInventoryScanner(broker, clock).scan();
     }
 
     /**
-     * Checks the preconditions of {@link #into}.
+     * Checks the preconditions of {@link #importInto}.
      *
      * @throws ConfigurationException if a node has been started before, or there is not enough disk space
      */
-    public void requirePossible(List<Home> homes) throws IOException {
+    public void checkPreconditions(List<InstanceDirectory> homes) throws IOException {
         var fileBytes = broker.journalFileBytes();
         var needed = new HashMap<FileStore, Long>();
         for (var home : homes) {
-            Restoration.of(home).requireNew();
-            new JournalFileSize(home, fileBytes).isSettled(); // This throws if the configuration is invalid.
+            InstanceRestorer.of(home).requireNew();
+            new JournalFileSizeUpdater(home, fileBytes).isUpToDate(); // This throws if the configuration is invalid.
             needed.merge(Files.getFileStore(home.data()), bytes + SPARE_BYTES, Long::sum);
         }
         for (var disk : needed.entrySet()) {
@@ -109,12 +109,12 @@ public final class BrokerImport implements AutoCloseable {
      *
      * @param begun called with each instance directory before copying to it starts
      */
-    public void into(List<Home> homes, Consumer<Home> begun) throws IOException {
-        try (var adoption = new Adoption(files)) {
+    public void importInto(List<InstanceDirectory> homes, Consumer<InstanceDirectory> begun) throws IOException {
+        try (var adoption = new InitialStateImport(files)) {
             for (var home : homes) {
                 begun.accept(home);
-                new JournalFileSize(home, broker.journalFileBytes()).settle();
-                Restoration.of(home).with(adoption);
+                new JournalFileSizeUpdater(home, broker.journalFileBytes()).update();
+                InstanceRestorer.of(home).importFiles(adoption);
             }
         }
     }

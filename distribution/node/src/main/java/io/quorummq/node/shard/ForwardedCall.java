@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node.shard;
 
+import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureFailure;
-import io.quorummq.core.thread.Unattended;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -20,14 +20,14 @@ final class ForwardedCall {
      */
     static CompletableFuture<byte[]> of(CompletableFuture<byte[]> work, UnaryOperator<Throwable> meaning) {
         var answer = new CompletableFuture<byte[]>();
-        Unattended.whenDone(work, (reply, failure) -> {
+        BackgroundTasks.whenDone(work, (reply, failure) -> {
             if (failure == null) {
                 answer.complete(reply);
             } else {
                 answer.completeExceptionally(meaning.apply(FutureFailure.cause(failure)));
             }
         });
-        Unattended.whenDone(answer, (reply, failure) -> {
+        BackgroundTasks.whenDone(answer, (reply, failure) -> {
             if (failure instanceof CancellationException) {
                 work.cancel(false);
             }

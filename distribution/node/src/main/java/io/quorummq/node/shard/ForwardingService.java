@@ -2,7 +2,7 @@
 package io.quorummq.node.shard;
 
 import io.quorummq.core.queue.NotForwardedException;
-import io.quorummq.replication.peer.PeerRefusal;
+import io.quorummq.replication.peer.PeerRejectedException;
 import io.quorummq.replication.peer.PeerService;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -24,12 +24,12 @@ public final class ForwardingService implements PeerService {
 
     @Override
     public CompletableFuture<byte[]> call(byte[] request) {
-        return ForwardedCall.of(requests.apply(request), ForwardingService::meaning);
+        return ForwardedCall.of(requests.apply(request), ForwardingService::translateFailure);
     }
 
-    private static Throwable meaning(Throwable failure) {
+    private static Throwable translateFailure(Throwable failure) {
         return failure instanceof NotForwardedException
-                ? new PeerRefusal(String.valueOf(failure.getMessage()))
+                ? new PeerRejectedException(String.valueOf(failure.getMessage()))
                 : failure;
     }
 }

@@ -4,17 +4,17 @@ package io.quorummq.node.shard;
 import io.quorummq.cluster.ClusterStatus.ReplicaStatus;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.queue.Broker;
-import io.quorummq.core.queue.Leader;
+import io.quorummq.core.queue.ShardLeader;
 import io.quorummq.core.thread.OffsetClock;
-import io.quorummq.node.shard.LeaderBroker.Serving;
-import io.quorummq.replication.consensus.LocalNode;
+import io.quorummq.node.shard.LeaderBrokerLifecycle.LeaderContext;
+import io.quorummq.replication.consensus.LocalNodeContext;
 import io.quorummq.replication.consensus.RaftMember;
-import io.quorummq.replication.consensus.ReplicationFigures;
+import io.quorummq.replication.consensus.ReplicationMetricsSnapshot;
 import io.quorummq.replication.consensus.ShardId;
 import io.quorummq.replication.identity.Member;
-import io.quorummq.replication.leadership.Lag;
-import io.quorummq.replication.peer.Peers;
-import io.quorummq.replication.state.Scrubbing;
+import io.quorummq.replication.leadership.ReplicaLag;
+import io.quorummq.replication.peer.PeerClient;
+import io.quorummq.replication.state.BackgroundScrubber;
 import io.quorummq.replication.state.StoreState;
 import io.quorummq.replication.store.LocalDisk;
 import io.quorummq.replication.store.StoreSettings;
@@ -46,11 +46,11 @@ public final class Shard implements AutoCloseable {
     private final StoreState state;
     private final ClusterClock clock;
     private final OffsetClock queueClock;
-    private final Change change;
-    private final LeaderBroker leaderBroker;
-    private final NodeLeader leader;
-    private final Scrubbing scrubbing;
-    private final Repair repair;
+    private final ChangeNotifier change;
+    private final LeaderBrokerLifecycle leaderBroker;
+    private final RaftLeaderAccess leader;
+    private final BackgroundScrubber scrubbing;
+    private final ReplicaRepair repair;
     private volatile @Nullable RaftMember member;
 
     /**
@@ -64,24 +64,24 @@ public final class Shard implements AutoCloseable {
             Path data,
             long scrubBytesPerSecond,
             InstantSource wall,
-            LeaderBroker.Activation activation,
-            Peers peers,
+            LeaderBrokerLifecycle.BrokerPreparer activation,
+            PeerClient peers,
             Executor threads) {
         this.id = id;
         state = new StoreState(id.name(), disk(id, data), StoreSettings.DEFAULT);
         clock = new ClusterClock(wall, System::nanoTime);
         queueClock = new OffsetClock(clock);
-        change = new Change(threads);
-        leaderBroker = new LeaderBroker(state, activation, change, System::nanoTime);
-        leader = new NodeLeader(this::broker, this::otherLeader, peers, change);
-        scrubbing = new Scrubbing(
+        change = new ChangeNotifier(threads);
+        leaderBroker = new LeaderBrokerLifecycle(state, activation, change, System::nanoTime);
+        leader = new RaftLeaderAccess(this::broker, this::otherLeader, peers, change);
+        scrubbing = new BackgroundScrubber(
                 id.name(),
                 state::store,
-                new Scrubbing.Pace(scrubBytesPerSecond, SCRUB_REST),
+                new BackgroundScrubber.ScrubRate(scrubBytesPerSecond, SCRUB_REST),
                 wall,
                 System::nanoTime,
                 state.damage()::report);
-        repair = new Repair(this::running, state.damage(), threads, System::nanoTime);
+        repair = new ReplicaRepair(this::running, state.damage(), threads, System::nanoTime);
     }
 
     private static LocalDisk disk(ShardId id, Path data) {
@@ -96,7 +96,8 @@ public final class Shard implements AutoCloseable {
      * Joins the Raft group. The member is closed during a snapshot transfer from another node and reopens
      * automatically.
      */
-    public void open(LocalNode node, List<Member> firstMembers, RaftMember.Formation formation) throws IOException {
+    public void open(LocalNodeContext node, List<Member> firstMembers, RaftMember.StartupMode formation)
+            throws IOException {
         var opened = new RaftMember(node, id, firstMembers, state, clock, leaderBroker);
         opened.open(formation);
         member = opened;
@@ -104,7 +105,7 @@ public final class Shard implements AutoCloseable {
     }
 
     /** Returns whether this node is the only member of the group. */
-    public boolean isAlone() {
+    public boolean isSingleMember() {
         return running().filter(one -> one.membership().members().size() == 1).isPresent();
     }
 
@@ -148,21 +149,21 @@ public final class Shard implements AutoCloseable {
         return member().filter(RaftMember::isOpen);
     }
 
-    public LeaderBroker leaderBroker() {
+    public LeaderBrokerLifecycle leaderBroker() {
         return leaderBroker;
     }
 
     /** Returns the current leader context, if this node is serving. Callers must not cache the result. */
-    public Optional<Serving> serving() {
+    public Optional<LeaderContext> serving() {
         return leaderBroker.serving();
     }
 
-    public Scrubbing scrubbing() {
+    public BackgroundScrubber scrubbing() {
         return scrubbing;
     }
 
     /** Returns the accessor for the leader that serves this shard's queues. */
-    public Leader leader() {
+    public ShardLeader leader() {
         return leader;
     }
 
@@ -171,7 +172,7 @@ public final class Shard implements AutoCloseable {
         return serving().map(now -> now.broker().broker());
     }
 
-    private boolean leads() {
+    private boolean isLeader() {
         return running().filter(one -> one.status().leads()).isPresent();
     }
 
@@ -200,11 +201,11 @@ public final class Shard implements AutoCloseable {
 
     /** Returns whether this node itself currently holds the broker's ports. */
     public boolean holdsPorts() {
-        return leads() || leaderBroker.holdsPorts();
+        return isLeader() || leaderBroker.holdsPorts();
     }
 
     /** Returns a future that completes when the leadership state reported by the methods above may have changed. */
-    public CompletableFuture<Void> change() {
+    public CompletableFuture<Void> nextChange() {
         return change.next();
     }
 
@@ -213,33 +214,33 @@ public final class Shard implements AutoCloseable {
         if (running().isEmpty()) {
             return "reading the Raft log and the data files";
         }
-        return leads()
+        return isLeader()
                 ? "this node is the leader and is loading its queues"
                 : "waiting for a leader: a majority of the nodes must be running";
     }
 
     /** Returns the state to report while this node is the leader but is not serving yet. */
-    public Optional<String> opening() {
+    public Optional<String> activationState() {
         return Optional.of(ReplicaStatus.OPENING)
-                .filter(opening -> leads() && serving().isEmpty());
+                .filter(opening -> isLeader() && serving().isEmpty());
     }
 
     /** Returns a description of the known corruption in this replica, if any. */
     public Optional<String> damage() {
-        return repair.trouble();
+        return repair.problem();
     }
 
     /** Starts a repair of corrupt files if one is needed. */
-    public void lookAfterFiles() {
-        repair.lookAfter();
+    public void repairFilesIfNeeded() {
+        repair.repairIfNeeded();
     }
 
     /** Returns the replication statistics, for use in metrics. */
-    public Optional<ReplicationFigures> figures() {
+    public Optional<ReplicationMetricsSnapshot> figures() {
         return member().map(RaftMember::figures);
     }
 
-    public List<Lag> lags() {
+    public List<ReplicaLag> lags() {
         return running().map(RaftMember::lags).orElse(List.of());
     }
 

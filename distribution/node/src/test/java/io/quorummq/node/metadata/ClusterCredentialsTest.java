@@ -5,13 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.config.ArtemisUsers;
-import io.quorummq.config.BrokerBehaviour;
-import io.quorummq.config.LastLeader;
+import io.quorummq.config.BrokerConfigFingerprint;
+import io.quorummq.config.LastLeaderRecord;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.HashedKey;
 import io.quorummq.core.file.DurableFile;
 import io.quorummq.replication.leadership.LeaderFiles;
-import io.quorummq.replication.leadership.RehearsalLeadership;
+import io.quorummq.replication.leadership.WarmupLeadership;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,20 +25,20 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how a leader imports the users of an Artemis instance into the replicated files. */
 final class ClusterCredentialsTest {
-    private static final BrokerBehaviour BEHAVIOUR = new BrokerBehaviour("0123", 10L << 20);
+    private static final BrokerConfigFingerprint BEHAVIOUR = new BrokerConfigFingerprint("0123", 10L << 20);
     private static final Credential ADMIN = new Credential("admin", "admin").withRoles(List.of("amq"));
     private static final Credential ORDERS = new Credential("orders", "secret").withRoles(List.of());
 
     @TempDir
     private Path directory;
 
-    private RehearsalLeadership leadership;
+    private WarmupLeadership leadership;
     private LeaderFiles files;
     private ClusterCredentials credentials;
 
     @BeforeEach
     void open() throws IOException {
-        leadership = new RehearsalLeadership(directory.resolve("files"), InstantSource.system(), System::nanoTime);
+        leadership = new WarmupLeadership(directory.resolve("files"), InstantSource.system(), System::nanoTime);
         files = new LeaderFiles(leadership.leadership(), leadership.store());
         var home = Files.writeString(directory.resolve("credential"), "AKIDfirst key\norders older-password\n");
         credentials = new ClusterCredentials(new ClusterFiles(leadership::store), new DurableFile(home));
@@ -49,16 +49,22 @@ final class ClusterCredentialsTest {
         leadership.close();
     }
 
-    private void lead(Credential... users) throws IOException {
+    private void becomeLeader(Credential... users) throws IOException {
         var clusterFiles = new ClusterFiles(leadership::store);
-        new LeaderDuties("n1", BEHAVIOUR, clusterFiles, credentials, new ArtemisUsers(List.of(users)), ClusterLevel.OWN)
-                .before(files);
+        new LeaderInitializer(
+                        "n1",
+                        BEHAVIOUR,
+                        clusterFiles,
+                        credentials,
+                        new ArtemisUsers(List.of(users)),
+                        ReplicatedFeatureLevel.OWN)
+                .prepare(files);
         files.sync();
     }
 
     @Test
     void importsUsersWithoutReplacingExistingCredentials() throws IOException {
-        lead(ADMIN, ORDERS);
+        becomeLeader(ADMIN, ORDERS);
 
         assertThat(credentials.list())
                 .containsExactly(new Credential("AKIDfirst", "key"), new Credential("orders", "older-password"), ADMIN);
@@ -68,25 +74,25 @@ final class ClusterCredentialsTest {
 
     @Test
     void doesNotReimportRemovedUser() throws IOException {
-        lead(ADMIN);
+        becomeLeader(ADMIN);
         files.replace(ClusterFiles.CREDENTIALS, UTF_8.encode(credentials.without("admin")))
                 .join();
 
-        lead(ADMIN);
+        becomeLeader(ADMIN);
 
         assertThat(credentials.find("admin")).isEmpty();
     }
 
     @Test
     void defersImportUntilFeatureLevelSupportsRoles() throws IOException {
-        files.replace(ClusterFiles.CONFIGURATION, UTF_8.encode(new LastLeader("n0", BEHAVIOUR, 1).text()))
+        files.replace(ClusterFiles.CONFIGURATION, UTF_8.encode(new LastLeaderRecord("n0", BEHAVIOUR, 1).text()))
                 .join();
-        lead(ADMIN);
+        becomeLeader(ADMIN);
         assertThat(credentials.find("admin")).isEmpty();
 
-        files.replace(ClusterFiles.CONFIGURATION, UTF_8.encode(new LastLeader("n0", BEHAVIOUR, 2).text()))
+        files.replace(ClusterFiles.CONFIGURATION, UTF_8.encode(new LastLeaderRecord("n0", BEHAVIOUR, 2).text()))
                 .join();
-        lead(ADMIN);
+        becomeLeader(ADMIN);
         assertThat(credentials.find("admin")).contains(ADMIN);
     }
 
@@ -94,7 +100,7 @@ final class ClusterCredentialsTest {
     void detectsImportedHashesBeforeClientsConnect() throws IOException {
         assertThat(credentials.haveHashes()).isFalse();
 
-        lead(new Credential("admin", HashedKey.make("admin", new SecureRandom())));
+        becomeLeader(new Credential("admin", HashedKey.hashPassword("admin", new SecureRandom())));
 
         assertThat(credentials.haveHashes()).isTrue();
     }

@@ -3,7 +3,7 @@ package io.quorummq.node.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorummq.admin.console.Session;
+import io.quorummq.admin.console.ConsoleSession;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -14,15 +14,15 @@ final class SessionTableTest {
     @Test
     void evictsExpiredAndOwnOldestSessionsButNotThoseOfOthers() {
         var later = NOW.plusSeconds(1);
-        var table = new SessionTable(
-                List.of(new Session("over", "support", NOW, "p"), new Session("other", "support", later, "p")));
+        var table = new SessionTable(List.of(
+                new ConsoleSession("over", "support", NOW, "p"), new ConsoleSession("other", "support", later, "p")));
 
         for (var n = 0; n < 25; n++) {
-            table = table.with(new Session("own" + n, "shop", later, "p"), NOW);
+            table = table.with(new ConsoleSession("own" + n, "shop", later, "p"), NOW);
         }
 
         assertThat(SessionTable.parse(table.text()).sessions())
-                .extracting(Session::id)
+                .extracting(ConsoleSession::id)
                 .hasSize(21)
                 .startsWith("other", "own5");
     }

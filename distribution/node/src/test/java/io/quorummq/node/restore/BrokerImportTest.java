@@ -4,16 +4,16 @@ package io.quorummq.node.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorummq.config.ClusterMaker;
+import io.quorummq.config.ClusterInitializer;
 import io.quorummq.config.ClusterPlan;
-import io.quorummq.config.FirstCredential;
-import io.quorummq.config.Home;
-import io.quorummq.config.Installation;
-import io.quorummq.config.NewCluster;
-import io.quorummq.config.Ports;
+import io.quorummq.config.InitialCredentialProvider;
+import io.quorummq.config.InstallationDirectory;
+import io.quorummq.config.InstanceDirectory;
+import io.quorummq.config.LocalClusterInstances;
+import io.quorummq.config.PortSettings;
 import io.quorummq.core.ConfigurationException;
-import io.quorummq.core.artemis.storage.survey.OldQueue;
-import io.quorummq.core.artemis.storage.survey.Survey;
+import io.quorummq.core.artemis.storage.survey.BrokerInventory;
+import io.quorummq.core.artemis.storage.survey.SourceQueue;
 import io.quorummq.replication.identity.IdentityFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -60,15 +60,16 @@ final class BrokerImportTest {
         old = OldBrokerFiles.unpack(Files.createDirectory(directory.resolve("old")));
     }
 
-    private List<Home> create(int nodes) {
-        return new ClusterMaker(
-                        new Installation(Path.of("..", "..").toAbsolutePath().normalize()),
-                        new FirstCredential(Map.of(), new SecureRandom()),
+    private List<InstanceDirectory> create(int nodes) {
+        return new ClusterInitializer(
+                        new InstallationDirectory(
+                                Path.of("..", "..").toAbsolutePath().normalize()),
+                        new InitialCredentialProvider(Map.of(), new SecureRandom()),
                         InstantSource.system())
-                .create(directory.resolve("new"), ClusterPlan.onThisMachine(nodes, Ports.movedBy(0), false));
+                .create(directory.resolve("new"), ClusterPlan.onThisMachine(nodes, PortSettings.withOffset(0), false));
     }
 
-    private Survey survey() throws IOException {
+    private BrokerInventory survey() throws IOException {
         try (var found = BrokerImport.of(old)) {
             return found.survey(IN_2026);
         }
@@ -80,7 +81,7 @@ final class BrokerImportTest {
 
         assertThat(survey.queues().stream()
                         .filter(queue -> queue.messages() > 0)
-                        .collect(Collectors.toMap(OldQueue::name, OldQueue::messages)))
+                        .collect(Collectors.toMap(SourceQueue::name, SourceQueue::messages)))
                 .isEqualTo(Map.of(
                         "orders", 205L,
                         "paged", 3000L,
@@ -95,32 +96,33 @@ final class BrokerImportTest {
         assertThat(survey.prepared()).isEqualTo(1);
         assertThat(survey.duplicateIds()).isEqualTo(300);
         assertThat(survey.settings()).isEqualTo(Map.of("address settings", 1));
-        assertThat(survey.queues().stream().filter(OldQueue::isForCmq).map(OldQueue::name))
+        assertThat(survey.queues().stream().filter(SourceQueue::isForCmq).map(SourceQueue::name))
                 .containsExactly("DLQ", "amqp", "later", "orders", "paged");
     }
 
     @Test
     void importsIdenticalDataToAllNodesWithoutModifyingSource() throws Exception {
-        var before = image(old);
+        var before = snapshot(old);
         var homes = create(3);
 
         try (var found = BrokerImport.of(old)) {
-            found.requirePossible(homes);
+            found.checkPreconditions(homes);
             found.survey(IN_2026);
-            found.into(homes.subList(0, 2), home -> {});
+            found.importInto(homes.subList(0, 2), home -> {});
         }
         try (var again = BrokerImport.of(old.resolve("data"))) {
             // This simulates a retry after a failure, and an import on another machine.
-            again.into(homes.subList(1, 3), home -> {});
+            again.importInto(homes.subList(1, 3), home -> {});
         }
 
-        assertThat(image(old)).isEqualTo(before);
-        assertThat(homes.stream().map(BrokerImportTest::beginning).distinct()).hasSize(1);
+        assertThat(snapshot(old)).isEqualTo(before);
+        assertThat(homes.stream().map(BrokerImportTest::restoredMarker).distinct())
+                .hasSize(1);
         assertThat(homes)
                 .allSatisfy(home -> assertThat(home.brokerXml()).content().contains("<journal-file-size>1048576<"));
     }
 
-    private static String beginning(Home home) {
+    private static String restoredMarker(InstanceDirectory home) {
         try {
             return Files.readString(home.data().resolve("restored.properties"));
         } catch (IOException e) {
@@ -129,7 +131,7 @@ final class BrokerImportTest {
     }
 
     /** Returns the size and modification time of every file below the directory. */
-    private static Map<String, String> image(Path directory) throws IOException {
+    private static Map<String, String> snapshot(Path directory) throws IOException {
         var image = new TreeMap<String, String>();
         try (var files = Files.walk(directory)) {
             for (var file : files.toList()) {
@@ -145,7 +147,7 @@ final class BrokerImportTest {
         Files.delete(new IdentityFiles(home.data()).data().resolve("bootstrap.properties"));
 
         try (var found = BrokerImport.of(old)) {
-            assertThatThrownBy(() -> found.requirePossible(List.of(home)))
+            assertThatThrownBy(() -> found.checkPreconditions(List.of(home)))
                     .isInstanceOf(ConfigurationException.class)
                     .hasMessageContaining("never been started");
         }
@@ -157,7 +159,7 @@ final class BrokerImportTest {
         Files.writeString(home.brokerXml(), "<configuration/>");
 
         try (var found = BrokerImport.of(old)) {
-            assertThatThrownBy(() -> found.requirePossible(List.of(home)))
+            assertThatThrownBy(() -> found.checkPreconditions(List.of(home)))
                     .isInstanceOf(ConfigurationException.class)
                     .hasMessageContaining(home.brokerXml().toString());
         }
@@ -172,7 +174,7 @@ final class BrokerImportTest {
         }
 
         try (var found = BrokerImport.of(old)) {
-            assertThatThrownBy(() -> found.requirePossible(homes))
+            assertThatThrownBy(() -> found.checkPreconditions(homes))
                     .isInstanceOf(ConfigurationException.class)
                     .hasMessageContaining("MB free")
                     .hasMessageContaining("are needed");
@@ -184,14 +186,14 @@ final class BrokerImportTest {
         var home = create(1).get(0);
 
         try (var found = BrokerImport.of(old)) {
-            assertThatThrownBy(() -> found.into(
+            assertThatThrownBy(() -> found.importInto(
                             List.of(home), begun -> write(old.resolve("data/journal/activemq-data-1.amq"), 5000, 1)))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("journal/activemq-data-1.amq changed");
         }
 
         assertThat(new IdentityFiles(home.data()).holdsShards()).isFalse();
-        assertThat(NewCluster.at(home).homes()).containsExactly(home);
+        assertThat(LocalClusterInstances.at(home).homes()).containsExactly(home);
     }
 
     private static void write(Path file, long at, int value) {
@@ -254,11 +256,11 @@ final class BrokerImportTest {
         assertThat(survey().paged()).isEqualTo(3310);
     }
 
-    private interface Mishap {
-        void happen(Path old) throws IOException;
+    private interface SourceDefect {
+        void apply(Path old) throws IOException;
     }
 
-    private static Arguments mishap(String name, String refusal, Mishap mishap) {
+    private static Arguments mishap(String name, String refusal, SourceDefect mishap) {
         return Arguments.of(name, refusal, mishap);
     }
 
@@ -356,12 +358,12 @@ final class BrokerImportTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("mishaps")
-    void rejectsUnimportableSourceWithOneLineReason(String name, String refusal, Mishap mishap) throws Exception {
-        mishap.happen(old);
+    void rejectsUnimportableSourceWithOneLineReason(String name, String refusal, SourceDefect mishap) throws Exception {
+        mishap.apply(old);
 
         assertThatThrownBy(() -> {
                     try (var found = BrokerImport.of(old)) {
-                        found.requirePossible(List.of());
+                        found.checkPreconditions(List.of());
                         found.survey(IN_2026);
                     }
                 })

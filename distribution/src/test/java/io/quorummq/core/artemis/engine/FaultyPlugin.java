@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
-import io.quorummq.core.thread.DaemonThreads;
-import io.quorummq.core.thread.Unattended;
+import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.thread.DaemonThreadFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +35,7 @@ public final class FaultyPlugin implements ActiveMQServerPlugin {
     private static final int LOOKS_BETWEEN_READS = 25;
 
     private Path file = Path.of("");
-    private volatile List<Misdeed> misdeeds = List.of();
+    private volatile List<BrokerFault> misdeeds = List.of();
     private List<String> known = List.of();
     private int looks;
 
@@ -52,12 +52,12 @@ public final class FaultyPlugin implements ActiveMQServerPlugin {
         if (file.toString().isEmpty()) {
             return;
         }
-        var threads = Executors.newSingleThreadScheduledExecutor(new DaemonThreads("misdeeds"));
-        var scene = new Scene(server, new Confessions(file));
-        Unattended.every(threads, LOOK_PAUSE, () -> look(server, scene, threads));
+        var threads = Executors.newSingleThreadScheduledExecutor(new DaemonThreadFactory("misdeeds"));
+        var scene = new BrokerFaultContext(server, new InjectedFaultLog(file));
+        BackgroundTasks.every(threads, LOOK_PAUSE, () -> poll(server, scene, threads));
     }
 
-    private void look(ActiveMQServer server, Scene scene, ScheduledExecutorService threads) {
+    private void poll(ActiveMQServer server, BrokerFaultContext scene, ScheduledExecutorService threads) {
         try {
             if (server.getState() == ActiveMQServer.SERVER_STATE.STOPPED && looks > 0) {
                 threads.shutdown();
@@ -67,24 +67,24 @@ public final class FaultyPlugin implements ActiveMQServerPlugin {
                 return;
             }
             if (looks++ % LOOKS_BETWEEN_READS == 0) {
-                readOrders(scene);
+                readInstructions(scene);
             }
             for (var misdeed : misdeeds) {
-                misdeed.look();
+                misdeed.poll();
             }
         } catch (Throwable e) {
             LOG.error("A misdeed failed", e);
         }
     }
 
-    private void readOrders(Scene scene) throws IOException {
+    private void readInstructions(BrokerFaultContext scene) throws IOException {
         var orders = Files.exists(file) ? Files.readAllLines(file) : List.<String>of();
         if (orders.equals(known)) {
             return;
         }
-        var made = new ArrayList<Misdeed>();
+        var made = new ArrayList<BrokerFault>();
         for (var order : orders) {
-            made.add(Order.parse(order).misdeed(scene));
+            made.add(FaultInstruction.parse(order).createFault(scene));
         }
         known = orders;
         misdeeds = List.copyOf(made);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.cluster;
 
-import io.quorummq.config.Installation;
+import io.quorummq.config.InstallationDirectory;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
@@ -20,10 +20,10 @@ import java.util.Set;
  * @param isLogShown whether the nodes' logs are also written to stderr
  */
 public record ClusterSettings(
-        Installation installation,
+        InstallationDirectory installation,
         Path directory,
         int nodes,
-        Set<Need> needs,
+        Set<FaultPrerequisite> needs,
         String javaOptions,
         Map<String, String> properties,
         int diskMegabytes,
@@ -42,7 +42,7 @@ public record ClusterSettings(
     }
 
     /** Returns the settings for three nodes with the default configuration. */
-    public static ClusterSettings plain(Installation installation, Path directory) {
+    public static ClusterSettings plain(InstallationDirectory installation, Path directory) {
         return new ClusterSettings(installation, directory, NODES, Set.of(), "", Map.of(), DISK_MEGABYTES, false);
     }
 
@@ -53,7 +53,7 @@ public record ClusterSettings(
     }
 
     /** Returns a copy with the given required capabilities. */
-    public ClusterSettings withNeeds(Set<Need> more) {
+    public ClusterSettings withNeeds(Set<FaultPrerequisite> more) {
         return new ClusterSettings(
                 installation, directory, nodes, more, javaOptions, properties, diskMegabytes, isLogShown);
     }

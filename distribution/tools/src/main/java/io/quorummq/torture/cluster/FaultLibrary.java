@@ -16,7 +16,7 @@ record FaultLibrary(Path file) {
 
     /** Returns why this machine cannot build the library, or empty if it can. */
     static Optional<String> missing() {
-        return Need.missingProgram(COMPILER);
+        return FaultPrerequisite.missingProgram(COMPILER);
     }
 
     /** Compiles the library into the given directory. */
@@ -29,7 +29,8 @@ record FaultLibrary(Path file) {
             Files.copy(resource, source);
         }
         var library = directory.resolve("libfaults.so").toAbsolutePath();
-        Tool.run(COMPILER, "-shared", "-fPIC", "-O2", "-o", library.toString(), source.toString(), "-ldl", "-lpthread");
+        SystemCommand.run(
+                COMPILER, "-shared", "-fPIC", "-O2", "-o", library.toString(), source.toString(), "-ldl", "-lpthread");
         return new FaultLibrary(library);
     }
 }

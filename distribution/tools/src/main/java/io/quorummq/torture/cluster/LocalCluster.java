@@ -3,11 +3,11 @@ package io.quorummq.torture.cluster;
 
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqClientSettings;
-import io.quorummq.config.FirstCredential;
-import io.quorummq.config.Home;
+import io.quorummq.config.InitialCredentialProvider;
+import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.Port;
 import io.quorummq.core.credential.Credential;
-import io.quorummq.endpoints.Access;
+import io.quorummq.endpoints.ClusterEndpoints;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -43,7 +43,7 @@ public final class LocalCluster implements AutoCloseable {
     private final ClusterSettings settings;
     private final Credential credential;
     private final SecureRandom random;
-    private final Waiting waiting;
+    private final ConditionPoller waiting;
     private final List<LocalNode> nodes = new ArrayList<>();
     /** The resources to close, in reverse order of creation. */
     private final Deque<AutoCloseable> made = new ArrayDeque<>();
@@ -52,9 +52,9 @@ public final class LocalCluster implements AutoCloseable {
 
     private LocalCluster(ClusterSettings settings, SecureRandom random, LongSupplier nanoTime) {
         this.settings = settings;
-        this.credential = FirstCredential.generated(random);
+        this.credential = InitialCredentialProvider.generate(random);
         this.random = random;
-        this.waiting = new Waiting(nanoTime);
+        this.waiting = new ConditionPoller(nanoTime);
     }
 
     /** Creates the instance directories and the system resources that they need, without starting any node. */
@@ -69,7 +69,7 @@ public final class LocalCluster implements AutoCloseable {
         var cluster = new LocalCluster(settings, random, nanoTime);
         Runtime.getRuntime().addShutdownHook(cluster.atExit);
         try {
-            cluster.make();
+            cluster.createNodes();
             return cluster;
         } catch (IOException | InterruptedException | RuntimeException e) {
             cluster.close();
@@ -77,21 +77,21 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    private synchronized void make() throws IOException, InterruptedException {
+    private synchronized void createNodes() throws IOException, InterruptedException {
         Files.createDirectories(settings.directory());
         requireEmpty(settings.directory());
         made.push(() -> delete(settings.directory()));
         var commands = new NodeCommands(settings, credential);
-        if (has(Need.NETWORK)) {
+        if (has(FaultPrerequisite.NETWORK)) {
             var network = LocalNetwork.create(settings.nodes(), random);
             made.push(network);
-            commands.create(onMachines(network));
+            commands.create(createArguments(network));
             for (int n = 0; n < settings.nodes(); n++) {
                 var own = network.nodes().get(n);
                 nodes.add(node(n, own.address(), 0, own, commands));
             }
         } else {
-            var offset = FreePorts.offset(settings.nodes(), random);
+            var offset = FreePortFinder.offset(settings.nodes(), random);
             commands.create(
                     List.of(instances().toString(), "--nodes", "" + settings.nodes(), "--port-offset", "" + offset));
             for (int n = 0; n < settings.nodes(); n++) {
@@ -109,7 +109,7 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    private List<String> onMachines(LocalNetwork network) {
+    private List<String> createArguments(LocalNetwork network) {
         var words = new ArrayList<String>();
         words.add(instances().toString());
         for (int n = 0; n < settings.nodes(); n++) {
@@ -121,26 +121,26 @@ public final class LocalCluster implements AutoCloseable {
 
     private LocalNode node(int n, String host, int portOffset, @Nullable NodeNetwork network, NodeCommands commands)
             throws IOException {
-        var home = Home.at(instances().resolve(label(n)));
-        speakOpenWire(home.brokerXml());
+        var home = InstanceDirectory.at(instances().resolve(label(n)));
+        enableOpenWire(home.brokerXml());
         var beside = Files.createDirectory(settings.directory().resolve(label(n)));
         NodeDisk disk = null;
-        if (has(Need.DISKS)) {
-            disk = NodeDisk.over(home.data(), beside.resolve("disk.image"), settings.diskMegabytes());
+        if (has(FaultPrerequisite.DISKS)) {
+            disk = NodeDisk.mountOver(home.data(), beside.resolve("disk.image"), settings.diskMegabytes());
             made.push(disk);
         }
-        var sync = has(Need.SYNC) ? new NodeSync(beside.resolve("sync"), home.data()) : null;
-        var clock = has(Need.CLOCK) ? new NodeClock(beside.resolve("clock")) : null;
-        return new LocalNode(home, host, portOffset, new NodeParts(network, disk, sync, clock), commands);
+        var sync = has(FaultPrerequisite.SYNC) ? new FsyncFaultInjector(beside.resolve("sync"), home.data()) : null;
+        var clock = has(FaultPrerequisite.CLOCK) ? new NodeClock(beside.resolve("clock")) : null;
+        return new LocalNode(home, host, portOffset, new NodeFaultLayers(network, disk, sync, clock), commands);
     }
 
     /** Enables OpenWire in addition to the default protocols of a new instance. */
-    private static void speakOpenWire(Path brokerXml) throws IOException {
+    private static void enableOpenWire(Path brokerXml) throws IOException {
         var text = Files.readString(brokerXml);
         Files.writeString(brokerXml, text.replace("protocols=CORE,AMQP;", "protocols=CORE,AMQP,OPENWIRE;"));
     }
 
-    private boolean has(Need need) {
+    private boolean has(FaultPrerequisite need) {
         return settings.needs().contains(need);
     }
 
@@ -166,9 +166,9 @@ public final class LocalCluster implements AutoCloseable {
      * Sets how many warm-ups each follower runs, in which it acts as a leader on scratch files. Each takes seconds of
      * CPU time. Must be called before the nodes are started.
      */
-    public void rehearse(int times) throws IOException {
+    public void setWarmUps(int times) throws IOException {
         for (var node : nodes) {
-            new BrokerXml(node.home())
+            new BrokerXmlEditor(node.home())
                     .replace(
                             "(<broker-plugin class-name=\"io.quorummq.replication.ReplicationPlugin\">)",
                             "$1<property key=\"rehearsals\" value=\"" + times + "\"/>");
@@ -224,7 +224,7 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     private LocalNode await(Duration max, Predicate<LocalNode> isMeant, String otherwise) throws InterruptedException {
-        return waiting.forSome(
+        return waiting.untilPresent(
                         max,
                         () -> nodes.stream()
                                 .filter(isMeant)
@@ -237,8 +237,8 @@ public final class LocalCluster implements AutoCloseable {
      * Waits until all nodes are ready, one of them is the leader, and the others have caught up. Fails immediately if a
      * process has exited.
      */
-    public void awaitWhole(Duration max) throws InterruptedException {
-        if (!waiting.until(max, () -> !areAlive() || isWhole())) {
+    public void awaitHealthy(Duration max) throws InterruptedException {
+        if (!waiting.until(max, () -> !areAlive() || isHealthy())) {
             throw failure("the cluster is not healthy after " + max.toSeconds() + " s");
         }
         if (!areAlive()) {
@@ -251,7 +251,7 @@ public final class LocalCluster implements AutoCloseable {
      * Suitable for a machine of unknown speed.
      */
     public void awaitStarted(Duration stillMax) throws InterruptedException {
-        if (!waiting.whileChanging(stillMax, this::stages, () -> !areAlive() || isWhole())) {
+        if (!waiting.whileChanging(stillMax, this::stages, () -> !areAlive() || isHealthy())) {
             throw failure("no node made progress for " + stillMax.toSeconds() + " s");
         }
         if (!areAlive()) {
@@ -281,23 +281,23 @@ public final class LocalCluster implements AutoCloseable {
         return nodes.stream().allMatch(LocalNode::isAlive);
     }
 
-    private boolean isWhole() {
+    private boolean isHealthy() {
         return nodes.stream().allMatch(LocalNode::isReady)
-                && nodes.stream().filter(LocalNode::isFollowedClosely).count() == 1;
+                && nodes.stream().filter(LocalNode::isLeaderWithFollowersInSync).count() == 1;
     }
 
     private ClusterFailure failure(String what) {
-        return new ClusterFailure(what + ":\n" + lastWords());
+        return new ClusterFailure(what + ":\n" + recentOutput());
     }
 
     /** Returns the last lines of every node's output and log. */
-    public String lastWords() {
-        return nodes.stream().map(LocalNode::lastWords).collect(Collectors.joining("\n"));
+    public String recentOutput() {
+        return nodes.stream().map(LocalNode::recentOutput).collect(Collectors.joining("\n"));
     }
 
     /** Returns the endpoints and the credential with which clients reach the cluster. */
-    public Access access() {
-        return new Access(
+    public ClusterEndpoints access() {
+        return new ClusterEndpoints(
                 nodes.stream()
                         .map(node -> URI.create("http://" + node.at(Port.CMQ)))
                         .toList(),
@@ -317,7 +317,7 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /** Runs a CLI command on the given node's instance directory and waits for it to exit. */
-    public Outcome command(LocalNode by, String... words) throws IOException, InterruptedException {
+    public NodeCommandResult command(LocalNode by, String... words) throws IOException, InterruptedException {
         return by.command(words);
     }
 

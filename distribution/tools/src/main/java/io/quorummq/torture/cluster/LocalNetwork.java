@@ -49,7 +49,7 @@ final class LocalNetwork implements AutoCloseable {
         var drawn = Integer.toString(random.nextInt(RADIX, DRAWN_MAX), RADIX);
         var network = new LocalNetwork("q" + ProcessHandle.current().pid() + drawn);
         try {
-            network.make(count, random);
+            network.setUp(count, random);
             return network;
         } catch (IOException | RuntimeException e) {
             network.close();
@@ -57,8 +57,8 @@ final class LocalNetwork implements AutoCloseable {
         }
     }
 
-    private void make(int count, RandomGenerator random) throws IOException {
-        make(List.of("ip", "link", "add", name, "type", "bridge"), List.of("ip", "link", "delete", name));
+    private void setUp(int count, RandomGenerator random) throws IOException {
+        setUp(List.of("ip", "link", "add", name, "type", "bridge"), List.of("ip", "link", "delete", name));
         ip("link", "set", name, "up");
         var subnet = takeSubnet(random);
         var addresses = IntStream.range(0, count)
@@ -75,10 +75,10 @@ final class LocalNetwork implements AutoCloseable {
     }
 
     private void attach(String namespace, String address) throws IOException {
-        make(List.of("ip", "netns", "add", namespace), List.of("ip", "netns", "delete", namespace));
+        setUp(List.of("ip", "netns", "add", namespace), List.of("ip", "netns", "delete", namespace));
         // Delete the host end of the veth pair explicitly, because the namespace lives on as long as any connection in
         // it does.
-        make(
+        setUp(
                 List.of("ip", "link", "add", namespace, "type", "veth", "peer", "name", INTERFACE, "netns", namespace),
                 List.of("ip", "link", "delete", namespace));
         ip("link", "set", namespace, "master", name, "up");
@@ -113,15 +113,15 @@ final class LocalNetwork implements AutoCloseable {
                 .count();
     }
 
-    private void make(List<String> command, List<String> undoing) throws IOException {
-        Tool.run(command);
+    private void setUp(List<String> command, List<String> undoing) throws IOException {
+        SystemCommand.run(command);
         undo.push(undoing);
     }
 
     private static void ip(String... words) throws IOException {
         var command = new ArrayList<>(List.of("ip"));
         command.addAll(List.of(words));
-        Tool.run(command);
+        SystemCommand.run(command);
     }
 
     List<NodeNetwork> nodes() {
@@ -134,7 +134,7 @@ final class LocalNetwork implements AutoCloseable {
         while (!undo.isEmpty()) {
             var words = undo.pop();
             try {
-                Tool.run(words);
+                SystemCommand.run(words);
             } catch (IOException e) {
                 LOG.warn("Failed to clean up a network resource: {}", e.getMessage());
             }

@@ -3,7 +3,7 @@ package io.quorummq.torture.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorummq.config.Home;
+import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.Port;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -33,15 +33,15 @@ public final class LocalNode {
     private static final int LINES_TOLD = 20;
     private static final int LAG_ENTRIES_MAX = 100;
 
-    private final Home home;
+    private final InstanceDirectory home;
     private final String host;
     private final int portOffset;
-    private final NodeParts parts;
+    private final NodeFaultLayers parts;
     private final NodeCommands commands;
     private final Path out;
     private volatile @Nullable NodeProcess process;
 
-    LocalNode(Home home, String host, int portOffset, NodeParts parts, NodeCommands commands) {
+    LocalNode(InstanceDirectory home, String host, int portOffset, NodeFaultLayers parts, NodeCommands commands) {
         this.home = home;
         this.host = host;
         this.portOffset = portOffset;
@@ -97,11 +97,11 @@ public final class LocalNode {
     }
 
     /** Waits for the process to exit and returns its exit code. Fails if it does not exit in time. */
-    public int awaitEnd(Duration max) throws InterruptedException {
+    public int awaitExit(Duration max) throws InterruptedException {
         return started()
-                .awaitEnd(max)
-                .orElseThrow(() ->
-                        new ClusterFailure(label() + " did not exit within " + max.toSeconds() + " s: " + lastWords()));
+                .awaitExit(max)
+                .orElseThrow(() -> new ClusterFailure(
+                        label() + " did not exit within " + max.toSeconds() + " s: " + recentOutput()));
     }
 
     /** Stops the process like {@code kill}, and falls back to {@code kill -9} if that takes too long. */
@@ -111,7 +111,7 @@ public final class LocalNode {
         }
         terminate();
         try {
-            if (started().awaitEnd(STOP_MAX).isPresent()) {
+            if (started().awaitExit(STOP_MAX).isPresent()) {
                 return;
             }
         } catch (InterruptedException e) {
@@ -136,7 +136,7 @@ public final class LocalNode {
 
     /** Returns the first line in which any process of this node reported an OutOfMemoryError. */
     public Optional<String> outOfMemoryError() {
-        return said().lines()
+        return output().lines()
                 .filter(line -> line.contains(OutOfMemoryError.class.getName()))
                 .findFirst();
     }
@@ -159,16 +159,16 @@ public final class LocalNode {
 
     /** Returns whether the node reports an active broker. Returns false if it does not respond. */
     public boolean isLeader() {
-        return isSo("leader");
+        return passesHealthCheck("leader");
     }
 
     /** Returns whether the node reports that it is ready for clients. Returns false if it does not respond. */
     public boolean isReady() {
-        return isSo("ready");
+        return passesHealthCheck("ready");
     }
 
     /** Returns whether the node is the leader and its followers have nearly caught up. */
-    public boolean isFollowedClosely() {
+    public boolean isLeaderWithFollowersInSync() {
         try {
             return isLeader() && metric("quorummq_raft_lag_entries{") <= LAG_ENTRIES_MAX;
         } catch (IOException notYetOrDead) {
@@ -181,21 +181,21 @@ public final class LocalNode {
         if (!isAlive()) {
             return "has exited";
         }
-        if (!isSo("live")) {
+        if (!passesHealthCheck("live")) {
             return "starts";
         }
         if (isLeader()) {
-            return isFollowedClosely() ? "leads" : "is the leader while the others catch up";
+            return isLeaderWithFollowersInSync() ? "leads" : "is the leader while the others catch up";
         }
         return isReady() ? "follows" : "is waiting for a leader";
     }
 
-    private boolean isSo(String page) {
+    private boolean passesHealthCheck(String page) {
         if (!isAlive() || started().isPaused()) {
             return false;
         }
         try {
-            return ask("/health/" + page, ANSWER_MILLIS_MAX).getResponseCode() == HttpURLConnection.HTTP_OK;
+            return adminRequest("/health/" + page, ANSWER_MILLIS_MAX).getResponseCode() == HttpURLConnection.HTTP_OK;
         } catch (IOException notYetOrDead) {
             return false;
         }
@@ -203,7 +203,7 @@ public final class LocalNode {
 
     /** Returns the sum of all metric lines that start with the given prefix. */
     public double metric(String beginning) throws IOException {
-        try (var body = ask("/metrics", METRICS_MILLIS_MAX).getInputStream()) {
+        try (var body = adminRequest("/metrics", METRICS_MILLIS_MAX).getInputStream()) {
             return new String(body.readAllBytes(), UTF_8)
                     .lines()
                     .filter(line -> line.startsWith(beginning))
@@ -212,7 +212,7 @@ public final class LocalNode {
         }
     }
 
-    private HttpURLConnection ask(String path, int readMillisMax) throws IOException {
+    private HttpURLConnection adminRequest(String path, int readMillisMax) throws IOException {
         var url = URI.create("http://" + at(Port.ADMIN) + path).toURL();
         if (url.openConnection() instanceof HttpURLConnection connection) {
             connection.setConnectTimeout(ANSWER_MILLIS_MAX);
@@ -224,56 +224,56 @@ public final class LocalNode {
 
     /** Returns the host and port of one of the node's endpoints. */
     public String at(Port port) {
-        return host + ":" + (port.usual() + portOffset);
+        return host + ":" + (port.defaultNumber() + portOffset);
     }
 
     /** Returns the socket address of one of the node's endpoints. */
     public InetSocketAddress socketAddress(Port port) {
-        return new InetSocketAddress(host, port.usual() + portOffset);
+        return new InetSocketAddress(host, port.defaultNumber() + portOffset);
     }
 
     /**
      * Runs a CLI command on the node's instance directory and waits for it to exit. The command runs in the node's
      * network namespace, so a partition affects it too.
      */
-    public Outcome command(String... words) throws IOException, InterruptedException {
-        return commands.outcome(home, parts, List.of(words));
+    public NodeCommandResult command(String... words) throws IOException, InterruptedException {
+        return commands.execute(home, parts, List.of(words));
     }
 
     /** Returns the controls for the node's network. */
     public NodeNetwork network() {
-        return NodeParts.present(parts.network(), Need.NETWORK);
+        return NodeFaultLayers.present(parts.network(), FaultPrerequisite.NETWORK);
     }
 
     /** Returns the controls for the node's data disk. */
     public NodeDisk disk() {
-        return NodeParts.present(parts.disk(), Need.DISKS);
+        return NodeFaultLayers.present(parts.disk(), FaultPrerequisite.DISKS);
     }
 
     /** Returns the controls for the node's fsync calls. */
-    public NodeSync sync() {
-        return NodeParts.present(parts.sync(), Need.SYNC);
+    public FsyncFaultInjector sync() {
+        return NodeFaultLayers.present(parts.sync(), FaultPrerequisite.SYNC);
     }
 
     /** Returns the controls for the node's wall clock. */
     public NodeClock clock() {
-        return NodeParts.present(parts.clock(), Need.CLOCK);
+        return NodeFaultLayers.present(parts.clock(), FaultPrerequisite.CLOCK);
     }
 
     /**
      * Returns the last lines of the node's output, for diagnosing failures. The output includes the log, unless that is
      * written to stderr.
      */
-    public String lastWords() {
+    public String recentOutput() {
         var state = !isAlive() ? " (exited: " + exitCode() + ")" : started().isPaused() ? " (paused)" : " (running)";
-        var lines = said().lines().toList();
+        var lines = output().lines().toList();
         return lines.stream()
                 .skip(Math.max(0, lines.size() - LINES_TOLD))
                 .collect(Collectors.joining("\n", "--- " + label() + state + "\n", "\n"));
     }
 
     /** Returns the node's complete output, which includes the log unless that is written to stderr. */
-    public String said() {
+    public String output() {
         try {
             return Files.exists(out) ? Files.readString(out, UTF_8) : "";
         } catch (IOException e) {

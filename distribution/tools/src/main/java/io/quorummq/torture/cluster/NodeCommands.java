@@ -3,7 +3,7 @@ package io.quorummq.torture.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorummq.config.Home;
+import io.quorummq.config.InstanceDirectory;
 import io.quorummq.core.credential.Credential;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -41,8 +41,8 @@ final class NodeCommands implements AutoCloseable {
         command.add(launcherOfInstallation().toString());
         command.add("create");
         command.addAll(words);
-        var outcome = outcome(command);
-        if (!outcome.isDone()) {
+        var outcome = execute(command);
+        if (!outcome.isSuccess()) {
             throw new ClusterFailure("create: " + (outcome.err() + outcome.out()).strip());
         }
     }
@@ -52,36 +52,37 @@ final class NodeCommands implements AutoCloseable {
     }
 
     /** Starts a node that listens on the given host. */
-    NodeProcess run(Home home, String host, NodeParts parts, Redirect out) throws IOException {
+    NodeProcess run(InstanceDirectory home, String host, NodeFaultLayers parts, Redirect out) throws IOException {
         var command = new ArrayList<String>();
         command.add(home.launcher().toString());
         command.add("run");
         command.add("-Dquorummq.host=" + host);
         command.add("-Dquorummq.admin.host=" + host);
         settings.properties().forEach((name, value) -> command.add("-D" + name + "=" + value));
-        var builder = builder(parts.inside(command));
+        var builder = builder(parts.inNamespace(command));
         builder.environment().putAll(parts.environment());
         return started(builder.redirectOutput(out).redirectError(settings.isLogShown() ? Redirect.INHERIT : out));
     }
 
     /** Runs a CLI command on an instance directory and waits for it to exit. */
-    Outcome outcome(Home home, NodeParts parts, List<String> words) throws IOException, InterruptedException {
+    NodeCommandResult execute(InstanceDirectory home, NodeFaultLayers parts, List<String> words)
+            throws IOException, InterruptedException {
         var command = new ArrayList<String>();
         command.add(home.launcher().toString());
         command.addAll(words);
-        return outcome(parts.inside(command));
+        return execute(parts.inNamespace(command));
     }
 
-    private Outcome outcome(List<String> command) throws IOException, InterruptedException {
+    private NodeCommandResult execute(List<String> command) throws IOException, InterruptedException {
         var out = Files.createTempFile(settings.directory(), "command-", ".out");
         var err = Files.createTempFile(settings.directory(), "command-", ".err");
         try {
             var process = started(builder(command).redirectOutput(out.toFile()).redirectError(err.toFile()));
             try {
-                var exitCode = process.awaitEnd(COMMAND_MAX)
+                var exitCode = process.awaitExit(COMMAND_MAX)
                         .orElseThrow(() -> new ClusterFailure(
                                 String.join(" ", command) + " did not exit within " + COMMAND_MAX.toSeconds() + " s"));
-                return new Outcome(exitCode, Files.readString(out, UTF_8), Files.readString(err, UTF_8));
+                return new NodeCommandResult(exitCode, Files.readString(out, UTF_8), Files.readString(err, UTF_8));
             } finally {
                 process.kill();
             }

@@ -43,11 +43,11 @@ public final class NodeDisk implements AutoCloseable {
 
     /** Returns why this machine cannot provide such a disk, or empty if it can. */
     static Optional<String> missing() {
-        if (!Need.isRoot()) {
+        if (!FaultPrerequisite.isRoot()) {
             return Optional.of("mounting disks requires root");
         }
-        return Need.missingFile(Path.of("/dev/loop-control"))
-                .or(() -> Need.missingProgram(
+        return FaultPrerequisite.missingFile(Path.of("/dev/loop-control"))
+                .or(() -> FaultPrerequisite.missingProgram(
                         "mkfs.ext4", "mount", "umount", "findmnt", "fallocate", "cp", "rm", "perl"));
     }
 
@@ -55,11 +55,11 @@ public final class NodeDisk implements AutoCloseable {
      * Creates a disk image of the given size and mounts it over a data directory, moving the directory's contents onto
      * the disk.
      */
-    static NodeDisk over(Path data, Path image, int megabytes) throws IOException {
+    static NodeDisk mountOver(Path data, Path image, int megabytes) throws IOException {
         try (var file = new RandomAccessFile(image.toFile(), "rw")) {
             file.setLength((long) megabytes * MEGABYTE);
         }
-        Tool.run("mkfs.ext4", "-q", "-F", "-m", "0", image.toString());
+        SystemCommand.run("mkfs.ext4", "-q", "-F", "-m", "0", image.toString());
         var before = data.resolveSibling(data.getFileName() + ".before");
         Files.move(data, before);
         Files.createDirectory(data);
@@ -68,8 +68,8 @@ public final class NodeDisk implements AutoCloseable {
         try {
             Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwx------"));
             Files.delete(data.resolve("lost+found"));
-            Tool.run("cp", "-a", before + "/.", data.toString());
-            Tool.run("rm", "-r", before.toString());
+            SystemCommand.run("cp", "-a", before + "/.", data.toString());
+            SystemCommand.run("rm", "-r", before.toString());
         } catch (IOException e) {
             disk.close();
             throw e;
@@ -78,7 +78,7 @@ public final class NodeDisk implements AutoCloseable {
     }
 
     private void mount() throws IOException {
-        Tool.run("mount", "-o", "loop,errors=remount-ro", image.toString(), data.toString());
+        SystemCommand.run("mount", "-o", "loop,errors=remount-ro", image.toString(), data.toString());
     }
 
     /**
@@ -86,7 +86,7 @@ public final class NodeDisk implements AutoCloseable {
      * of the last block.
      */
     public void fill() throws IOException {
-        take(freeBytes() - LEFT_TO_WRITE);
+        allocate(freeBytes() - LEFT_TO_WRITE);
         for (int piece : new int[] {MEGABYTE, SECTOR}) {
             try (var filler = FileChannel.open(
                     filler(), StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.APPEND)) {
@@ -104,14 +104,14 @@ public final class NodeDisk implements AutoCloseable {
 
     /** Fills the disk until about the given number of bytes is free. */
     public void fillUntil(long freeBytes) throws IOException {
-        take(freeBytes() - freeBytes);
+        allocate(freeBytes() - freeBytes);
     }
 
     /** Allocates the given number of bytes without writing them. */
-    private void take(long bytes) throws IOException {
+    private void allocate(long bytes) throws IOException {
         if (bytes > 0) {
             var taken = Files.exists(filler()) ? Files.size(filler()) : 0;
-            Tool.run("fallocate", "--offset=" + taken, "--length=" + bytes, filler().toString());
+            SystemCommand.run("fallocate", "--offset=" + taken, "--length=" + bytes, filler().toString());
         }
     }
 
@@ -121,7 +121,7 @@ public final class NodeDisk implements AutoCloseable {
     }
 
     /** Frees the space that was used to fill the disk. */
-    public void makeRoom() throws IOException {
+    public void freeSpace() throws IOException {
         Files.deleteIfExists(filler());
     }
 
@@ -134,12 +134,12 @@ public final class NodeDisk implements AutoCloseable {
      * kill the process and restore the disk with {@link #remount}.
      */
     public void powerCut() throws IOException {
-        Tool.run("perl", "-e", CUT_POWER, data.toString());
+        SystemCommand.run("perl", "-e", CUT_POWER, data.toString());
     }
 
     /** Simulates a disk failure, so that every write fails until {@link #remount} is called. */
     public void fail() throws IOException {
-        var device = Path.of(Tool.run("findmnt", "-n", "-o", "SOURCE", data.toString()));
+        var device = Path.of(SystemCommand.run("findmnt", "-n", "-o", "SOURCE", data.toString()));
         Files.writeString(Path.of("/sys/fs/ext4/" + device.getFileName() + "/trigger_fs_error"), "as a test wants it");
     }
 
@@ -153,7 +153,7 @@ public final class NodeDisk implements AutoCloseable {
     private void unmount() throws IOException, InterruptedException {
         for (int tries = 1; ; tries++) {
             try {
-                Tool.run("umount", data.toString());
+                SystemCommand.run("umount", data.toString());
                 return;
             } catch (IOException busy) {
                 if (tries == BUSY_TRIES_MAX) {
@@ -167,6 +167,6 @@ public final class NodeDisk implements AutoCloseable {
     /** Unmounts the disk permanently. If files are still open on it, that happens as soon as they are closed. */
     @Override
     public void close() throws IOException {
-        Tool.run("umount", "--lazy", data.toString());
+        SystemCommand.run("umount", "--lazy", data.toString());
     }
 }

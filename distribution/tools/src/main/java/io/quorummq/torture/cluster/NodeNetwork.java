@@ -31,17 +31,18 @@ public final class NodeNetwork {
     }
 
     static Optional<String> missing() {
-        if (!Need.isRoot()) {
+        if (!FaultPrerequisite.isRoot()) {
             return Optional.of("network namespaces require root");
         }
-        return Need.missingProgram("ip", "iptables", "nsenter", "unshare").or(NodeNetwork::missingInKernel);
+        return FaultPrerequisite.missingProgram("ip", "iptables", "nsenter", "unshare")
+                .or(NodeNetwork::missingInKernel);
     }
 
     private static Optional<String> missingInKernel() {
-        return Tool.succeeds(
+        return SystemCommand.succeeds(
                         "unshare",
                         "--net",
-                        Tool.find("iptables").orElseThrow().toString(),
+                        SystemCommand.find("iptables").orElseThrow().toString(),
                         "-t",
                         LOSSES,
                         "-A",
@@ -59,7 +60,7 @@ public final class NodeNetwork {
     }
 
     /** Drops all packets between this node and the other nodes, in both directions. */
-    public void cutOff() throws IOException {
+    public void isolateFromPeers() throws IOException {
         dropIncoming();
         dropOutgoing();
     }
@@ -79,20 +80,20 @@ public final class NodeNetwork {
     }
 
     /** Drops all packets between this node and the given one. Both can still communicate with the third node. */
-    public void cutOffFrom(LocalNode other) throws IOException {
+    public void isolateFrom(LocalNode other) throws IOException {
         var there = other.network().address;
         cut("-A", "INPUT", "-s", there, "-j", "DROP");
         cut("-A", "OUTPUT", "-d", there, "-j", "DROP");
     }
 
     /** Silently drops all packets to and from this node, including those of clients. */
-    public void fallSilent() throws IOException {
+    public void dropAllTraffic() throws IOException {
         cut("-A", "INPUT", "-i", LocalNetwork.INTERFACE, "-j", "DROP");
         cut("-A", "OUTPUT", "-o", LocalNetwork.INTERFACE, "-j", "DROP");
     }
 
     /** Silently drops all packets between this node and the client that connects from the given port. */
-    public void loseClient(int port) throws IOException {
+    public void dropClientTraffic(int port) throws IOException {
         cut("-A", "INPUT", "-p", "tcp", "--sport", Integer.toString(port), "-j", "DROP");
         cut("-A", "OUTPUT", "-p", "tcp", "--dport", Integer.toString(port), "-j", "DROP");
     }
@@ -134,11 +135,11 @@ public final class NodeNetwork {
     }
 
     private void iptables(String table, String... words) throws IOException {
-        var command = new ArrayList<>(inside());
-        command.add(Tool.find("iptables").orElseThrow().toString());
+        var command = new ArrayList<>(commandPrefix());
+        command.add(SystemCommand.find("iptables").orElseThrow().toString());
         command.addAll(List.of("-w", "-t", table));
         command.addAll(List.of(words));
-        Tool.run(command);
+        SystemCommand.run(command);
     }
 
     String address() {
@@ -150,7 +151,7 @@ public final class NodeNetwork {
      * so the process keeps its ID. Unlike {@code ip netns exec}, it does not copy the mounts, which would keep another
      * node's disk mounted.
      */
-    List<String> inside() {
-        return List.of(Tool.find("nsenter").orElseThrow().toString(), "--net=/run/netns/" + namespace);
+    List<String> commandPrefix() {
+        return List.of(SystemCommand.find("nsenter").orElseThrow().toString(), "--net=/run/netns/" + namespace);
     }
 }

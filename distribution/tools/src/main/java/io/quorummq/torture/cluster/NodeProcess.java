@@ -41,7 +41,7 @@ public final class NodeProcess {
     }
 
     private void signal(String name) throws IOException {
-        Tool.run("sh", "-c", "kill -" + name + " " + pid());
+        SystemCommand.run("sh", "-c", "kill -" + name + " " + pid());
     }
 
     boolean isPaused() {
@@ -51,7 +51,7 @@ public final class NodeProcess {
     /**
      * Waits for the process to exit and returns its exit code, or empty if it is still running after the given time.
      */
-    public OptionalInt awaitEnd(Duration max) throws InterruptedException {
+    public OptionalInt awaitExit(Duration max) throws InterruptedException {
         process.waitFor(max.toMillis(), TimeUnit.MILLISECONDS);
         return exitCode();
     }

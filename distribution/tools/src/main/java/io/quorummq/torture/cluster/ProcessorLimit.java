@@ -26,14 +26,16 @@ final class ProcessorLimit implements AutoCloseable {
     }
 
     static Optional<String> missing() {
-        return own().filter(group -> Files.isWritable(group.resolve(MEMBERS))).isPresent()
+        return currentGroup()
+                        .filter(group -> Files.isWritable(group.resolve(MEMBERS)))
+                        .isPresent()
                 ? Optional.empty()
                 : Optional.of("cannot create a control group with a CPU limit");
     }
 
     /** Limits the given processes, and any that they start later, to the given number of CPUs. */
     static ProcessorLimit of(double processors, List<Long> processes) throws IOException {
-        var before = own().orElseThrow(() -> new IOException("no CPU control group is available"));
+        var before = currentGroup().orElseThrow(() -> new IOException("no CPU control group is available"));
         var limited = Files.createTempDirectory(before, "quorummq-torture-");
         var limit = new ProcessorLimit(before, limited);
         try {
@@ -56,7 +58,7 @@ final class ProcessorLimit implements AutoCloseable {
     }
 
     /** Returns this process's control group (cgroup v1 or v2), if CPU limits can be set on its children. */
-    private static Optional<Path> own() {
+    private static Optional<Path> currentGroup() {
         try {
             for (var line : Files.readAllLines(Path.of("/proc/self/cgroup"), UTF_8)) {
                 var parts = line.split(":", 3);

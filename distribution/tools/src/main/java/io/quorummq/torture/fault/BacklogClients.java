@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.fault;
 
-import io.quorummq.core.thread.DaemonThreads;
+import io.quorummq.core.thread.DaemonThreadFactory;
 import jakarta.jms.Connection;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class BacklogClients implements AutoCloseable {
     private static final Duration CLOSE_MAX = Duration.ofSeconds(30);
 
-    private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("torture-backlog"));
+    private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreadFactory("torture-backlog"));
     private final CountDownLatch closed = new CountDownLatch(1);
     private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.fault;
 
-import io.quorummq.process.Progress;
+import io.quorummq.process.ProgressReporter;
 import io.quorummq.torture.cluster.LocalNode;
 import java.time.Duration;
 import java.util.Comparator;
@@ -16,7 +16,7 @@ import java.util.function.ToLongFunction;
  * @param verb describes the counted messages in progress lines, such as "sent"
  * @param count returns the number of completed messages of a queue
  */
-record BacklogPhase(Ground ground, List<BacklogQueue> queues, String verb, ToLongFunction<BacklogQueue> count) {
+record BacklogPhase(FaultContext ground, List<BacklogQueue> queues, String verb, ToLongFunction<BacklogQueue> count) {
     private static final Duration STALL_MAX = Duration.ofMinutes(3);
     private static final Duration PROGRESS_PERIOD = Duration.ofSeconds(15);
     private static final Duration POLL = Duration.ofMillis(100);
@@ -27,9 +27,9 @@ record BacklogPhase(Ground ground, List<BacklogQueue> queues, String verb, ToLon
      * @param start starts the clients on the given leader
      * @param check polled while the clients work; the phase does not end before it holds
      */
-    void run(BiConsumer<BacklogClients, LocalNode> start, Waits.Condition check) throws Exception {
+    void run(BiConsumer<BacklogClients, LocalNode> start, FaultWaits.Condition check) throws Exception {
         var begun = System.nanoTime();
-        var progress = Progress.every(PROGRESS_PERIOD, this::state, ground::note);
+        var progress = ProgressReporter.every(PROGRESS_PERIOD, this::state, ground::note);
         try (progress) {
             LeaderClients.run(ground, (leader, isAfterFailover) -> {
                 if (isAfterFailover) {
@@ -45,7 +45,7 @@ record BacklogPhase(Ground ground, List<BacklogQueue> queues, String verb, ToLon
                 .formatted(state(), Duration.ofNanos(System.nanoTime() - begun).toSeconds()));
     }
 
-    private void awaitDone(BacklogClients clients, Waits.Condition check) throws Exception {
+    private void awaitDone(BacklogClients clients, FaultWaits.Condition check) throws Exception {
         var last = -1L;
         var lastProgress = System.nanoTime();
         while (true) {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.fault;
 
-import io.quorummq.torture.cluster.Need;
+import io.quorummq.torture.cluster.FaultPrerequisite;
 import java.util.Set;
 
 /** A failure that is injected into a cluster under load and that the cluster must tolerate. */
@@ -10,16 +10,16 @@ public interface Fault {
     String name();
 
     /** Returns a one-line description of the fault. */
-    String about();
+    String description();
 
     /** Returns the capabilities that the fault requires of the machine. */
-    Set<Need> needs();
+    Set<FaultPrerequisite> prerequisites();
 
     /**
      * Returns whether the fault can be combined with any other, because it takes no node down and checks nothing that
      * another fault could prevent.
      */
-    default boolean strikesBesideOthers() {
+    default boolean isCombinable() {
         return false;
     }
 
@@ -27,5 +27,5 @@ public interface Fault {
      * Injects the fault, waits, repairs it, and returns once the cluster is healthy again. If this method throws, the
      * run ends, so the fault may be left unrepaired.
      */
-    void strike(Ground ground) throws Exception;
+    void inject(FaultContext ground) throws Exception;
 }

@@ -21,7 +21,7 @@ final class LeaderClients {
      * Runs the clients. Fails if an attempt throws a {@link FaultFailure}, or any other exception that is not explained
      * by a leader change.
      */
-    static void run(Ground ground, Attempt attempt) throws Exception {
+    static void run(FaultContext ground, Attempt attempt) throws Exception {
         for (var failovers = 0; ; failovers++) {
             var leader = ground.cluster().awaitLeader(LEADER_MAX);
             var term = term(leader);
@@ -39,8 +39,8 @@ final class LeaderClients {
         }
     }
 
-    private static boolean hasEnded(Ground ground, long term) throws Exception {
-        return Waits.holdsWithin(ground, ELECTION_MAX, () -> {
+    private static boolean hasEnded(FaultContext ground, long term) throws Exception {
+        return FaultWaits.holdsWithin(ground, ELECTION_MAX, () -> {
             ground.cluster().requireAlive();
             return term(ground.cluster().awaitLeader(LEADER_MAX)) != term;
         });

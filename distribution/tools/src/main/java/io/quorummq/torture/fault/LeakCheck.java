@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.time.Duration;
 
 /** Checks that a limit stops a leak while other clients are served, and that the broker releases what was leaked. */
-record LeakCheck(Ground ground) {
+record LeakCheck(FaultContext ground) {
     /** Caches may stay filled, above all the newest segments of the Raft log. */
     private static final long HEAP_SLACK_BYTES = 96L << 20;
 
@@ -15,7 +15,7 @@ record LeakCheck(Ground ground) {
     /** Allows for the few resources that the regular load opens and closes in the meantime. */
     private static final int USED_SLACK = 20;
 
-    void run(Leak leak) throws Exception {
+    void run(ResourceLeak leak) throws Exception {
         run(leak, () -> {});
     }
 
@@ -24,8 +24,8 @@ record LeakCheck(Ground ground) {
      *
      * @param cleanUp deletes the resources that outlive the client's connections
      */
-    void run(Leak leak, CleanUp cleanUp) throws Exception {
-        ground.broken();
+    void run(ResourceLeak leak, CleanUp cleanUp) throws Exception {
+        ground.markDisruption();
         LeaderClients.run(ground, (leader, isAfterFailover) -> {
             if (isAfterFailover) {
                 cleanUp.run();
@@ -48,12 +48,12 @@ record LeakCheck(Ground ground) {
                 requireService();
             }
             cleanUp.run();
-            Waits.until(
+            FaultWaits.until(
                     ground,
                     RELEASE_MAX,
                     "the " + leak.what() + " still count against " + leak.brokerLimit(),
                     () -> used(leader, leak) <= usedBefore + USED_SLACK);
-            Waits.until(
+            FaultWaits.until(
                     ground,
                     RELEASE_MAX,
                     "the heap used by the " + leak.what() + " has not been released",
@@ -61,17 +61,17 @@ record LeakCheck(Ground ground) {
         });
     }
 
-    private static long used(LocalNode leader, Leak leak) throws IOException {
+    private static long used(LocalNode leader, ResourceLeak leak) throws IOException {
         return (long) leader.metric("quorummq_limit_used{limit=\"" + leak.brokerLimit() + "\"");
     }
 
     /** Fails unless every protocol has a send acknowledged from now on. */
     void requireService() throws InterruptedException {
-        ground.broken();
+        ground.markDisruption();
         ground.awaitService();
     }
 
-    /** See {@link #run(Leak, CleanUp)}. */
+    /** See {@link #run(ResourceLeak, CleanUp)}. */
     interface CleanUp {
         void run() throws Exception;
     }

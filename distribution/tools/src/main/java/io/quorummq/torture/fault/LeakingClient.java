@@ -9,20 +9,20 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * Performs a {@link Leak} alternately over core and AMQP connections, and holds the acquired resources until it is
+ * Performs a {@link ResourceLeak} alternately over core and AMQP connections, and holds the acquired resources until it is
  * closed.
  */
 final class LeakingClient implements AutoCloseable {
     private static final Duration LEAK_MAX = Duration.ofMinutes(10);
 
     private final HeldConnections connections;
-    private final Leak leak;
+    private final ResourceLeak leak;
     private final Set<JmsProtocol> rejected = EnumSet.noneOf(JmsProtocol.class);
-    private final NamedLimits limits = new NamedLimits();
+    private final ReportedLimits limits = new ReportedLimits();
     private final long deadline = System.nanoTime() + LEAK_MAX.toNanos();
     private long acquired;
 
-    LeakingClient(LocalCluster cluster, LocalNode leader, Leak leak) {
+    LeakingClient(LocalCluster cluster, LocalNode leader, ResourceLeak leak) {
         this.connections = new HeldConnections(cluster, leader);
         this.leak = leak;
     }
@@ -71,7 +71,7 @@ final class LeakingClient implements AutoCloseable {
         return acquired;
     }
 
-    NamedLimits limits() {
+    ReportedLimits limits() {
         return limits;
     }
 

@@ -20,7 +20,7 @@ final class OpenTransactions implements AutoCloseable {
     private final HeldConnections connections;
     private final String queue;
     private final List<Transaction> open = new ArrayList<>();
-    private final NamedLimits limits = new NamedLimits();
+    private final ReportedLimits limits = new ReportedLimits();
     private int rejected;
 
     OpenTransactions(LocalCluster cluster, LocalNode leader, String queue) {
@@ -74,7 +74,7 @@ final class OpenTransactions implements AutoCloseable {
         return rejected;
     }
 
-    NamedLimits limits() {
+    ReportedLimits limits() {
         return limits;
     }
 

@@ -2,7 +2,7 @@
 package io.quorummq.torture.fault;
 
 import io.quorummq.cmqclient.CmqClient;
-import io.quorummq.cmqclient.CmqRefusal;
+import io.quorummq.cmqclient.CmqErrorResponseException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,12 +34,12 @@ final class QueueAdmin implements AutoCloseable {
 
     private static final int PARALLEL_CALLS = 8;
 
-    private final Ground ground;
+    private final FaultContext ground;
     private final CmqClient cmq;
 
-    QueueAdmin(Ground ground) throws InterruptedException {
+    QueueAdmin(FaultContext ground) throws InterruptedException {
         this.ground = ground;
-        this.cmq = ground.cluster().cmq(ground.cluster().awaitLeader(Waits.WHOLE_MAX));
+        this.cmq = ground.cluster().cmq(ground.cluster().awaitLeader(FaultWaits.WHOLE_MAX));
     }
 
     CmqClient cmq() {
@@ -50,12 +50,13 @@ final class QueueAdmin implements AutoCloseable {
      * Retries an action until it has taken effect, possibly through a call whose response was lost. Fails on timeout.
      */
     void perform(String what, Function<CmqClient, CompletableFuture<?>> action) throws Exception {
-        Waits.until(ground, DONE_MAX, "'" + what + "' has not completed", () -> {
+        FaultWaits.until(ground, DONE_MAX, "'" + what + "' has not completed", () -> {
             try {
                 action.apply(cmq).get();
                 return true;
             } catch (ExecutionException e) {
-                return e.getCause() instanceof CmqRefusal refusal && DONE_ALREADY.contains(refusal.code());
+                return e.getCause() instanceof CmqErrorResponseException refusal
+                        && DONE_ALREADY.contains(refusal.code());
             }
         });
     }
@@ -70,8 +71,8 @@ final class QueueAdmin implements AutoCloseable {
         var command = Stream.concat(Stream.of("queue"), Stream.of(words)).toArray(String[]::new);
         await("'" + what + "' has not completed", unused -> {
             var cluster = ground.cluster();
-            var outcome = cluster.command(cluster.awaitLeader(Waits.WHOLE_MAX), command);
-            return outcome.isDone()
+            var outcome = cluster.command(cluster.awaitLeader(FaultWaits.WHOLE_MAX), command);
+            return outcome.isSuccess()
                     || DONE_ALREADY.stream().anyMatch(code -> outcome.err().contains("code " + code));
         });
     }
@@ -97,13 +98,14 @@ final class QueueAdmin implements AutoCloseable {
                 var answer = action.apply(cmq).get();
                 throw new FaultFailure("'" + what + "' succeeded although the queue was deleted: " + answer);
             } catch (ExecutionException e) {
-                return e.getCause() instanceof CmqRefusal refusal && DONE_ALREADY.contains(refusal.code());
+                return e.getCause() instanceof CmqErrorResponseException refusal
+                        && DONE_ALREADY.contains(refusal.code());
             }
         });
     }
 
     /** Retries a call until it succeeds, and returns its response. Fails on timeout. */
-    <T> T answer(String what, Function<CmqClient, CompletableFuture<T>> call) throws Exception {
+    <T> T callWithRetry(String what, Function<CmqClient, CompletableFuture<T>> call) throws Exception {
         var answers = new ArrayList<T>();
         await("'" + what + "' has not received a response", unused -> {
             answers.add(call.apply(cmq).get());
@@ -120,15 +122,15 @@ final class QueueAdmin implements AutoCloseable {
 
     /** Returns the configured attributes of a queue, without counts and timestamps. */
     Map<String, Object> settings(String queue) throws Exception {
-        var settings = new TreeMap<>(
-                answer("show " + queue, client -> client.queueAttributes(queue)).members());
+        var settings = new TreeMap<>(callWithRetry("show " + queue, client -> client.queueAttributes(queue))
+                .members());
         settings.keySet().removeIf(name -> name.toLowerCase(Locale.ROOT).endsWith("msgnum") || name.endsWith("Time"));
         return settings;
     }
 
     /** Polls until the condition holds. A failed call counts as the condition not holding yet. */
-    void await(String otherwise, Question question) throws Exception {
-        Waits.until(ground, HOLDS_MAX, otherwise, () -> {
+    void await(String otherwise, CmqCondition question) throws Exception {
+        FaultWaits.until(ground, HOLDS_MAX, otherwise, () -> {
             try {
                 return question.holds(cmq);
             } catch (ExecutionException e) {
@@ -138,7 +140,7 @@ final class QueueAdmin implements AutoCloseable {
     }
 
     /** A condition that is evaluated with CMQ calls. */
-    interface Question {
+    interface CmqCondition {
         boolean holds(CmqClient cmq) throws Exception;
     }
 

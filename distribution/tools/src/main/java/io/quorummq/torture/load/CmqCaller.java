@@ -2,7 +2,7 @@
 package io.quorummq.torture.load;
 
 import io.quorummq.cmqclient.CmqClient;
-import io.quorummq.cmqclient.CmqRefusal;
+import io.quorummq.cmqclient.CmqErrorResponseException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -34,28 +34,28 @@ final class CmqCaller {
         this.current = first % nodes.size();
     }
 
-    /** Makes a call and returns its response. Throws {@link CmqRefusal}, or the exception that prevented a response. */
+    /** Makes a call and returns its response. Throws {@link CmqErrorResponseException}, or the exception that prevented a response. */
     <T> T call(Function<CmqClient, CompletableFuture<T>> action) throws Exception {
         try {
             return action.apply(nodes.get(current)).get(CALL_SECONDS_MAX, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
-            if (!(e.getCause() instanceof CmqRefusal refusal) || refusal.code() == FAILED_IN_THE_NODE) {
-                turn();
+            if (!(e.getCause() instanceof CmqErrorResponseException refusal) || refusal.code() == FAILED_IN_THE_NODE) {
+                switchNode();
             }
             throw e.getCause() instanceof Exception cause ? cause : e;
         } catch (TimeoutException e) {
-            turn();
+            switchNode();
             throw e;
         }
     }
 
     /** Creates a resource that may already exist, and retries while no leader responds. */
-    <T> void make(Function<CmqClient, CompletableFuture<T>> action) throws Exception {
+    <T> void callIdempotent(Function<CmqClient, CompletableFuture<T>> action) throws Exception {
         for (var calls = 1; ; calls++) {
             try {
                 call(action);
                 return;
-            } catch (CmqRefusal refusal) {
+            } catch (CmqErrorResponseException refusal) {
                 if (EXISTS.contains(refusal.code())) {
                     return;
                 }
@@ -66,7 +66,7 @@ final class CmqCaller {
         }
     }
 
-    private void turn() {
+    private void switchNode() {
         current = (current + 1) % nodes.size();
     }
 }

@@ -22,7 +22,7 @@ final class CoreSendingClient implements SendingClient {
     private final String queue;
     private final InstantSource clock;
     private @Nullable ClientSessionFactory connection;
-    private @Nullable Producing single;
+    private @Nullable CoreProducerSession single;
 
     CoreSendingClient(ServerLocator locator, Credential credential, String queue, InstantSource clock) {
         this.locator = locator;
@@ -42,10 +42,10 @@ final class CoreSendingClient implements SendingClient {
     }
 
     @Override
-    public void sendTogether(List<String> bodies, Duration delay, Runnable beforeCommit) throws Exception {
+    public void sendAtomically(List<String> bodies, Duration delay, Runnable beforeCommit) throws Exception {
         try (var session = session(false);
                 var producer = session.createProducer(queue)) {
-            var together = new Producing(session, producer, clock);
+            var together = new CoreProducerSession(session, producer, clock);
             for (var body : bodies) {
                 together.send(body, delay, null);
             }
@@ -54,11 +54,11 @@ final class CoreSendingClient implements SendingClient {
         }
     }
 
-    private Producing single() throws Exception {
+    private CoreProducerSession single() throws Exception {
         var made = single;
         if (made == null) {
             var session = session(true);
-            made = new Producing(session, session.createProducer(queue), clock);
+            made = new CoreProducerSession(session, session.createProducer(queue), clock);
             single = made;
         }
         return made;
@@ -94,7 +94,7 @@ final class CoreSendingClient implements SendingClient {
     }
 
     /** A session and its producer. */
-    private record Producing(ClientSession session, ClientProducer producer, InstantSource clock) {
+    private record CoreProducerSession(ClientSession session, ClientProducer producer, InstantSource clock) {
         void send(String body, Duration delay, @Nullable String id) throws ActiveMQException {
             var message = session.createMessage(Message.TEXT_TYPE, true);
             message.setRoutingType(RoutingType.ANYCAST);

@@ -9,9 +9,9 @@ import java.util.Map;
 /** Publishes to a topic through the CMQ HTTP API. */
 final class HttpPublishingClient implements SendingClient {
     private final CmqCaller caller;
-    private final Outlet topic;
+    private final LoadDestination topic;
 
-    HttpPublishingClient(CmqCaller caller, Outlet topic) {
+    HttpPublishingClient(CmqCaller caller, LoadDestination topic) {
         this.caller = caller;
         this.topic = topic;
     }
@@ -27,7 +27,7 @@ final class HttpPublishingClient implements SendingClient {
     }
 
     @Override
-    public void sendTogether(List<String> bodies, Duration delay, Runnable beforeCommit) throws Exception {
+    public void sendAtomically(List<String> bodies, Duration delay, Runnable beforeCommit) throws Exception {
         beforeCommit.run();
         publish("BatchPublishMessage", numbered("msgBody.", bodies));
     }

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.load;
 
-import io.quorummq.cmqclient.CmqRefusal;
+import io.quorummq.cmqclient.CmqErrorResponseException;
 import io.quorummq.cmqclient.DeleteFailure;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 
 /** Receives leased messages through the CMQ HTTP API. */
-final class HttpReceivingClient implements ReceivingClient, LetsLeasesEnd.Deleting {
+final class HttpReceivingClient implements ReceivingClient, LeaseExpiryBehavior.HandleDeleter {
     private static final int OUTDATED_HANDLE = 4430;
     private static final int BATCH = 16;
     private static final Duration WAIT = Duration.ofSeconds(2);
@@ -22,15 +22,15 @@ final class HttpReceivingClient implements ReceivingClient, LetsLeasesEnd.Deleti
     }
 
     @Override
-    public List<Received> receive() throws Exception {
+    public List<ReceivedLoadMessage> receive() throws Exception {
         return caller.call(cmq -> cmq.batchReceiveMessage(queue, BATCH, WAIT)).stream()
-                .map(Received::of)
+                .map(ReceivedLoadMessage::of)
                 .toList();
     }
 
     @Override
-    public List<Received> delete(List<Received> received) throws Exception {
-        var handles = received.stream().map(Received::handle).toList();
+    public List<ReceivedLoadMessage> delete(List<ReceivedLoadMessage> received) throws Exception {
+        var handles = received.stream().map(ReceivedLoadMessage::handle).toList();
         var refused = caller.call(cmq -> cmq.batchDeleteMessage(queue, handles)).stream()
                 .map(DeleteFailure::receiptHandle)
                 .collect(Collectors.toSet());
@@ -42,7 +42,7 @@ final class HttpReceivingClient implements ReceivingClient, LetsLeasesEnd.Deleti
         try {
             caller.call(cmq -> cmq.deleteMessage(queue, handle));
             return true;
-        } catch (CmqRefusal refusal) {
+        } catch (CmqErrorResponseException refusal) {
             if (refusal.code() != OUTDATED_HANDLE) {
                 throw refusal;
             }

@@ -27,7 +27,7 @@ final class HttpSendingClient implements SendingClient {
     }
 
     @Override
-    public void sendTogether(List<String> bodies, Duration delay, Runnable beforeCommit) throws Exception {
+    public void sendAtomically(List<String> bodies, Duration delay, Runnable beforeCommit) throws Exception {
         beforeCommit.run();
         caller.call(cmq -> cmq.batchSendMessage(queue, bodies, delay));
     }

@@ -18,8 +18,8 @@ final class JmsReceivingClient implements ReceivingClient {
     private static final long WAIT_MILLIS = 1000;
     private static final long NEXT_WAIT_MILLIS = 20;
 
-    private final JmsLink link;
-    private final Source source;
+    private final LoadJmsConnection link;
+    private final ConsumerSource source;
     private final int batch;
     private @Nullable Session session;
     private @Nullable MessageConsumer consumer;
@@ -29,20 +29,20 @@ final class JmsReceivingClient implements ReceivingClient {
      *
      * @param batch the maximum number of messages per transaction
      */
-    JmsReceivingClient(JmsLink link, Source source, int batch) {
+    JmsReceivingClient(LoadJmsConnection link, ConsumerSource source, int batch) {
         this.link = link;
         this.source = source;
         this.batch = batch;
     }
 
     @Override
-    public List<Received> receive() throws JMSException {
-        var received = new ArrayList<Received>();
+    public List<ReceivedLoadMessage> receive() throws JMSException {
+        var received = new ArrayList<ReceivedLoadMessage>();
         try {
             var consuming = consumer();
             var message = consuming.receive(WAIT_MILLIS);
             while (message != null) {
-                received.add(Received.of(message.getBody(String.class)));
+                received.add(ReceivedLoadMessage.of(message.getBody(String.class)));
                 message = received.size() < batch ? consuming.receive(NEXT_WAIT_MILLIS) : null;
             }
             return received;
@@ -50,7 +50,7 @@ final class JmsReceivingClient implements ReceivingClient {
             if (!received.isEmpty() && session != null) {
                 link.rollBackAfter(e, session); // The messages received before the failure are not processed.
             }
-            throw link.noted(e);
+            throw link.recordFailure(e);
         }
     }
 
@@ -75,7 +75,7 @@ final class JmsReceivingClient implements ReceivingClient {
      * discarded, because Qpid JMS has released its prefetched messages but would still deliver them.
      */
     @Override
-    public List<Received> delete(List<Received> received) throws JMSException {
+    public List<ReceivedLoadMessage> delete(List<ReceivedLoadMessage> received) throws JMSException {
         var committing = connected();
         try {
             link.commit(committing);
@@ -83,7 +83,7 @@ final class JmsReceivingClient implements ReceivingClient {
         } catch (JMSException | RuntimeException e) {
             forgetSession();
             closeAfter(e, committing);
-            throw link.noted(e);
+            throw link.recordFailure(e);
         }
     }
 
@@ -100,8 +100,8 @@ final class JmsReceivingClient implements ReceivingClient {
      * the connection was lost during the transaction, Qpid JMS has lost track of its prefetched messages and holds them
      * until the session is closed.
      */
-    void giveBack() throws JMSException {
-        link.noting(() -> link.rollBack(connected()));
+    void rollBackReceived() throws JMSException {
+        link.callRecordingFailure(() -> link.rollBack(connected()));
         var undone = connected();
         forgetSession();
         try {
@@ -120,7 +120,7 @@ final class JmsReceivingClient implements ReceivingClient {
 
     @Override
     public void recover() {
-        if (link.endIfUseless()) {
+        if (link.closeIfUnusable()) {
             forgetSession();
         }
     }
@@ -137,19 +137,19 @@ final class JmsReceivingClient implements ReceivingClient {
     }
 
     /** Creates the consumer for the queue or subscription to receive from. */
-    interface Source {
+    interface ConsumerSource {
         MessageConsumer consumer(Session session) throws JMSException;
 
-        static Source queue(String name) {
+        static ConsumerSource queue(String name) {
             return session -> session.createConsumer(session.createQueue(name));
         }
 
         /** Returns a source for a shared durable subscription, which is not tied to a connection. */
-        static Source subscription(Subscription subscription) {
+        static ConsumerSource subscription(LoadSubscription subscription) {
             var tag = subscription.tag();
             var selector = tag.isEmpty() ? null : CmqTags.selector(tag);
             return session -> session.createSharedDurableConsumer(
-                    session.createTopic(Topic.NAME), subscription.place(), selector);
+                    session.createTopic(LoadTopic.NAME), subscription.targetName(), selector);
         }
     }
 }

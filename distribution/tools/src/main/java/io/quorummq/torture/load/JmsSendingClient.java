@@ -20,16 +20,19 @@ import org.jspecify.annotations.Nullable;
  * transaction.
  */
 final class JmsSendingClient
-        implements SendingClient, SendingClient.SideBySide, SendingClient.Streaming, SendingClient.Withdrawing {
+        implements SendingClient,
+                SendingClient.PipeliningClient,
+                SendingClient.StreamingClient,
+                SendingClient.RollbackClient {
     private static final String DUPLICATE_ID = "_AMQ_DUPL_ID";
     private static final int ACKNOWLEDGEMENT_SECONDS_MAX = 60;
 
-    private final JmsLink link;
-    private final Outlet outlet;
-    private @Nullable Producing single;
-    private @Nullable Producing together;
+    private final LoadJmsConnection link;
+    private final LoadDestination outlet;
+    private @Nullable JmsProducerSession single;
+    private @Nullable JmsProducerSession together;
 
-    JmsSendingClient(JmsLink link, Outlet outlet) {
+    JmsSendingClient(LoadJmsConnection link, LoadDestination outlet) {
         this.link = link;
         this.outlet = outlet;
     }
@@ -41,17 +44,17 @@ final class JmsSendingClient
 
     @Override
     public void send(String body, Duration delay) throws JMSException {
-        link.noting(() -> single().send(body, delay));
+        link.callRecordingFailure(() -> single().send(body, delay));
     }
 
     @Override
-    public void sendSideBySide(List<String> bodies, Duration delay) throws Exception {
+    public void sendPipelined(List<String> bodies, Duration delay) throws Exception {
         try {
             var sending = single();
             sending.producer().setDeliveryDelay(delay.toMillis());
-            var answers = new ArrayList<Answer>();
+            var answers = new ArrayList<PendingSendResult>();
             for (var body : bodies) {
-                var answer = new Answer(new CompletableFuture<>());
+                var answer = new PendingSendResult(new CompletableFuture<>());
                 sending.producer().send(outlet.message(sending.session(), body), answer);
                 answers.add(answer);
             }
@@ -59,9 +62,9 @@ final class JmsSendingClient
                 var unused = answer.message().get(ACKNOWLEDGEMENT_SECONDS_MAX, TimeUnit.SECONDS);
             }
         } catch (JMSException | RuntimeException e) {
-            throw link.noted(e);
+            throw link.recordFailure(e);
         } catch (ExecutionException e) {
-            throw e.getCause() instanceof JMSException refused ? link.noted(refused) : e;
+            throw e.getCause() instanceof JMSException refused ? link.recordFailure(refused) : e;
         }
     }
 
@@ -71,7 +74,7 @@ final class JmsSendingClient
      */
     @Override
     public void stream(List<String> bodies) throws JMSException {
-        link.noting(() -> {
+        link.callRecordingFailure(() -> {
             var sending = single();
             var producer = sending.producer();
             producer.setDeliveryDelay(0);
@@ -85,7 +88,7 @@ final class JmsSendingClient
 
     @Override
     public void sendOnce(String body, String id) throws JMSException {
-        link.noting(() -> {
+        link.callRecordingFailure(() -> {
             var sending = single();
             var message = outlet.message(sending.session(), body);
             message.setStringProperty(DUPLICATE_ID, id);
@@ -95,8 +98,8 @@ final class JmsSendingClient
     }
 
     @Override
-    public void sendTogether(List<String> bodies, Duration delay, Runnable beforeCommit) throws JMSException {
-        link.noting(() -> {
+    public void sendAtomically(List<String> bodies, Duration delay, Runnable beforeCommit) throws JMSException {
+        link.callRecordingFailure(() -> {
             var session = sendUncommitted(bodies, delay);
             beforeCommit.run();
             session.commit();
@@ -105,7 +108,7 @@ final class JmsSendingClient
 
     @Override
     public void sendAndRollBack(List<String> bodies) throws JMSException {
-        link.noting(() -> link.rollBack(sendUncommitted(bodies, Duration.ZERO)));
+        link.callRecordingFailure(() -> link.rollBack(sendUncommitted(bodies, Duration.ZERO)));
     }
 
     private Session sendUncommitted(List<String> bodies, Duration delay) throws JMSException {
@@ -121,7 +124,7 @@ final class JmsSendingClient
         return sending.session();
     }
 
-    private Producing single() throws JMSException {
+    private JmsProducerSession single() throws JMSException {
         var made = single;
         if (made == null) {
             made = producing(Session.AUTO_ACKNOWLEDGE);
@@ -130,7 +133,7 @@ final class JmsSendingClient
         return made;
     }
 
-    private Producing together() throws JMSException {
+    private JmsProducerSession together() throws JMSException {
         var made = together;
         if (made == null) {
             made = producing(Session.SESSION_TRANSACTED);
@@ -139,14 +142,14 @@ final class JmsSendingClient
         return made;
     }
 
-    private Producing producing(int mode) throws JMSException {
+    private JmsProducerSession producing(int mode) throws JMSException {
         var session = link.session(mode);
-        return new Producing(outlet, session, session.createProducer(outlet.destination(session)));
+        return new JmsProducerSession(outlet, session, session.createProducer(outlet.destination(session)));
     }
 
     @Override
     public void recover() {
-        if (link.endIfUseless()) {
+        if (link.closeIfUnusable()) {
             single = null;
             together = null;
         }
@@ -158,7 +161,7 @@ final class JmsSendingClient
     }
 
     /** The pending result of an asynchronous send. */
-    private record Answer(CompletableFuture<Message> message) implements CompletionListener {
+    private record PendingSendResult(CompletableFuture<Message> message) implements CompletionListener {
         @Override
         public void onCompletion(Message sent) {
             message.complete(sent);
@@ -171,7 +174,7 @@ final class JmsSendingClient
     }
 
     /** A session and its producer. */
-    private record Producing(Outlet outlet, Session session, MessageProducer producer) {
+    private record JmsProducerSession(LoadDestination outlet, Session session, MessageProducer producer) {
         void send(String body, Duration delay) throws JMSException {
             producer.setDeliveryDelay(delay.toMillis());
             producer.send(outlet.message(session, body));

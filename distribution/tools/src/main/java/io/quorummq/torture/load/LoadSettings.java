@@ -21,7 +21,7 @@ public record LoadSettings(
         int delaySecondsMin,
         int delaySecondsMax,
         double ratePerSecond,
-        Outlets outlets) {
+        LoadDestinationKind outlets) {
     private static final int BODY_LENGTH_MIN = 64;
     private static final int SENDERS_PER_PROTOCOL = 2;
     private static final int DELAY_SECONDS_MAX = 20;
@@ -49,7 +49,7 @@ public record LoadSettings(
     /** Returns settings that a small cluster can handle, with delays of a few seconds. */
     public static LoadSettings of(int bodyLength, double ratePerSecond) {
         return new LoadSettings(
-                bodyLength, SENDERS_PER_PROTOCOL, 1, 1, DELAY_SECONDS_MAX, ratePerSecond, Outlets.QUEUES);
+                bodyLength, SENDERS_PER_PROTOCOL, 1, 1, DELAY_SECONDS_MAX, ratePerSecond, LoadDestinationKind.QUEUES);
     }
 
     /** Returns a copy with the given maximum delay. */
@@ -70,7 +70,7 @@ public record LoadSettings(
     }
 
     /** Returns a copy with the given kinds of destinations. */
-    public LoadSettings to(Outlets others) {
+    public LoadSettings to(LoadDestinationKind others) {
         return new LoadSettings(
                 bodyLength,
                 sendersPerProtocol,

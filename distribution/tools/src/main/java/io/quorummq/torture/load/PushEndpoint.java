@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.quorummq.core.thread.DaemonThreads;
+import io.quorummq.core.thread.DaemonThreadFactory;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -24,10 +24,10 @@ final class PushEndpoint implements AutoCloseable {
     private static final int TAKEN = 204;
     private static final int REFUSED = 503;
 
-    private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("torture-endpoint"));
+    private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreadFactory("torture-endpoint"));
     private final URI node;
-    private final Shift shift;
-    private final Witness witness;
+    private final ConsumerControl shift;
+    private final LoadRecorders witness;
     private @Nullable HttpServer server;
     private volatile boolean isFailing;
 
@@ -36,16 +36,16 @@ final class PushEndpoint implements AutoCloseable {
      *
      * @param node any endpoint of the cluster
      */
-    PushEndpoint(URI node, Shift shift, Witness witness) {
+    PushEndpoint(URI node, ConsumerControl shift, LoadRecorders witness) {
         this.node = node;
         this.shift = shift;
         this.witness = witness;
     }
 
     void open() throws IOException {
-        var opened = HttpServer.create(new InetSocketAddress(seenBy(node), 0), 0);
-        for (var subscription : Subscription.values()) {
-            opened.createContext("/" + subscription.label(), exchange -> answer(subscription, exchange));
+        var opened = HttpServer.create(new InetSocketAddress(localAddressFor(node), 0), 0);
+        for (var subscription : LoadSubscription.values()) {
+            opened.createContext("/" + subscription.label(), exchange -> handle(subscription, exchange));
         }
         opened.setExecutor(threads);
         opened.start();
@@ -56,7 +56,7 @@ final class PushEndpoint implements AutoCloseable {
      * Returns the local IP address that routes to the node. Connecting a datagram socket only looks up the route and
      * sends nothing.
      */
-    private static InetAddress seenBy(URI node) throws IOException {
+    private static InetAddress localAddressFor(URI node) throws IOException {
         try (var socket = new DatagramSocket()) {
             socket.connect(new InetSocketAddress(node.getHost(), node.getPort()));
             return socket.getLocalAddress();
@@ -64,7 +64,7 @@ final class PushEndpoint implements AutoCloseable {
     }
 
     /** Returns the URL to which the given subscription's messages are pushed. */
-    String addressOf(Subscription subscription) {
+    String urlOf(LoadSubscription subscription) {
         if (server == null) {
             throw new IllegalStateException("the push endpoint is not open");
         }
@@ -72,7 +72,7 @@ final class PushEndpoint implements AutoCloseable {
         return "http://" + address.getHostString() + ":" + address.getPort() + "/" + subscription.label();
     }
 
-    /** Sets whether all messages for {@link Subscription#PUSH_FAILING} are rejected. */
+    /** Sets whether all messages for {@link LoadSubscription#PUSH_FAILING} are rejected. */
     void failing(boolean failing) {
         isFailing = failing;
     }
@@ -81,19 +81,19 @@ final class PushEndpoint implements AutoCloseable {
         return isFailing;
     }
 
-    private void answer(Subscription subscription, HttpExchange exchange) throws IOException {
+    private void handle(LoadSubscription subscription, HttpExchange exchange) throws IOException {
         try (exchange) {
             var body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
-            if (subscription == Subscription.PUSH_FAILING && isFailing) {
+            if (subscription == LoadSubscription.PUSH_FAILING && isFailing) {
                 exchange.sendResponseHeaders(REFUSED, -1);
                 return;
             }
-            tell(subscription, Received.of(body).as(subscription::copyOf));
+            recordDelivery(subscription, ReceivedLoadMessage.of(body).as(subscription::copyOf));
             exchange.sendResponseHeaders(TAKEN, -1);
         }
     }
 
-    private void tell(Subscription subscription, Received received) {
+    private void recordDelivery(LoadSubscription subscription, ReceivedLoadMessage received) {
         var history = witness.history();
         var name = received.name();
         shift.received();

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.load;
 
-import io.quorummq.torture.history.Contradiction;
+import io.quorummq.torture.history.InconsistentHistoryException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,17 +12,17 @@ import org.jspecify.annotations.Nullable;
  * A worker that receives from one queue through one client, and deletes each message either immediately or when it is
  * redelivered.
  */
-final class QueueConsumer implements Workers.Work {
+final class QueueConsumer implements LoadWorkerGroup.WorkerTask {
     /** Like a real application, the client backs off while the cluster is down. */
     private static final long PAUSE_AFTER_FAILURE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final String name;
     private final ReceivingClient client;
-    private final Habit habit;
+    private final ConsumerBehavior habit;
     private final @Nullable Duration lease;
     private final boolean isAlone;
-    private final Shift shift;
-    private final Witness witness;
+    private final ConsumerControl shift;
+    private final LoadRecorders witness;
 
     /**
      * Creates a consumer that runs until it is stopped, and then closes the client.
@@ -35,11 +35,11 @@ final class QueueConsumer implements Workers.Work {
     QueueConsumer(
             String name,
             ReceivingClient client,
-            Habit habit,
+            ConsumerBehavior habit,
             @Nullable Duration lease,
             boolean isAlone,
-            Shift shift,
-            Witness witness) {
+            ConsumerControl shift,
+            LoadRecorders witness) {
         this.name = name;
         this.client = client;
         this.habit = habit;
@@ -57,7 +57,7 @@ final class QueueConsumer implements Workers.Work {
         var reconnections = shift.reconnections();
         try (client) {
             while (!shift.workers().isStopped()) {
-                shift.gate().pass();
+                shift.gate().awaitOpen();
                 if (reconnections != shift.reconnections()) {
                     reconnections = shift.reconnections();
                     client.close();
@@ -71,12 +71,12 @@ final class QueueConsumer implements Workers.Work {
         var asked = witness.history().now();
         try {
             var received = client.receive();
-            received.forEach(one -> tell(one, asked));
-            var wanted = shift.isDraining() ? received : habit.wanted(name, received);
+            received.forEach(one -> recordDelivery(one, asked));
+            var wanted = shift.isDraining() ? received : habit.selectForDeletion(name, received);
             if (!wanted.isEmpty()) {
                 delete(wanted);
             }
-        } catch (Contradiction e) {
+        } catch (InconsistentHistoryException e) {
             throw e;
         } catch (Exception e) {
             witness.history().disturbed(asked);
@@ -90,7 +90,7 @@ final class QueueConsumer implements Workers.Work {
         }
     }
 
-    private void tell(Received received, long asked) {
+    private void recordDelivery(ReceivedLoadMessage received, long asked) {
         shift.received();
         var message = received.name();
         if (message != null) {
@@ -100,12 +100,12 @@ final class QueueConsumer implements Workers.Work {
         }
     }
 
-    private void delete(List<Received> wanted) throws Exception {
-        witness.history().deleting(name, Received.names(wanted));
+    private void delete(List<ReceivedLoadMessage> wanted) throws Exception {
+        witness.history().deleting(name, ReceivedLoadMessage.names(wanted));
         var deleted = new ArrayList<>(wanted);
         var refused = client.delete(wanted);
         deleted.removeAll(refused);
-        witness.history().deleteRefused(name, Received.names(refused));
-        witness.history().deleted(name, Received.names(deleted));
+        witness.history().deleteRejected(name, ReceivedLoadMessage.names(refused));
+        witness.history().deleted(name, ReceivedLoadMessage.names(deleted));
     }
 }

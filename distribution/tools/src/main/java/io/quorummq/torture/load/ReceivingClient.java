@@ -6,7 +6,7 @@ import java.util.List;
 /** A client that receives from one queue and survives any number of failures. Not thread-safe. */
 interface ReceivingClient extends AutoCloseable {
     /** Returns the next batch of messages, or an empty list if none arrived within a second or two. */
-    List<Received> receive() throws Exception;
+    List<ReceivedLoadMessage> receive() throws Exception;
 
     /**
      * Deletes the messages and waits for the acknowledgment. After an exception, the outcome is unknown. A
@@ -14,7 +14,7 @@ interface ReceivingClient extends AutoCloseable {
      *
      * @return the messages that the broker reports as not deleted
      */
-    List<Received> delete(List<Received> received) throws Exception;
+    List<ReceivedLoadMessage> delete(List<ReceivedLoadMessage> received) throws Exception;
 
     /** Makes the client usable again after an exception, as an application would. */
     void recover();

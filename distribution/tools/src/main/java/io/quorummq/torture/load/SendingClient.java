@@ -29,7 +29,7 @@ interface SendingClient extends AutoCloseable {
      * @param beforeCommit run immediately before the commit is requested; if it has not run, the messages are never
      *     stored
      */
-    void sendTogether(List<String> bodies, Duration delay, Runnable beforeCommit) throws Exception;
+    void sendAtomically(List<String> bodies, Duration delay, Runnable beforeCommit) throws Exception;
 
     /** Makes the client usable again after an exception, as an application would. */
     void recover();
@@ -38,16 +38,16 @@ interface SendingClient extends AutoCloseable {
     void close();
 
     /** A client that can have several sends in flight. */
-    interface SideBySide {
+    interface PipeliningClient {
         /**
          * Sends the messages and returns once each has been acknowledged individually. After an exception, the outcome
          * of all of them is unknown.
          */
-        void sendSideBySide(List<String> bodies, Duration delay) throws Exception;
+        void sendPipelined(List<String> bodies, Duration delay) throws Exception;
     }
 
     /** A client that can send without requesting acknowledgments. */
-    interface Streaming {
+    interface StreamingClient {
         /**
          * Sends without waiting, and returns once the last message has been acknowledged. The outcome of the others
          * remains unknown.
@@ -56,7 +56,7 @@ interface SendingClient extends AutoCloseable {
     }
 
     /** A client that can roll back its sends. */
-    interface Withdrawing {
+    interface RollbackClient {
         /** Sends messages in a transaction and rolls it back. None of them may ever be received. */
         void sendAndRollBack(List<String> bodies) throws Exception;
     }

@@ -4,16 +4,16 @@ package io.quorummq.torture.load;
 import java.util.List;
 
 /** Receives the messages of a subscription, and gives each the name of that subscription's copy. */
-record SubscriberClient(Subscription subscription, ReceivingClient client) implements ReceivingClient {
+record SubscriberClient(LoadSubscription subscription, ReceivingClient client) implements ReceivingClient {
     @Override
-    public List<Received> receive() throws Exception {
+    public List<ReceivedLoadMessage> receive() throws Exception {
         return client.receive().stream()
                 .map(one -> one.as(subscription::copyOf))
                 .toList();
     }
 
     @Override
-    public List<Received> delete(List<Received> received) throws Exception {
+    public List<ReceivedLoadMessage> delete(List<ReceivedLoadMessage> received) throws Exception {
         return client.delete(received);
     }
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.load;
 
-import io.quorummq.torture.history.Body;
-import io.quorummq.torture.history.Sent;
+import io.quorummq.torture.history.ChecksummedBody;
+import io.quorummq.torture.history.SendDescriptor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -15,21 +15,21 @@ import javax.transaction.xa.XAResource;
  * A worker that sends in branches of distributed transactions and acts as their transaction manager. After a missing
  * response, it queries the in-doubt branches or repeats the request, until it knows the outcome of each branch.
  */
-final class TwoPhaseSender implements Workers.Work {
+final class TwoPhaseSender implements LoadWorkerGroup.WorkerTask {
     private static final int ALL = XAResource.TMSTARTRSCAN | XAResource.TMENDRSCAN;
     private static final int MESSAGES_MAX = 4;
     private static final int ROLLED_BACK_PERCENT = 20;
     private static final long PAUSE_AFTER_FAILURE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final String producer;
-    private final Impatience<XaLink> connections;
+    private final HedgedCaller<LoadXaConnection> connections;
     private final String queue;
     private final int bodyLength;
-    private final Pace pace;
-    private final Workers workers;
-    private final Witness witness;
+    private final SendPacer pace;
+    private final LoadWorkerGroup workers;
+    private final LoadRecorders witness;
     private final RandomGenerator random;
-    private final Guests guests;
+    private final TemporaryClientGroup guests;
     private int sequence;
 
     /**
@@ -39,16 +39,16 @@ final class TwoPhaseSender implements Workers.Work {
      */
     TwoPhaseSender(
             String producer,
-            List<XaLink> connections,
+            List<LoadXaConnection> connections,
             String queue,
             int bodyLength,
-            Pace pace,
-            Workers workers,
-            Witness witness,
+            SendPacer pace,
+            LoadWorkerGroup workers,
+            LoadRecorders witness,
             RandomGenerator random,
-            Guests guests) {
+            TemporaryClientGroup guests) {
         this.producer = producer;
-        this.connections = new Impatience<>(connections, XaLink::end, XaLink::close);
+        this.connections = new HedgedCaller<>(connections, LoadXaConnection::disconnect, LoadXaConnection::close);
         this.queue = queue;
         this.bodyLength = bodyLength;
         this.pace = pace;
@@ -63,7 +63,7 @@ final class TwoPhaseSender implements Workers.Work {
         try (connections) {
             var count = random.nextInt(1, MESSAGES_MAX + 1);
             var isServed = false;
-            while (workers.pause(pace.turn(count))) {
+            while (workers.pause(pace.reserve(count))) {
                 branch(count);
                 if (!isServed && connections.areConnected()) {
                     isServed = true;
@@ -82,7 +82,7 @@ final class TwoPhaseSender implements Workers.Work {
     private void rollBackTheRest() throws InterruptedException {
         for (var isDone = false; !isDone && !Thread.currentThread().isInterrupted(); ) {
             try {
-                isDone = connections.ask(link -> {
+                isDone = connections.call(link -> {
                     var branch = link.session().getXAResource();
                     for (var xid : branch.recover(ALL)) {
                         if (BranchId.nameOf(xid).startsWith(producer)) {
@@ -101,33 +101,35 @@ final class TwoPhaseSender implements Workers.Work {
         var name = producer + "-t" + sequence;
         var names = new ArrayList<String>();
         for (var i = 0; i < count; i++) {
-            var sent = Sent.plain(producer, sequence++).in(name).unrepeated();
+            var sent = SendDescriptor.plain(producer, sequence++)
+                    .inTransaction(name)
+                    .withoutAutomaticResend();
             witness.history().sending(sent);
             names.add(sent.name());
         }
         var xid = new BranchId(name);
-        if (isPrepared(xid, names) && random.nextInt(100) >= ROLLED_BACK_PERCENT) {
+        if (sendAndPrepare(xid, names) && random.nextInt(100) >= ROLLED_BACK_PERCENT) {
             witness.history().committing(name);
-            if (isEnded(xid, branch -> branch.commit(xid, false))) {
+            if (completeBranch(xid, branch -> branch.commit(xid, false))) {
                 names.forEach(witness.history()::acknowledged);
             } else {
                 names.forEach(witness.history()::failed);
             }
         } else {
-            names.forEach(witness.history()::withdrawn);
-            isEnded(xid, branch -> branch.rollback(xid));
+            names.forEach(witness.history()::rolledBack);
+            completeBranch(xid, branch -> branch.rollback(xid));
         }
     }
 
-    private boolean isPrepared(BranchId xid, List<String> names) throws InterruptedException {
+    private boolean sendAndPrepare(BranchId xid, List<String> names) throws InterruptedException {
         try {
-            return connections.ask(link -> {
+            return connections.call(link -> {
                 var session = link.session();
                 var branch = session.getXAResource();
                 branch.start(xid, XAResource.TMNOFLAGS);
                 try (var messages = session.createProducer(session.createQueue(queue))) {
                     for (var name : names) {
-                        messages.send(session.createTextMessage(Body.of(name, bodyLength)));
+                        messages.send(session.createTextMessage(ChecksummedBody.of(name, bodyLength)));
                     }
                 }
                 branch.end(xid, XAResource.TMSUCCESS);
@@ -143,14 +145,14 @@ final class TwoPhaseSender implements Workers.Work {
      * Retries a commit or rollback until the outcome is known, even while the load is stopping, because a branch that
      * is left prepared holds its messages forever.
      */
-    private boolean isEnded(BranchId xid, End end) throws InterruptedException {
+    private boolean completeBranch(BranchId xid, BranchCompletion end) throws InterruptedException {
         for (var isRepeated = false; !Thread.currentThread().isInterrupted(); isRepeated = true) {
             if (isRepeated) {
                 guests.repeated();
             }
             var asksFirst = isRepeated && random.nextBoolean();
             try {
-                return connections.ask(link -> {
+                return connections.call(link -> {
                     var branch = link.session().getXAResource();
                     if (!asksFirst || Stream.of(branch.recover(ALL)).anyMatch(xid::isSameAs)) {
                         end.of(branch);
@@ -174,7 +176,7 @@ final class TwoPhaseSender implements Workers.Work {
         workers.pause(PAUSE_AFTER_FAILURE_NANOS);
     }
 
-    private interface End {
+    private interface BranchCompletion {
         void of(XAResource branch) throws XAException;
     }
 }

@@ -37,8 +37,8 @@ final class NodeDiskIT {
     private Path data;
 
     @BeforeEach
-    void makeData() throws IOException {
-        assumeTrue(canBeBroken(Need.DISKS) && canBeBroken(Need.SYNC), "skipped");
+    void createDataDirectory() throws IOException {
+        assumeTrue(canInject(FaultPrerequisite.DISKS) && canInject(FaultPrerequisite.SYNC), "skipped");
         data = Files.createDirectory(directory.resolve("data"));
         Files.writeString(data.resolve("before"), "it");
     }
@@ -47,7 +47,7 @@ final class NodeDiskIT {
      * Returns whether the fault can be injected, and logs a prominent message if not. In CI it always returns true, so
      * a missing prerequisite fails the test.
      */
-    private static boolean canBeBroken(Need need) {
+    private static boolean canInject(FaultPrerequisite need) {
         if (need.missing().isPresent() && !"true".equals(System.getenv("CI"))) {
             LOG.error("*** A fault test is SKIPPED: {} ***", need.missing().get());
             return false;
@@ -63,7 +63,7 @@ final class NodeDiskIT {
             disk.fill();
 
             assertThatThrownBy(() -> write("more")).isInstanceOf(IOException.class);
-            disk.makeRoom();
+            disk.freeSpace();
             write("more");
         }
         assertThat(data).isEmptyDirectory();
@@ -98,7 +98,7 @@ final class NodeDiskIT {
 
     @Test
     void fsyncFaultsApplyOnlyWithinDataDirectory() throws Exception {
-        var sync = new NodeSync(directory.resolve("sync"), data);
+        var sync = new FsyncFaultInjector(directory.resolve("sync"), data);
         var outside = Files.createDirectory(directory.resolve("outside"));
 
         sync.slow(SLOW);
@@ -106,19 +106,19 @@ final class NodeDiskIT {
         assertThat(fsync(sync, data)).isZero();
         assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThanOrEqualTo(SLOW);
 
-        sync.normal();
+        sync.clearFaults();
         sync.failOnce();
         assertThat(fsync(sync, outside)).isZero();
-        assertThat(sync.isToFail()).isTrue();
+        assertThat(sync.isFailurePending()).isTrue();
         assertThat(fsync(sync, data)).isNotZero();
-        assertThat(sync.isToFail()).isFalse();
+        assertThat(sync.isFailurePending()).isFalse();
         assertThat(fsync(sync, data)).isZero();
     }
 
     @Test
     void powerIsCutRightAfterVote() throws Exception {
         try (var disk = disk()) {
-            var sync = new NodeSync(directory.resolve("sync"), data);
+            var sync = new FsyncFaultInjector(directory.resolve("sync"), data);
             write("next-vote");
             sync.cutPowerAfterVote(Duration.ofMillis(1));
 
@@ -126,7 +126,7 @@ final class NodeDiskIT {
             assertThat(run(sync, "perl", "-e", RENAME, data.resolve("next-vote").toString(), vote.toString()))
                     .isZero();
 
-            assertThat(sync.isPowerToBeCut()).isFalse();
+            assertThat(sync.isPowerCutPending()).isFalse();
             assertThatThrownBy(() -> write("more")).isInstanceOf(IOException.class);
             disk.remount();
             assertThat(vote).as("the rename was not fsynced").doesNotExist();
@@ -134,7 +134,7 @@ final class NodeDiskIT {
     }
 
     private NodeDisk disk() throws IOException {
-        return NodeDisk.over(data, directory.resolve("disk.image"), MEGABYTES);
+        return NodeDisk.mountOver(data, directory.resolve("disk.image"), MEGABYTES);
     }
 
     /** Writes a file and fsyncs both the file and its directory. */
@@ -148,12 +148,12 @@ final class NodeDiskIT {
         }
     }
 
-    private static int fsync(NodeSync sync, Path in) throws Exception {
+    private static int fsync(FsyncFaultInjector sync, Path in) throws Exception {
         return run(sync, "dd", "if=/dev/zero", "of=" + in.resolve("log_inprogress_0"), "bs=1", "count=1", "conv=fsync");
     }
 
     /** Runs a process with the fault library preloaded, and returns its exit code. */
-    private static int run(NodeSync sync, String... words) throws Exception {
+    private static int run(FsyncFaultInjector sync, String... words) throws Exception {
         var builder = new ProcessBuilder(words).redirectErrorStream(true);
         builder.redirectOutput(ProcessBuilder.Redirect.DISCARD).environment().putAll(sync.environment());
         return builder.start().waitFor();

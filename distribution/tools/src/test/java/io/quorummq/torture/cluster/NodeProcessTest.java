@@ -32,12 +32,12 @@ final class NodeProcessTest {
 
     @Test
     void terminatedProcessExitsGracefully() throws Exception {
-        assertThat(process.awaitEnd(Duration.ofMillis(200))).isEmpty();
+        assertThat(process.awaitExit(Duration.ofMillis(200))).isEmpty();
         assertThat(process.exitCode()).isEmpty();
 
         process.terminate();
 
-        assertThat(process.awaitEnd(PATIENCE)).hasValue(3);
+        assertThat(process.awaitExit(PATIENCE)).hasValue(3);
         assertThat(process.exitCode()).hasValue(3);
         assertThat(process.isAlive()).isFalse();
     }

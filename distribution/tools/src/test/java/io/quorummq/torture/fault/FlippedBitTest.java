@@ -48,7 +48,7 @@ final class FlippedBitTest {
         var files = new NodeFiles(home);
 
         for (int seed = 0; seed < 50; seed++) {
-            var flipped = Target.LOG.flip(files, new Random(seed));
+            var flipped = BitFlipTarget.LOG.flip(files, new Random(seed));
 
             assertThat(flipped.file()).isEqualTo(newest);
             assertThat(flipped.offset()).isBetween(8L, written * 3L / 4);
@@ -70,7 +70,9 @@ final class FlippedBitTest {
         Files.setLastModifiedTime(data.resolve("3"), LONG_AGO);
 
         for (int seed = 0; seed < 20; seed++) {
-            assertThat(Target.DATA.flip(new NodeFiles(home), new Random(seed)).file())
+            assertThat(BitFlipTarget.DATA
+                            .flip(new NodeFiles(home), new Random(seed))
+                            .file())
                     .isEqualTo(data.resolve("2"));
         }
     }

@@ -11,29 +11,29 @@ final class HistoryOrderTest extends HistoryScenario {
         history.ordered("x");
         sendAll("a", 0, 4);
         sendAll("b", 0, 2);
-        take("x", "b-0", "a-0", "a-1", "b-1", "a-2", "a-1", "a-3");
-        assertSound();
+        pushAndDelete("x", "b-0", "a-0", "a-1", "b-1", "a-2", "a-1", "a-3");
+        assertValid();
 
         sendAll("c", 0, 4);
-        take("x", "c-0", "c-2", "c-1", "c-3");
+        pushAndDelete("x", "c-0", "c-2", "c-1", "c-3");
 
-        assertBroken(Breach.DISORDERED, "c-1");
+        assertViolated(GuaranteeViolation.DISORDERED, "c-1");
     }
 
     @Test
     void streamedMessagesMustBeInOrderUnlessFaultInterruptedStream() {
         history.ordered("x");
         stream("a");
-        take("x", "a-0", "a-2", "a-1");
-        later(LONG);
-        history.broken();
+        pushAndDelete("x", "a-0", "a-2", "a-1");
+        advanceClock(LONG);
+        history.faultStarted();
         stream("b");
-        history.healed();
-        later(LONG);
+        history.faultEnded();
+        advanceClock(LONG);
 
-        take("x", "b-2", "b-1", "b-0");
+        pushAndDelete("x", "b-2", "b-1", "b-0");
 
-        assertBroken(Breach.DISORDERED, "a-1");
+        assertViolated(GuaranteeViolation.DISORDERED, "a-1");
     }
 
     /** Streams three messages, of which only the last is acknowledged. */
@@ -41,7 +41,7 @@ final class HistoryOrderTest extends HistoryScenario {
         for (var n = 0; n < 3; n++) {
             history.sending(message(producer + "-" + n));
         }
-        later(Duration.ofMillis(1));
+        advanceClock(Duration.ofMillis(1));
         history.streamed(producer + "-0");
         history.streamed(producer + "-1");
         history.acknowledged(producer + "-2");
@@ -50,9 +50,9 @@ final class HistoryOrderTest extends HistoryScenario {
     @Test
     void orderIsNotCheckedForCompetingConsumers() {
         sendAll("a", 0, 3);
-        take("x", "a-2", "a-1", "a-0");
+        pushAndDelete("x", "a-2", "a-1", "a-0");
 
-        assertSound();
+        assertValid();
     }
 
     @Test
@@ -60,55 +60,55 @@ final class HistoryOrderTest extends HistoryScenario {
         history.ordered("x");
         history.sending(message("a-0"));
         history.failed("a-0");
-        history.sending(message("a-1").later(Duration.ofNanos(1), Duration.ZERO));
+        history.sending(message("a-1").withDelay(Duration.ofNanos(1), Duration.ZERO));
         history.acknowledged("a-1");
         sendAll("a", 2, 4);
-        take("x", "a-2", "a-0", "a-3", "a-1");
+        pushAndDelete("x", "a-2", "a-0", "a-3", "a-1");
 
-        assertSound();
+        assertValid();
     }
 
     @Test
     void messagesHeldByLostConnectionMayBeRedeliveredAsOneBlock() {
         history.ordered("x");
         sendAll("a", 0, 5);
-        take("x", "a-0");
+        pushAndDelete("x", "a-0");
         history.ordered("x");
-        take("x", "a-3", "a-1", "a-2", "a-4");
-        assertSound();
+        pushAndDelete("x", "a-3", "a-1", "a-2", "a-4");
+        assertValid();
         sendAll("a", 5, 8);
 
-        take("x", "a-6", "a-5", "a-7");
+        pushAndDelete("x", "a-6", "a-5", "a-7");
 
-        assertBroken(Breach.DISORDERED, "a-5");
+        assertViolated(GuaranteeViolation.DISORDERED, "a-5");
     }
 
     @Test
     void unnoticedConnectionLossAllowsOneBackwardStep() {
         history.ordered("x");
         sendAll("a", 0, 4);
-        history.broken();
-        history.healed();
-        take("x", "a-2", "a-0", "a-1", "a-3");
-        assertSound();
+        history.faultStarted();
+        history.faultEnded();
+        pushAndDelete("x", "a-2", "a-0", "a-1", "a-3");
+        assertValid();
         sendAll("a", 4, 8);
 
-        take("x", "a-7", "a-6", "a-5", "a-4");
+        pushAndDelete("x", "a-7", "a-6", "a-5", "a-4");
 
-        assertBroken(Breach.DISORDERED, "a-6", "a-5", "a-4");
+        assertViolated(GuaranteeViolation.DISORDERED, "a-6", "a-5", "a-4");
     }
 
     @Test
     void oldDisruptionDoesNotAllowBackwardStep() {
         history.ordered("x");
         for (int n = 0; n < 5; n++) {
-            history.broken();
-            history.healed();
+            history.faultStarted();
+            history.faultEnded();
         }
-        later(LONG);
+        advanceClock(LONG);
         sendAll("a", 0, 3);
-        take("x", "a-0", "a-2", "a-1");
+        pushAndDelete("x", "a-0", "a-2", "a-1");
 
-        assertBroken(Breach.DISORDERED, "a-1");
+        assertViolated(GuaranteeViolation.DISORDERED, "a-1");
     }
 }

@@ -17,11 +17,11 @@ abstract class HistoryScenario {
     static final Duration LONG = Duration.ofMinutes(10);
 
     long nanos = -5;
-    final History history = new History(() -> nanos++);
+    final ClientHistory history = new ClientHistory(() -> nanos++);
 
-    static Sent message(String name) {
-        var position = Lives.Position.of(name).orElseThrow();
-        return Sent.plain(position.producer(), position.sequence());
+    static SendDescriptor message(String name) {
+        var position = MessageHistories.MessagePosition.of(name).orElseThrow();
+        return SendDescriptor.plain(position.producer(), position.sequence());
     }
 
     void send(String name) {
@@ -51,18 +51,18 @@ abstract class HistoryScenario {
     }
 
     /** Receives and deletes each message, and then does so a second time. */
-    void twice(String... names) {
+    void consumeTwice(String... names) {
         for (var name : names) {
             pull("x", name);
             delete("x", name);
-            later(LONG);
+            advanceClock(LONG);
             pull("y", name);
             delete("y", name);
         }
     }
 
     /** Pushes the messages to the client one after another, and then deletes all of them. */
-    void take(String by, String... names) {
+    void pushAndDelete(String by, String... names) {
         for (var name : names) {
             push(by, name);
         }
@@ -71,20 +71,20 @@ abstract class HistoryScenario {
         }
     }
 
-    void later(Duration duration) {
+    void advanceClock(Duration duration) {
         nanos += duration.toNanos();
     }
 
-    void assertSound() {
-        var verdict = history.verdict();
-        assertThat(verdict.complaint()).as("complaint").startsWith("\n(");
-        assertThat(verdict.isSound()).isTrue();
+    void assertValid() {
+        var verdict = history.check();
+        assertThat(verdict.describeViolations()).as("complaint").startsWith("\n(");
+        assertThat(verdict.isValid()).isTrue();
     }
 
     /** Asserts that only the given guarantee was violated, for exactly the given messages. */
-    void assertBroken(Breach breach, String... beginnings) {
-        var verdict = history.verdict();
-        assertThat(verdict.breaches()).as(verdict.complaint()).containsOnlyKeys(breach);
+    void assertViolated(GuaranteeViolation breach, String... beginnings) {
+        var verdict = history.check();
+        assertThat(verdict.breaches()).as(verdict.describeViolations()).containsOnlyKeys(breach);
         assertThat(verdict.stories(breach))
                 .map(story -> story.substring(0, story.indexOf(": ")))
                 .containsExactlyInAnyOrder(beginnings);

@@ -13,7 +13,7 @@ final class ManualClock implements LongSupplier {
         return now;
     }
 
-    ManualClock passes(Duration time) {
+    ManualClock advance(Duration time) {
         now += time.toNanos();
         return this;
     }

@@ -3,10 +3,10 @@ package io.quorummq.torture.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorummq.torture.history.Body;
-import io.quorummq.torture.history.Breach;
-import io.quorummq.torture.history.History;
-import io.quorummq.torture.history.Sent;
+import io.quorummq.torture.history.ChecksummedBody;
+import io.quorummq.torture.history.ClientHistory;
+import io.quorummq.torture.history.GuaranteeViolation;
+import io.quorummq.torture.history.SendDescriptor;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -21,15 +21,17 @@ final class PushEndpointTest {
     private static final String MESSAGE = "http.news.s1-0";
 
     private final ManualClock clock = new ManualClock();
-    private final History history = new History(clock);
-    private final Shift shift = new Shift(new Workers(clock, Duration.ofSeconds(30)), clock);
-    private final Witness witness = new Witness(history, new Silences(clock), new LastFailures(), clock);
+    private final ClientHistory history = new ClientHistory(clock);
+    private final ConsumerControl shift =
+            new ConsumerControl(new LoadWorkerGroup(clock, Duration.ofSeconds(30)), clock);
+    private final LoadRecorders witness =
+            new LoadRecorders(history, new OutageTracker(clock), new RecentClientFailures(), clock);
     private final PushEndpoint endpoint = new PushEndpoint(URI.create("http://127.0.0.1:8080"), shift, witness);
 
     @BeforeEach
     void publish() throws Exception {
         endpoint.open();
-        var copy = Sent.plain(Subscription.PUSH_FAILING.copyOf("http.news.s1"), 0);
+        var copy = SendDescriptor.plain(LoadSubscription.PUSH_FAILING.copyOf("http.news.s1"), 0);
         history.sending(copy);
         history.acknowledged(copy.name());
     }
@@ -44,7 +46,7 @@ final class PushEndpointTest {
         assertThat(push()).isEqualTo(204);
         assertThat(push()).isEqualTo(204);
 
-        assertThat(history.verdict().isSound()).isTrue();
+        assertThat(history.check().isValid()).isTrue();
     }
 
     @Test
@@ -53,12 +55,12 @@ final class PushEndpointTest {
 
         assertThat(push()).isEqualTo(503);
 
-        assertThat(history.verdict().count(Breach.LOST)).isEqualTo(1);
+        assertThat(history.check().count(GuaranteeViolation.LOST)).isEqualTo(1);
     }
 
     private int push() throws Exception {
-        var request = HttpRequest.newBuilder(URI.create(endpoint.addressOf(Subscription.PUSH_FAILING)))
-                .POST(BodyPublishers.ofString(Body.of(MESSAGE, 100)))
+        var request = HttpRequest.newBuilder(URI.create(endpoint.urlOf(LoadSubscription.PUSH_FAILING)))
+                .POST(BodyPublishers.ofString(ChecksummedBody.of(MESSAGE, 100)))
                 .build();
         return HttpClient.newHttpClient()
                 .send(request, BodyHandlers.discarding())

@@ -4,11 +4,11 @@ package io.quorummq.torture.load;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorummq.torture.history.Body;
-import io.quorummq.torture.history.Breach;
-import io.quorummq.torture.history.Contradiction;
-import io.quorummq.torture.history.History;
-import io.quorummq.torture.history.Sent;
+import io.quorummq.torture.history.ChecksummedBody;
+import io.quorummq.torture.history.ClientHistory;
+import io.quorummq.torture.history.GuaranteeViolation;
+import io.quorummq.torture.history.InconsistentHistoryException;
+import io.quorummq.torture.history.SendDescriptor;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -28,54 +28,55 @@ final class QueueConsumerTest {
     private static final String MESSAGE = "http.shared.s1-0";
 
     private final ManualClock clock = new ManualClock();
-    private final History history = new History(clock);
-    private final Workers workers = new Workers(clock, PATIENCE);
-    private final Witness witness = new Witness(history, new Silences(clock), new LastFailures(), clock);
-    private final Client client = new Client(workers, clock);
+    private final ClientHistory history = new ClientHistory(clock);
+    private final LoadWorkerGroup workers = new LoadWorkerGroup(clock, PATIENCE);
+    private final LoadRecorders witness =
+            new LoadRecorders(history, new OutageTracker(clock), new RecentClientFailures(), clock);
+    private final FakeReceivingClient client = new FakeReceivingClient(workers, clock);
 
     @BeforeEach
     void send() {
-        history.sending(Sent.plain("http.shared.s1", 0));
+        history.sending(SendDescriptor.plain("http.shared.s1", 0));
         history.acknowledged(MESSAGE);
     }
 
     @Test
     void receivedMessageIsDeletedAndRecorded() throws Exception {
-        client.come(received("handle"));
+        client.enqueue(received("handle"));
 
-        receive(Habit.NONE);
+        receive(ConsumerBehavior.NONE);
 
         assertThat(client.deleted).containsExactly("handle");
         assertThat(history.deletes()).isEqualTo(1);
-        assertThat(history.verdict().isSound()).isTrue();
+        assertThat(history.check().isValid()).isTrue();
     }
 
     @Test
     void rejectedDeleteIsNotRecordedAsDelete() throws Exception {
-        client.come(received("handle"));
+        client.enqueue(received("handle"));
         client.outdated.add("handle");
 
-        receive(Habit.NONE);
+        receive(ConsumerBehavior.NONE);
 
         assertThat(history.deletes()).isZero();
-        assertThat(history.verdict().count(Breach.VANISHED)).isEqualTo(1);
+        assertThat(history.check().count(GuaranteeViolation.VANISHED)).isEqualTo(1);
     }
 
     @Test
     void corruptBodyIsRecorded() throws Exception {
-        client.come(Received.of(Body.of(MESSAGE, 100).replace('a', 'b')));
+        client.enqueue(ReceivedLoadMessage.of(ChecksummedBody.of(MESSAGE, 100).replace('a', 'b')));
 
-        receive(Habit.NONE);
+        receive(ConsumerBehavior.NONE);
 
-        assertThat(history.verdict().count(Breach.CORRUPT)).isEqualTo(1);
+        assertThat(history.check().count(GuaranteeViolation.CORRUPT)).isEqualTo(1);
     }
 
     @Test
     void clientRecoversAndContinuesAfterFailure() throws Exception {
-        client.come(received("first"), received("second"));
+        client.enqueue(received("first"), received("second"));
         client.failures = 1;
 
-        receive(Habit.NONE);
+        receive(ConsumerBehavior.NONE);
 
         assertThat(client.recoveries).isEqualTo(1);
         assertThat(client.deleted).containsExactly("first", "second");
@@ -83,80 +84,82 @@ final class QueueConsumerTest {
 
     @Test
     void uncheckedLibraryExceptionDoesNotStopConsumer() throws Exception {
-        client.come(received("first"), received("second"));
+        client.enqueue(received("first"), received("second"));
         client.failures = 1;
         client.failure = new IllegalStateException("failing over");
 
-        receive(Habit.NONE);
+        receive(ConsumerBehavior.NONE);
 
         assertThat(client.deleted).containsExactly("first", "second");
     }
 
     @Test
     void inconsistentReportStopsConsumer() {
-        client.come(received("handle"));
-        Habit ofAnother = (consumer, received) -> {
-            history.releasing("another", Received.names(received));
+        client.enqueue(received("handle"));
+        ConsumerBehavior ofAnother = (consumer, received) -> {
+            history.releasing("another", ReceivedLoadMessage.names(received));
             return received;
         };
 
-        assertThatThrownBy(() -> receive(ofAnother)).isInstanceOf(Contradiction.class);
+        assertThatThrownBy(() -> receive(ofAnother)).isInstanceOf(InconsistentHistoryException.class);
     }
 
     @Test
     void expiredReceiptHandleIsTriedOnRedelivery() throws Exception {
-        client.come(received("first"), received("second"));
+        client.enqueue(received("first"), received("second"));
         client.outdated.add("first");
 
-        receive(new LetsLeasesEnd(100, client, new ConcurrentHashMap<>(), history, new SplittableRandom(1)));
+        receive(new LeaseExpiryBehavior(100, client, new ConcurrentHashMap<>(), history, new SplittableRandom(1)));
 
         assertThat(client.tried).containsExactly("first");
-        assertThat(history.verdict().count(Breach.STALE_HANDLE)).isZero();
+        assertThat(history.check().count(GuaranteeViolation.STALE_HANDLE)).isZero();
     }
 
     @Test
     void acceptedStaleHandleIsRecorded() throws Exception {
-        client.come(received("first"), received("second"));
+        client.enqueue(received("first"), received("second"));
 
-        receive(new LetsLeasesEnd(100, client, new ConcurrentHashMap<>(), history, new SplittableRandom(1)));
+        receive(new LeaseExpiryBehavior(100, client, new ConcurrentHashMap<>(), history, new SplittableRandom(1)));
 
-        assertThat(history.verdict().count(Breach.STALE_HANDLE)).isEqualTo(1);
+        assertThat(history.check().count(GuaranteeViolation.STALE_HANDLE)).isEqualTo(1);
     }
 
     @Test
     void drainingDeletesEverythingImmediately() throws Exception {
-        var shift = new Shift(workers, clock);
+        var shift = new ConsumerControl(workers, clock);
         shift.drain();
-        client.come(received("handle"));
+        client.enqueue(received("handle"));
 
-        receive(new LetsLeasesEnd(100, client, new ConcurrentHashMap<>(), history, new SplittableRandom(1)), shift);
+        receive(
+                new LeaseExpiryBehavior(100, client, new ConcurrentHashMap<>(), history, new SplittableRandom(1)),
+                shift);
 
         assertThat(client.deleted).containsExactly("handle");
-        assertThat(shift.sinceReceived()).isEqualTo(Client.NEXT);
+        assertThat(shift.sinceReceived()).isEqualTo(FakeReceivingClient.NEXT);
     }
 
-    private void receive(Habit habit) throws InterruptedException {
-        receive(habit, new Shift(workers, clock));
+    private void receive(ConsumerBehavior habit) throws InterruptedException {
+        receive(habit, new ConsumerControl(workers, clock));
     }
 
-    private void receive(Habit habit, Shift shift) throws InterruptedException {
+    private void receive(ConsumerBehavior habit, ConsumerControl shift) throws InterruptedException {
         new QueueConsumer("http.shared.c1", client, habit, LEASE, false, shift, witness).run();
     }
 
-    private static Received received(String handle) {
-        return new Received(MESSAGE, Body.of(MESSAGE, 100), "1", handle);
+    private static ReceivedLoadMessage received(String handle) {
+        return new ReceivedLoadMessage(MESSAGE, ChecksummedBody.of(MESSAGE, 100), "1", handle);
     }
 
     /**
      * A fake client that delivers one message per call, each after the previous lease has expired, and then stops its
      * consumer.
      */
-    private static final class Client implements ReceivingClient, LetsLeasesEnd.Deleting {
+    private static final class FakeReceivingClient implements ReceivingClient, LeaseExpiryBehavior.HandleDeleter {
         private static final Duration NEXT = Duration.ofSeconds(10);
 
-        private final Workers workers;
+        private final LoadWorkerGroup workers;
         private final ManualClock clock;
-        private final Deque<Received> coming = new ArrayDeque<>();
+        private final Deque<ReceivedLoadMessage> coming = new ArrayDeque<>();
         private final Set<String> outdated = new HashSet<>();
         private final List<String> deleted = new ArrayList<>();
         private final List<String> tried = new ArrayList<>();
@@ -164,18 +167,18 @@ final class QueueConsumerTest {
         private int failures;
         private int recoveries;
 
-        Client(Workers workers, ManualClock clock) {
+        FakeReceivingClient(LoadWorkerGroup workers, ManualClock clock) {
             this.workers = workers;
             this.clock = clock;
         }
 
-        void come(Received... messages) {
+        void enqueue(ReceivedLoadMessage... messages) {
             coming.addAll(List.of(messages));
         }
 
         @Override
-        public List<Received> receive() throws Exception {
-            clock.passes(NEXT);
+        public List<ReceivedLoadMessage> receive() throws Exception {
+            clock.advance(NEXT);
             if (coming.isEmpty()) {
                 workers.stop();
                 return List.of();
@@ -184,7 +187,7 @@ final class QueueConsumerTest {
         }
 
         @Override
-        public List<Received> delete(List<Received> received) throws Exception {
+        public List<ReceivedLoadMessage> delete(List<ReceivedLoadMessage> received) throws Exception {
             received.forEach(one -> deleted.add(one.handle()));
             if (failures-- > 0) {
                 throw failure;

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorummq.bench.PlainArtemis;
 import io.quorummq.core.credential.Credential;
-import io.quorummq.torture.load.JmsReceivingClient.Source;
+import io.quorummq.torture.load.JmsReceivingClient.ConsumerSource;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
@@ -42,8 +42,8 @@ final class UncheckedFailureTest {
     void open() throws Exception {
         broker = new PlainArtemis();
         factory = new FailingFactory("tcp://127.0.0.1:" + broker.port());
-        sender = new JmsSendingClient(link(), Outlet.queue(QUEUE));
-        receiver = new JmsReceivingClient(link(), Source.queue(QUEUE), 10);
+        sender = new JmsSendingClient(link(), LoadDestination.queue(QUEUE));
+        receiver = new JmsReceivingClient(link(), ConsumerSource.queue(QUEUE), 10);
     }
 
     @AfterEach
@@ -85,19 +85,19 @@ final class UncheckedFailureTest {
         receiveUpTo("held");
         factory.failing = name -> name.equals(call) || name.equals("close");
 
-        assertThatThrownBy(call.equals("commit") ? () -> receiver.delete(List.of()) : receiver::giveBack)
+        assertThatThrownBy(call.equals("commit") ? () -> receiver.delete(List.of()) : receiver::rollBackReceived)
                 .hasMessage(FAILING_OVER);
         receiver.recover();
 
         assertThat(receiveUpTo("held")).containsExactly("held");
     }
 
-    private JmsLink link() {
-        return new JmsLink(factory, new Credential("AKIDany", "any"), new Interruptions(() -> {}));
+    private LoadJmsConnection link() {
+        return new LoadJmsConnection(factory, new Credential("AKIDany", "any"), new ConnectionLossDetector(() -> {}));
     }
 
     private void send(String... bodies) throws JMSException {
-        sender.sendTogether(List.of(bodies), Duration.ZERO, () -> {});
+        sender.sendAtomically(List.of(bodies), Duration.ZERO, () -> {});
     }
 
     private List<String> receiveUpTo(String last) {

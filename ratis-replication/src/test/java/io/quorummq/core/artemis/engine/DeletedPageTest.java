@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.replication.artemis.EngineFixture;
-import io.quorummq.replication.artemis.HeldEngine;
+import io.quorummq.replication.artemis.EngineWithHeldLog;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.concurrent.FutureTask;
@@ -24,7 +24,7 @@ final class DeletedPageTest {
 
     @Test
     void pageDeletedDuringReadIsEmptyAndDoesNotEndLeadership(@TempDir Path directory) throws Exception {
-        try (var held = HeldEngine.start(directory)) {
+        try (var held = EngineWithHeldLog.start(directory)) {
             var log = held.log();
             send(held.fixture());
             var store = held.engine().server().getPagingManager().getPageStore(SimpleString.of(EngineFixture.PAGED));

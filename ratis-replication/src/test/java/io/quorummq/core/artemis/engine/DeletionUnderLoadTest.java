@@ -11,10 +11,10 @@ import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueRecord;
-import io.quorummq.core.thread.Unattended;
+import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.replication.artemis.EngineFixture;
 import io.quorummq.replication.leadership.HeldLog;
-import io.quorummq.replication.leadership.WritingLimits;
+import io.quorummq.replication.leadership.LogWriterLimits;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import java.nio.file.Path;
@@ -60,7 +60,7 @@ final class DeletionUnderLoadTest {
         fixture = new EngineFixture(home);
         log = new HeldLog(
                 home.resolve("files"),
-                new WritingLimits(
+                new LogWriterLimits(
                         256 << 10, 1 << 20, 4, 64L << 20, TimeUnit.SECONDS.toNanos(60), TimeUnit.SECONDS.toNanos(60)));
         engine = fixture.engine(log.files());
         engine.start();
@@ -81,10 +81,10 @@ final class DeletionUnderLoadTest {
         try (var core = fixture.core();
                 var amqp = fixture.amqp()) {
             for (var i = 0; i < CMQ_SENDERS; i++) {
-                senders.execute(() -> sendOn(orders));
+                senders.execute(() -> sendUntilRejected(orders));
             }
-            senders.execute(() -> sendOn(core));
-            senders.execute(() -> sendOn(amqp));
+            senders.execute(() -> sendUntilRejected(core));
+            senders.execute(() -> sendUntilRejected(amqp));
             await().atMost(PATIENCE).until(() -> sent.get() > 2000);
 
             now(engine.broker().delete(orders));
@@ -120,7 +120,7 @@ final class DeletionUnderLoadTest {
     }
 
     /** Sends repeatedly until a send is rejected. */
-    private void sendOn(QueueRecord queue) {
+    private void sendUntilRejected(QueueRecord queue) {
         CompletableFuture<?> answer;
         try {
             answer = engine.broker()
@@ -131,17 +131,17 @@ final class DeletionUnderLoadTest {
             refused.incrementAndGet();
             return;
         }
-        Unattended.whenDone(answer, (ids, failure) -> {
+        BackgroundTasks.whenDone(answer, (ids, failure) -> {
             if (failure == null) {
                 sent.incrementAndGet();
-                senders.execute(() -> sendOn(queue));
+                senders.execute(() -> sendUntilRejected(queue));
             } else {
                 refused.incrementAndGet();
             }
         });
     }
 
-    private void sendOn(Connection connection) {
+    private void sendUntilRejected(Connection connection) {
         try (var session = connection.createSession();
                 var producer = session.createProducer(session.createQueue(ORDERS.value()))) {
             while (true) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.replication.artemis.EngineFixture;
-import io.quorummq.replication.artemis.HeldEngine;
+import io.quorummq.replication.artemis.EngineWithHeldLog;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageProducer;
@@ -30,7 +30,7 @@ final class PageOrderTest {
 
     @Test
     void messageHeldUntilCommitDoesNotOvertakeEarlierMessages() throws Exception {
-        try (var held = HeldEngine.start(directory)) {
+        try (var held = EngineWithHeldLog.start(directory)) {
             var log = held.log();
             var fixture = held.fixture();
             var engine = held.engine();
@@ -49,7 +49,7 @@ final class PageOrderTest {
 
                 queue.resume(); // This reads both messages from their page.
                 queue.forceDelivery();
-                awaitWhatIsUnderWay(pages::execute);
+                awaitPendingTasks(pages::execute);
                 log.release();
                 sent.get(10, TimeUnit.SECONDS);
 
@@ -58,7 +58,7 @@ final class PageOrderTest {
         }
     }
 
-    private static void awaitWhatIsUnderWay(Executor executor) throws Exception {
+    private static void awaitPendingTasks(Executor executor) throws Exception {
         CompletableFuture.runAsync(() -> {}, executor).get(10, TimeUnit.SECONDS);
     }
 

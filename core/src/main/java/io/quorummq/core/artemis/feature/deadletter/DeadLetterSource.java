@@ -8,5 +8,5 @@ public interface DeadLetterSource {
     /**
      * Called just before this thread acknowledges the message as dead-lettered. The {@code detail} gives the reason.
      */
-    void givesUp(MessageReference ref, String detail);
+    void beforeDeadLetter(MessageReference ref, String detail);
 }

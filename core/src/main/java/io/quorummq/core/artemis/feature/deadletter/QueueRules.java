@@ -6,8 +6,8 @@ import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.feature.tenant.TenantUsage;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
-import io.quorummq.core.queue.Attribute;
 import io.quorummq.core.queue.DeadLetterPolicy;
+import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueRecord;
 import io.quorummq.core.tenant.Quota;
@@ -46,7 +46,8 @@ public final class QueueRules {
         var known = record;
         return known == null
                 ? Quota.NONE
-                : (quota == Quota.BYTES ? Attribute.MAX_BYTES : Attribute.MAX_REQUESTS).of(known.attributes());
+                : (quota == Quota.BYTES ? QueueAttribute.MAX_BYTES : QueueAttribute.MAX_REQUESTS)
+                        .of(known.attributes());
     }
 
     private CmqException throttled(Quota quota) {

@@ -2,7 +2,7 @@
 package io.quorummq.core.artemis.feature.delay;
 
 import io.quorummq.core.artemis.storage.EnginePagingStore;
-import io.quorummq.core.delay.Wheel.Bucket;
+import io.quorummq.core.delay.TimingWheel.Bucket;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQIllegalStateException;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;

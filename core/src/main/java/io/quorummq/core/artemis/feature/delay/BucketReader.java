@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.delay;
 
-import io.quorummq.core.artemis.feature.delay.DurableCommit.StoreEnded;
+import io.quorummq.core.artemis.feature.delay.DurableCommit.StoreStoppedException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -35,7 +35,7 @@ final class BucketReader implements AutoCloseable {
     private final DeliveryPlanner planner;
     private final PageIterator pages;
     /** The batch that is being read ahead while the previous one is processed. */
-    private @Nullable CompletableFuture<Portion> ahead;
+    private @Nullable CompletableFuture<MessageBatch> ahead;
 
     /** The positions of the messages that were acknowledged since the read-ahead began. */
     private final Set<Long> goneMeanwhile = new HashSet<>();
@@ -44,7 +44,7 @@ final class BucketReader implements AutoCloseable {
     /** The next message, if it is not committed yet. Accessed only by the reading thread. */
     private @Nullable PagedReference uncommitted;
 
-    private record Portion(List<Waiting> messages, boolean isLast) {}
+    private record MessageBatch(List<BucketEntry> messages, boolean isLast) {}
 
     BucketReader(BucketQueue queue, DeliveryPlanner planner) {
         this.queue = queue;
@@ -56,34 +56,34 @@ final class BucketReader implements AutoCloseable {
      * Returns the next batch of committed messages, which has about a thousand at most and may be empty. See
      * {@link #isAtEnd}.
      */
-    List<Waiting> next() {
+    List<BucketEntry> next() {
         try {
-            var portion = (ahead == null ? readOn() : ahead).get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
+            var portion = (ahead == null ? readAhead() : ahead).get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
             var messages = portion.messages().stream()
                     .filter(waiting -> !goneMeanwhile.contains(waiting.position()))
                     .toList();
             // Later reads will no longer return these messages.
             goneMeanwhile.clear();
             atEnd = portion.isLast();
-            ahead = atEnd ? null : readOn();
+            ahead = atEnd ? null : readAhead();
             return messages;
         } catch (ExecutionException | TimeoutException e) {
             throw new IllegalStateException("failed to read delay bucket " + queue.getName(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new StoreEnded(e);
+            throw new StoreStoppedException(e);
         }
     }
 
     /** Records that the message at this position was durably acknowledged. It may already have been read ahead. */
-    void gone(long position) {
+    void markAcknowledged(long position) {
         if (ahead != null) {
             goneMeanwhile.add(position);
         }
     }
 
-    private CompletableFuture<Portion> readOn() {
-        var portion = new CompletableFuture<Portion>();
+    private CompletableFuture<MessageBatch> readAhead() {
+        var portion = new CompletableFuture<MessageBatch>();
         onReadingThread(() -> {
             try {
                 portion.complete(read());
@@ -98,29 +98,29 @@ final class BucketReader implements AutoCloseable {
         try {
             queue.getPagingStore().execute(task);
         } catch (RejectedExecutionException e) {
-            throw new StoreEnded(e);
+            throw new StoreStoppedException(e);
         }
     }
 
-    private Portion read() {
+    private MessageBatch read() {
         var isLast = false;
-        var portion = new ArrayList<Waiting>();
+        var portion = new ArrayList<BucketEntry>();
         var deadline = System.nanoTime() + PORTION_NANOS;
         do {
             var ref = nextCommitted();
             isLast = ref == null && (uncommitted != null || !pages.hasNext());
             if (ref != null && !queue.isDeleted(ref)) {
-                waiting(ref).ifPresent(portion::add);
+                toEntry(ref).ifPresent(portion::add);
             }
         } while (!isLast && portion.size() < PORTION_MESSAGES && System.nanoTime() < deadline);
-        return new Portion(portion, isLast);
+        return new MessageBatch(portion, isLast);
     }
 
     /** Reads a message's ticket. An unreadable message is logged and skipped, so that it never blocks the others. */
-    private Optional<Waiting> waiting(PagedReference ref) {
+    private Optional<BucketEntry> toEntry(PagedReference ref) {
         try {
-            var ticket = Ticket.of(ref.getMessage()).orElseThrow();
-            return Optional.of(new Waiting(queue, ref, ticket, planner.wake(ticket, ref.getMessage())));
+            var ticket = DelayTicket.of(ref.getMessage()).orElseThrow();
+            return Optional.of(new BucketEntry(queue, ref, ticket, planner.wakeTime(ticket, ref.getMessage())));
         } catch (RuntimeException e) {
             LOG.error(
                     "Skipping message {} in delay bucket {} because it has no valid delay information; it"
@@ -154,7 +154,7 @@ final class BucketReader implements AutoCloseable {
     public void close() {
         try {
             onReadingThread(pages::close);
-        } catch (StoreEnded e) {
+        } catch (StoreStoppedException e) {
             LOG.debug("Delay bucket {} is already closed", queue.getName(), e);
         }
     }

@@ -4,8 +4,8 @@ package io.quorummq.core.artemis.feature.delay;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.delay.DelayIndex;
 import io.quorummq.core.delay.DelayMeter;
-import io.quorummq.core.delay.Wheel.Bucket;
-import io.quorummq.core.thread.Unattended;
+import io.quorummq.core.delay.TimingWheel.Bucket;
+import io.quorummq.core.thread.BackgroundTasks;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -25,12 +25,12 @@ import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
  */
 public final class DelayEngine implements EnginePart {
     private final ActiveMQServer server;
-    private final Destinations destinations;
+    private final DelayDestinations destinations;
     private final DelayMeter meter = new DelayMeter();
     private final DelayIndex index = new DelayIndex();
-    private final Buckets buckets;
+    private final BucketRegistry buckets;
     private final DeliveryPlanner planner;
-    private final Mover mover;
+    private final DelayedMessageMover mover;
     private final DelayRouting routing;
     private final DelayScheduler scheduler;
     private final InstantSource clock;
@@ -41,13 +41,13 @@ public final class DelayEngine implements EnginePart {
      * @param memoryBytes the memory for delayed messages across all queues; half is for messages held in their
      *     queues, and the rest for messages read from buckets
      */
-    public DelayEngine(ActiveMQServer server, Destinations destinations, long memoryBytes, InstantSource clock) {
+    public DelayEngine(ActiveMQServer server, DelayDestinations destinations, long memoryBytes, InstantSource clock) {
         this.server = server;
         this.destinations = destinations;
         this.clock = clock;
-        this.buckets = new Buckets(server);
+        this.buckets = new BucketRegistry(server);
         this.planner = new DeliveryPlanner(destinations);
-        this.mover = new Mover(server, destinations, buckets, index, meter, planner, clock);
+        this.mover = new DelayedMessageMover(server, destinations, buckets, index, meter, planner, clock);
         this.scheduler = new DelayScheduler(buckets, destinations, index, planner, mover, memoryBytes, clock);
         this.routing =
                 new DelayRouting(server, destinations, buckets, index, planner, memoryBytes, clock, scheduler::wake);
@@ -115,25 +115,25 @@ public final class DelayEngine implements EnginePart {
     /** Removes the messages of a purged or deleted queue from the index, and deletes them in the background. */
     public void forget(long queueId) {
         var held = index.clear(queueId);
-        var sweep = new Search(
+        var sweep = new BucketSearchJob(
                 of(held),
                 planner,
-                waiting -> planner.wanting(waiting.ticket()).isEmpty(),
+                waiting -> planner.liveQueueIds(waiting.ticket()).isEmpty(),
                 this::settle,
                 Long.MAX_VALUE);
-        Unattended.whenDone(sweep.found(), (swept, failure) -> {
+        BackgroundTasks.whenDone(sweep.found(), (swept, failure) -> {
             // Recount, because messages sent during the purge were removed from the index along with the rest.
             if (failure == null && destinations.find(queueId).isPresent()) {
-                scheduler.countAgain(held);
+                scheduler.recount(held);
             }
         });
-        scheduler.ask(sweep);
+        scheduler.submit(sweep);
     }
 
     /** Waits until the messages that are currently being moved out of buckets have reached their queues. */
     public void awaitMoves() {
-        var turn = new Search(List.of(), planner, waiting -> false, found -> {}, 1);
-        scheduler.ask(turn); // The empty search runs between two moves.
+        var turn = new BucketSearchJob(List.of(), planner, waiting -> false, found -> {}, 1);
+        scheduler.submit(turn); // The empty search runs between two moves.
         turn.found().join();
     }
 
@@ -151,7 +151,7 @@ public final class DelayEngine implements EnginePart {
                 .toList();
     }
 
-    private void settle(List<Waiting> messages) {
+    private void settle(List<BucketEntry> messages) {
         scheduler.withdraw(messages);
         mover.move(messages);
     }
@@ -163,7 +163,7 @@ public final class DelayEngine implements EnginePart {
      * @param most the maximum number of messages to delete
      * @return the number of deleted messages
      */
-    public CompletableFuture<Long> delete(Queue queue, Wanted wanted, long most) {
+    public CompletableFuture<Long> delete(Queue queue, DelayedMessageFilter wanted, long most) {
         return search(
                 queue,
                 wanted,
@@ -187,17 +187,18 @@ public final class DelayEngine implements EnginePart {
                 .thenApply(count -> found);
     }
 
-    private CompletableFuture<Long> search(Queue queue, Wanted wanted, Search.Action action, long most) {
+    private CompletableFuture<Long> search(
+            Queue queue, DelayedMessageFilter wanted, BucketSearchJob.Action action, long most) {
         var id = queue.getID();
-        var search = new Search(
-                of(index.holding(id)),
+        var search = new BucketSearchJob(
+                of(index.bucketsOf(id)),
                 planner,
-                waiting -> planner.wanting(waiting.ticket()).contains(id)
+                waiting -> planner.liveQueueIds(waiting.ticket()).contains(id)
                         && wanted.test(
                                 waiting.ref().getMessage(), waiting.ticket().firstId()),
                 action,
                 most);
-        scheduler.ask(search);
+        scheduler.submit(search);
         return search.found();
     }
 
@@ -218,16 +219,16 @@ public final class DelayEngine implements EnginePart {
         // The message may have been sent before the queue was purged and committed afterward.
         var cleared = destinations
                 .find(queue.getID())
-                .map(Destinations.Destination::clearedBelow)
+                .map(DelayDestinations.Destination::clearedBelow)
                 .orElse(0L);
-        var ticket = new Ticket(
+        var ticket = new DelayTicket(
                 Math.max(ref.getMessageID(), cleared), shownId, due, deliveries, firstReceived, List.of(queue.getID()));
         mover.postpone(queue, ref, ticket);
     }
 
     /** Moves delayed messages that were stored by a version without buckets into buckets, in the background. */
-    public void evacuate(Queue queue, Later later) {
-        scheduler.ask(new Evacuation(queue, later, destinations, mover));
+    public void moveToBuckets(Queue queue, DistantDelays later) {
+        scheduler.submit(new MoveToBucketsJob(queue, later, destinations, mover));
     }
 
     /** Returns the latest due time for which a message may be held in memory, in milliseconds since the epoch. */
@@ -242,7 +243,7 @@ public final class DelayEngine implements EnginePart {
 
     /** Selects delayed messages. */
     @FunctionalInterface
-    public interface Wanted {
+    public interface DelayedMessageFilter {
         /** Returns whether the message is selected, given the id under which it was originally stored. */
         boolean test(Message message, long firstId);
     }

@@ -2,7 +2,7 @@
 package io.quorummq.core.artemis.feature.delay;
 
 import io.quorummq.core.delay.DelayIndex;
-import io.quorummq.core.delay.Wheel;
+import io.quorummq.core.delay.TimingWheel;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import org.apache.activemq.artemis.api.core.Message;
@@ -37,8 +37,8 @@ final class DelayRouting implements ActiveMQServerMessagePlugin {
     static final long NEAR_MILLIS = 120_000;
 
     private final ActiveMQServer server;
-    private final Destinations destinations;
-    private final Buckets buckets;
+    private final DelayDestinations destinations;
+    private final BucketRegistry buckets;
     private final DelayIndex index;
     private final DeliveryPlanner planner;
     private final long memoryBytes;
@@ -52,8 +52,8 @@ final class DelayRouting implements ActiveMQServerMessagePlugin {
      */
     DelayRouting(
             ActiveMQServer server,
-            Destinations destinations,
-            Buckets buckets,
+            DelayDestinations destinations,
+            BucketRegistry buckets,
             DelayIndex index,
             DeliveryPlanner planner,
             long memoryBytes,
@@ -118,15 +118,15 @@ final class DelayRouting implements ActiveMQServerMessagePlugin {
             return;
         }
         var id = message.getMessageID();
-        var ticket = new Ticket(
+        var ticket = new DelayTicket(
                 id,
-                destinations.shownId(message, id),
+                destinations.visibleId(message, id),
                 due,
                 0,
                 0,
                 queues.stream().map(Queue::getID).toList());
-        var wake = planner.wake(ticket, message);
-        var bucket = buckets.get(Wheel.place(wake, now));
+        var wake = planner.wakeTime(ticket, message);
+        var bucket = buckets.get(TimingWheel.place(wake, now));
         ticket.attachTo(message);
         context.clear().setReusable(false);
         context.addQueue(bucket.getAddress(), bucket);
@@ -147,7 +147,7 @@ final class DelayRouting implements ActiveMQServerMessagePlugin {
                 @Override
                 public void afterRollback(Transaction rolledBack) {
                     // The rolled-back message occupies its page until the bucket is read.
-                    index.stays(bucket.bucket(), wake);
+                    index.recordRemaining(bucket.bucket(), wake);
                 }
             });
         }
@@ -167,7 +167,7 @@ final class DelayRouting implements ActiveMQServerMessagePlugin {
         }
         context.forEachDurable(queue -> {
             if (queue instanceof BucketQueue bucket) {
-                Ticket.of(message)
+                DelayTicket.of(message)
                         .ifPresent(ticket -> server.getStorageManager().afterCompleteOperations(new IOCallback() {
                             @Override
                             public void done() {
@@ -183,9 +183,9 @@ final class DelayRouting implements ActiveMQServerMessagePlugin {
         });
     }
 
-    private void arrived(BucketQueue bucket, Ticket ticket, Message message) {
-        var wake = planner.wake(ticket, message);
-        index.add(bucket.bucket(), planner.wanting(ticket), wake);
+    private void arrived(BucketQueue bucket, DelayTicket ticket, Message message) {
+        var wake = planner.wakeTime(ticket, message);
+        index.add(bucket.bucket(), planner.liveQueueIds(ticket), wake);
         if (wake - clock.millis() < URGENT_MILLIS) {
             onUrgent.run();
         }

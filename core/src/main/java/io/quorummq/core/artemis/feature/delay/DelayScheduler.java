@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.delay;
 
-import io.quorummq.core.artemis.feature.delay.DurableCommit.StoreEnded;
+import io.quorummq.core.artemis.feature.delay.DurableCommit.StoreStoppedException;
 import io.quorummq.core.delay.DelayIndex;
-import io.quorummq.core.delay.Wheel;
-import io.quorummq.core.delay.Wheel.Bucket;
-import io.quorummq.core.thread.Calls;
-import io.quorummq.core.thread.DaemonThreads;
+import io.quorummq.core.delay.TimingWheel;
+import io.quorummq.core.delay.TimingWheel.Bucket;
+import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.FutureExecutor;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -44,22 +44,22 @@ final class DelayScheduler implements AutoCloseable {
     private static final long PAUSE_MILLIS = 50;
     private static final long CLOSE_SECONDS_MAX = 10;
 
-    private final Buckets buckets;
+    private final BucketRegistry buckets;
     private final DelayIndex index;
     private final DeliveryPlanner planner;
-    private final Mover mover;
+    private final DelayedMessageMover mover;
     private final long memoryBytes;
     private final InstantSource clock;
     private final ScheduledThreadPoolExecutor thread =
-            new ScheduledThreadPoolExecutor(1, new DaemonThreads("quorummq-delays"));
+            new ScheduledThreadPoolExecutor(1, new DaemonThreadFactory("quorummq-delays"));
 
     private final OpenBuckets open;
     private final Set<Bucket> cascading = new HashSet<>();
-    private final BucketCounts counts;
-    private final Queue<Job> asked = new ConcurrentLinkedQueue<>();
-    private final Deque<Job> searches = new ArrayDeque<>();
+    private final BucketCountTracker counts;
+    private final Queue<DelayJob> asked = new ConcurrentLinkedQueue<>();
+    private final Deque<DelayJob> searches = new ArrayDeque<>();
     /** The pending cascades. They run one at a time, so that overdue messages stay in order. */
-    private final Deque<Cascade> cascades = new ArrayDeque<>();
+    private final Deque<CascadeJob> cascades = new ArrayDeque<>();
 
     private @Nullable ScheduledFuture<?> next;
     private volatile boolean started;
@@ -69,16 +69,16 @@ final class DelayScheduler implements AutoCloseable {
     private volatile long firstDue = Long.MAX_VALUE;
 
     DelayScheduler(
-            Buckets buckets,
-            Destinations destinations,
+            BucketRegistry buckets,
+            DelayDestinations destinations,
             DelayIndex index,
             DeliveryPlanner planner,
-            Mover mover,
+            DelayedMessageMover mover,
             long memoryBytes,
             InstantSource clock) {
         this.buckets = buckets;
         this.open = new OpenBuckets(destinations, index, planner, mover, memoryBytes, clock);
-        this.counts = new BucketCounts(buckets, index);
+        this.counts = new BucketCountTracker(buckets, index);
         this.index = index;
         this.planner = planner;
         this.mover = mover;
@@ -95,7 +95,7 @@ final class DelayScheduler implements AutoCloseable {
      *     notification of the messages that they commit
      */
     void start(Collection<BucketQueue> filled, BooleanSupplier arePrepared) {
-        var byTime = Comparator.comparing(BucketQueue::bucket, Wheel.byTime(clock.millis()));
+        var byTime = Comparator.comparing(BucketQueue::bucket, TimingWheel.byTime(clock.millis()));
         counts.start(filled.stream().sorted(byTime).toList(), arePrepared);
         started = true;
         schedule(0);
@@ -113,7 +113,7 @@ final class DelayScheduler implements AutoCloseable {
     }
 
     /** Submits a job, which runs interleaved with the scheduler's other work. */
-    void ask(Job job) {
+    void submit(DelayJob job) {
         asked.add(job);
         if (ended) {
             job.close();
@@ -123,10 +123,10 @@ final class DelayScheduler implements AutoCloseable {
 
     /**
      * Schedules a recount of these buckets for when they are idle. Must be called on the scheduler thread, when a
-     * {@link #ask submitted} job finishes.
+     * {@link #submit submitted} job finishes.
      */
-    void countAgain(Collection<Bucket> inDoubt) {
-        counts.countAgain(inDoubt);
+    void recount(Collection<Bucket> inDoubt) {
+        counts.recount(inDoubt);
     }
 
     /** Schedules a round immediately. */
@@ -139,7 +139,7 @@ final class DelayScheduler implements AutoCloseable {
 
     /** Runs an extra round. The future tells whether more messages may be due by the given time. */
     CompletableFuture<Boolean> roundUntil(long time) {
-        return new Calls(thread).call(() -> {
+        return new FutureExecutor(thread).call(() -> {
             var pause = work();
             schedule(pause);
             return pause == 0
@@ -173,7 +173,7 @@ final class DelayScheduler implements AutoCloseable {
         var pause = PAUSE_MILLIS_MAX;
         try {
             pause = work();
-        } catch (StoreEnded e) {
+        } catch (StoreStoppedException e) {
             LOG.debug("Stopping the delay scheduler because the store has failed or was closed", e);
             ended = true;
         } catch (RuntimeException | Error e) {
@@ -181,7 +181,7 @@ final class DelayScheduler implements AutoCloseable {
                 LOG.debug("Ignoring a failure of the delay scheduler during shutdown", e);
             } else {
                 LOG.error("The delay scheduler failed; it will reset its state and continue", e);
-                beginAnew();
+                reset();
             }
         }
         if (ended) {
@@ -194,18 +194,18 @@ final class DelayScheduler implements AutoCloseable {
         }
     }
 
-    private void beginAnew() {
-        open.beginAnew().forEach(counts::countAgain);
-        searches.forEach(Job::close);
+    private void reset() {
+        open.reset().forEach(counts::recount);
+        searches.forEach(DelayJob::close);
         searches.clear();
         for (var cascade : cascades) {
             if (cascade.isCounting()) {
-                counts.countAgain(cascade.queue());
+                counts.recount(cascade.queue());
             }
             cascade.close();
         }
         cascades.clear();
-        cascading.forEach(bucket -> index.stays(bucket, 0));
+        cascading.forEach(bucket -> index.recordRemaining(bucket, 0));
         cascading.clear();
     }
 
@@ -216,8 +216,8 @@ final class DelayScheduler implements AutoCloseable {
         open.retry();
         var moreToRead = open.read();
         moreIsDue |= open.moveDue();
-        var moreToDo = stepOfLongWork();
-        counts.patrol(bucket -> open.contains(bucket) || cascading.contains(bucket));
+        var moreToDo = stepJobs();
+        counts.verifyCounts(bucket -> open.contains(bucket) || cascading.contains(bucket));
         firstDue = open.firstDue();
         if (moreIsDue || moreToRead || moreToDo) {
             return 0;
@@ -235,7 +235,7 @@ final class DelayScheduler implements AutoCloseable {
             if (open.contains(bucket) || cascading.contains(bucket) || counts.isUncounted(bucket)) {
                 continue;
             }
-            if (bucket.isFine() && open.hasRoom()) {
+            if (bucket.isFine() && open.canOpen()) {
                 open.open(queue(bucket), null);
             } else if (!bucket.isFine() && (index.firstDue(bucket) > now || !open.isMoreDue(now))) {
                 cascade(queue(bucket), null);
@@ -245,9 +245,9 @@ final class DelayScheduler implements AutoCloseable {
         }
     }
 
-    private void cascade(BucketQueue queue, @Nullable Census census) {
+    private void cascade(BucketQueue queue, @Nullable BucketCounter census) {
         cascading.add(queue.bucket());
-        cascades.add(new Cascade(queue, planner, index, mover, clock, memoryBytes / 2, census));
+        cascades.add(new CascadeJob(queue, planner, index, mover, clock, memoryBytes / 2, census));
     }
 
     private BucketQueue queue(Bucket bucket) {
@@ -259,7 +259,7 @@ final class DelayScheduler implements AutoCloseable {
     }
 
     /** Runs one step of a search and one step of a cascade, so that neither starves the other. */
-    private boolean stepOfLongWork() {
+    private boolean stepJobs() {
         for (var job = asked.poll(); job != null; job = asked.poll()) {
             searches.add(job);
         }
@@ -274,7 +274,7 @@ final class DelayScheduler implements AutoCloseable {
     }
 
     /** Runs one step of the first job and removes the job when it is finished. Returns whether there was a job. */
-    private static boolean step(Deque<? extends Job> jobs) {
+    private static boolean step(Deque<? extends DelayJob> jobs) {
         var job = jobs.peek();
         if (job == null) {
             return false;
@@ -291,7 +291,7 @@ final class DelayScheduler implements AutoCloseable {
      * there was one.
      */
     private boolean count() {
-        if (!open.hasRoomToCount()) {
+        if (!open.canOpenForCounting()) {
             return counts.hasUncounted();
         }
         if (counts.isNextCoarse() && open.isMoreDue(clock.millis())) {
@@ -304,7 +304,7 @@ final class DelayScheduler implements AutoCloseable {
             return false;
         }
         var queue = next.get();
-        var census = new Census(queue, index, planner);
+        var census = new BucketCounter(queue, index, planner);
         if (queue.bucket().isFine()) {
             open.open(queue, census);
         } else {
@@ -317,7 +317,7 @@ final class DelayScheduler implements AutoCloseable {
      * Drops these messages from all jobs and open buckets, because the caller is handling them. A message that is taken
      * twice would be counted twice.
      */
-    void withdraw(Collection<Waiting> messages) {
+    void withdraw(Collection<BucketEntry> messages) {
         searches.forEach(job -> job.withdraw(messages));
         cascades.forEach(job -> job.withdraw(messages));
         open.withdraw(messages);
@@ -326,11 +326,11 @@ final class DelayScheduler implements AutoCloseable {
     private void end() {
         ended = true;
         open.close();
-        searches.forEach(Job::close);
+        searches.forEach(DelayJob::close);
         searches.clear();
-        cascades.forEach(Job::close);
+        cascades.forEach(DelayJob::close);
         cascades.clear();
-        asked.forEach(Job::close);
+        asked.forEach(DelayJob::close);
     }
 
     /**
@@ -351,6 +351,6 @@ final class DelayScheduler implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        asked.forEach(Job::close);
+        asked.forEach(DelayJob::close);
     }
 }

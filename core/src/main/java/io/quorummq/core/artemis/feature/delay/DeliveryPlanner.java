@@ -1,16 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.delay;
 
-import io.quorummq.core.artemis.feature.delay.Destinations.Destination;
+import io.quorummq.core.artemis.feature.delay.DelayDestinations.Destination;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.activemq.artemis.api.core.Message;
 
 /** Decides what to do with a delayed message, based on the current state of its destination queues. */
 final class DeliveryPlanner {
-    private final Destinations destinations;
+    private final DelayDestinations destinations;
 
-    DeliveryPlanner(Destinations destinations) {
+    DeliveryPlanner(DelayDestinations destinations) {
         this.destinations = destinations;
     }
 
@@ -23,7 +23,7 @@ final class DeliveryPlanner {
     record DeliveryPlan(List<Destination> deliver, List<Long> stay) {}
 
     /** Returns when the message must next be processed, or 0 (immediately) if no queue needs it any more. */
-    long wake(Ticket ticket, Message message) {
+    long wakeTime(DelayTicket ticket, Message message) {
         return live(ticket).stream()
                 .mapToLong(destination -> Math.min(ticket.due(), destination.expiresAt(message)))
                 .min()
@@ -31,14 +31,14 @@ final class DeliveryPlanner {
     }
 
     /** Returns the ids of the queues that still need the message. */
-    List<Long> wanting(Ticket ticket) {
+    List<Long> liveQueueIds(DelayTicket ticket) {
         return live(ticket).stream()
                 .map(destination -> destination.queue().getID())
                 .toList();
     }
 
     /** Returns the action to take for the message at the given time. */
-    DeliveryPlan plan(long now, Ticket ticket, Message message) {
+    DeliveryPlan plan(long now, DelayTicket ticket, Message message) {
         var deliver = new ArrayList<Destination>();
         var stay = new ArrayList<Long>();
         for (var destination : live(ticket)) {
@@ -55,7 +55,7 @@ final class DeliveryPlanner {
         return new DeliveryPlan(deliver, stay);
     }
 
-    private List<Destination> live(Ticket ticket) {
+    private List<Destination> live(DelayTicket ticket) {
         var live = new ArrayList<Destination>();
         for (var id : ticket.queues()) {
             destinations

@@ -44,20 +44,20 @@ final class DurableCommit implements AutoCloseable {
         try {
             durable.join();
         } catch (CompletionException e) {
-            throw new StoreEnded(e);
+            throw new StoreStoppedException(e);
         }
     }
 
     /** Aborts the wait, leaving it unknown whether the writes are durable. */
-    void giveUp() {
+    void abort() {
         durable.completeExceptionally(new IllegalStateException("the broker is shutting down"));
     }
 
     /** Thrown when the engine can no longer store anything. The last submitted writes may or may not be durable. */
-    static final class StoreEnded extends RuntimeException {
+    static final class StoreStoppedException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        StoreEnded(@Nullable Throwable cause) {
+        StoreStoppedException(@Nullable Throwable cause) {
             super("the store has failed or was closed", cause);
         }
     }

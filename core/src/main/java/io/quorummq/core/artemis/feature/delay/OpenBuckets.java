@@ -2,7 +2,7 @@
 package io.quorummq.core.artemis.feature.delay;
 
 import io.quorummq.core.delay.DelayIndex;
-import io.quorummq.core.delay.Wheel.Bucket;
+import io.quorummq.core.delay.TimingWheel.Bucket;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -28,20 +28,20 @@ final class OpenBuckets implements AutoCloseable {
     private static final int BUCKETS_MAX = 3;
     private static final long BUCKET_BYTES_MIN = 4 << 20;
 
-    private final Destinations destinations;
+    private final DelayDestinations destinations;
     private final DelayIndex index;
     private final DeliveryPlanner planner;
-    private final Mover mover;
+    private final DelayedMessageMover mover;
     private final long memoryBytes;
     private final InstantSource clock;
-    private final Map<Bucket, ReadBucket> open = new LinkedHashMap<>();
+    private final Map<Bucket, BucketWindow> open = new LinkedHashMap<>();
     private final Map<Bucket, Retry> retries = new HashMap<>();
 
     OpenBuckets(
-            Destinations destinations,
+            DelayDestinations destinations,
             DelayIndex index,
             DeliveryPlanner planner,
-            Mover mover,
+            DelayedMessageMover mover,
             long memoryBytes,
             InstantSource clock) {
         this.destinations = destinations;
@@ -68,12 +68,12 @@ final class OpenBuckets implements AutoCloseable {
     }
 
     /** Returns whether another due bucket can be opened. */
-    boolean hasRoom() {
+    boolean canOpen() {
         return open.size() < BUCKETS_MAX;
     }
 
     /** Returns whether a bucket can be opened for counting, in addition to those that are due. */
-    boolean hasRoomToCount() {
+    boolean canOpenForCounting() {
         return open.size() <= BUCKETS_MAX;
     }
 
@@ -82,8 +82,8 @@ final class OpenBuckets implements AutoCloseable {
      *
      * @param census counts the messages as they are first read, or null if the bucket is already counted
      */
-    void open(BucketQueue queue, @Nullable Census census) {
-        open.put(queue.bucket(), new ReadBucket(queue, planner, index, census));
+    void open(BucketQueue queue, @Nullable BucketCounter census) {
+        open.put(queue.bucket(), new BucketWindow(queue, planner, index, census));
     }
 
     /** Returns whether more messages may be due by the given time. */
@@ -104,18 +104,18 @@ final class OpenBuckets implements AutoCloseable {
 
     private boolean moveSome() {
         var now = clock.millis();
-        var batch = new ArrayList<Waiting>();
+        var batch = new ArrayList<BucketEntry>();
         for (var bucket : open.values()) {
             batch.addAll(bucket.due(now, BATCH_MESSAGES));
         }
-        batch.sort(Waiting.BY_TIME);
+        batch.sort(BucketEntry.BY_TIME);
         for (var from = 0; from < batch.size(); from += BATCH_MESSAGES) {
             move(batch.subList(from, Math.min(batch.size(), from + BATCH_MESSAGES)));
         }
         return !batch.isEmpty();
     }
 
-    private void move(List<Waiting> messages) {
+    private void move(List<BucketEntry> messages) {
         var failed = new HashSet<>(mover.move(List.copyOf(messages)));
         for (var waiting : messages) {
             var bucket = waiting.bucket().bucket();
@@ -123,10 +123,10 @@ final class OpenBuckets implements AutoCloseable {
             if (failed.contains(waiting)) {
                 retryLater(bucket, waiting.wake());
                 if (read != null) {
-                    read.failed(waiting);
+                    read.markFailed(waiting);
                 }
             } else if (read != null) {
-                read.gone(waiting);
+                read.markMoved(waiting);
             }
         }
     }
@@ -151,7 +151,7 @@ final class OpenBuckets implements AutoCloseable {
             }
             var read = open.get(entry.getKey());
             if (read == null) {
-                index.stays(entry.getKey(), entry.getValue().due);
+                index.recordRemaining(entry.getKey(), entry.getValue().due);
             } else {
                 read.retry();
             }
@@ -190,16 +190,16 @@ final class OpenBuckets implements AutoCloseable {
     }
 
     /** Returns the memory that a bucket may use: whatever the others leave free, but always enough to make progress. */
-    private long bytesMax(ReadBucket bucket) {
+    private long bytesMax(BucketWindow bucket) {
         var others = open.values().stream()
                 .filter(other -> other != bucket)
-                .mapToLong(ReadBucket::bytes)
+                .mapToLong(BucketWindow::bytes)
                 .sum();
         return Math.max(BUCKET_BYTES_MIN, memoryBytes - destinations.hidden().delayedBytes() - others);
     }
 
     /** Drops these messages because other work is handling them. */
-    void withdraw(Collection<Waiting> messages) {
+    void withdraw(Collection<BucketEntry> messages) {
         for (var waiting : messages) {
             var bucket = open.get(waiting.bucket().bucket());
             if (bucket != null) {
@@ -209,19 +209,19 @@ final class OpenBuckets implements AutoCloseable {
     }
 
     /** Closes all buckets and marks them to be reopened immediately. Returns those that were not fully counted. */
-    List<BucketQueue> beginAnew() {
+    List<BucketQueue> reset() {
         retries.clear();
         var uncounted = open.values().stream()
-                .filter(ReadBucket::isCounting)
-                .map(ReadBucket::queue)
+                .filter(BucketWindow::isCounting)
+                .map(BucketWindow::queue)
                 .toList();
         var all = List.copyOf(open.keySet());
         close();
-        all.forEach(bucket -> index.stays(bucket, 0));
+        all.forEach(bucket -> index.recordRemaining(bucket, 0));
         return uncounted;
     }
 
-    private void close(ReadBucket bucket) {
+    private void close(BucketWindow bucket) {
         open.remove(bucket.queue().bucket());
         bucket.close();
     }

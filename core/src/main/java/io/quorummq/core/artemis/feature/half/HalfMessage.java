@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A message that is waiting for its producer to commit or roll it back. Its check-back schedule is guarded by the lock
- * of its {@link HalfQueue}.
+ * of its {@link HalfMessageQueue}.
  */
 final class HalfMessage {
     /** The fixed memory overhead charged for each half message. */

@@ -5,12 +5,12 @@ import io.quorummq.core.Permission;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
-import io.quorummq.core.management.Counts;
 import io.quorummq.core.management.Inventory;
-import io.quorummq.core.management.Inventory.ConnectionFigures;
-import io.quorummq.core.management.Inventory.ConsumerFigures;
-import io.quorummq.core.management.Inventory.QueueFigures;
-import io.quorummq.core.management.Inventory.TopicFigures;
+import io.quorummq.core.management.Inventory.ConnectionSummary;
+import io.quorummq.core.management.Inventory.ConsumerSummary;
+import io.quorummq.core.management.Inventory.QueueSummary;
+import io.quorummq.core.management.Inventory.TopicSummary;
+import io.quorummq.core.management.QueueStatistics;
 import io.quorummq.core.queue.QueueRecord;
 import io.quorummq.core.topic.Topic;
 import io.quorummq.core.topic.TopicBroker;
@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reports the queues, topics, connections and consumers of an engine, with their statistics. */
-record ArtemisInventory(ActiveMQServer server, EngineContext context, TopicBroker cmqTopics, Operator operator)
+record ArtemisInventory(ActiveMQServer server, EngineContext context, TopicBroker cmqTopics, OperatorAccess operator)
         implements Inventory {
     private static final Logger LOG = LoggerFactory.getLogger(ArtemisInventory.class);
     private static final Comparator<String> BY_NAME =
@@ -39,14 +39,14 @@ record ArtemisInventory(ActiveMQServer server, EngineContext context, TopicBroke
     }
 
     @Override
-    public List<QueueFigures> queues() {
+    public List<QueueSummary> queues() {
         return operator.queues()
                 .flatMap(queue -> counted(queue).stream())
-                .sorted(Comparator.comparing(QueueFigures::name, BY_NAME))
+                .sorted(Comparator.comparing(QueueSummary::name, BY_NAME))
                 .toList();
     }
 
-    private static Optional<QueueFigures> counted(Queue queue) {
+    private static Optional<QueueSummary> counted(Queue queue) {
         try {
             return Optional.of(figuresOf(queue));
         } catch (RuntimeException e) {
@@ -55,23 +55,23 @@ record ArtemisInventory(ActiveMQServer server, EngineContext context, TopicBroke
         }
     }
 
-    private static QueueFigures figuresOf(Queue queue) {
+    private static QueueSummary figuresOf(Queue queue) {
         var record = queue instanceof GateQueue gate ? gate.rules().record() : Optional.<QueueRecord>empty();
-        return new QueueFigures(
-                Declarations.definitionOf(queue),
+        return new QueueSummary(
+                DestinationManager.definitionOf(queue),
                 record.map(QueueRecord::id).orElse(""),
                 record.filter(QueueRecord::governed).isPresent(),
                 queue.isDurable(),
                 countsOf(queue));
     }
 
-    private static Counts countsOf(Queue queue) {
+    private static QueueStatistics countsOf(Queue queue) {
         var leased = queue.getDeliveringCount()
                 + (queue instanceof GateQueue gate ? gate.table().leased() : 0);
         var delayed = queue.getScheduledCount();
         var pages = queue.getPageSubscription();
         var first = queue.peekFirstMessage();
-        return new Counts(
+        return new QueueStatistics(
                 Math.max(0, queue.getMessageCount() - leased - delayed),
                 leased,
                 delayed,
@@ -85,7 +85,7 @@ record ArtemisInventory(ActiveMQServer server, EngineContext context, TopicBroke
     }
 
     @Override
-    public List<TopicFigures> topics() {
+    public List<TopicSummary> topics() {
         var ids = cmqTopics.topics().stream()
                 .collect(Collectors.toMap(topic -> topic.name().address(), Topic::id));
         var subscribers = server.getPostOffice()
@@ -95,27 +95,27 @@ record ArtemisInventory(ActiveMQServer server, EngineContext context, TopicBroke
                 .collect(Collectors.groupingBy(Binding::getAddress));
         return server.getPostOffice().getAddresses().stream()
                 .map(server::getAddressInfo)
-                .filter(address -> address != null && isTopicOfClients(address) && operator.sees(address.getName()))
+                .filter(address -> address != null && isClientTopic(address) && operator.canSee(address.getName()))
                 .map(address -> figuresOf(
                         address,
                         ids.getOrDefault(address.getName().toString(), ""),
                         subscribers.getOrDefault(address.getName(), List.of())))
-                .sorted(Comparator.comparing(TopicFigures::name, BY_NAME))
+                .sorted(Comparator.comparing(TopicSummary::name, BY_NAME))
                 .toList();
     }
 
-    private boolean isTopicOfClients(AddressInfo address) {
+    private boolean isClientTopic(AddressInfo address) {
         return address.getRoutingTypes().contains(RoutingType.MULTICAST)
                 && !address.isTemporary()
                 && !address.isInternal()
                 && !address.getName().equals(server.getConfiguration().getManagementNotificationAddress());
     }
 
-    private static TopicFigures figuresOf(AddressInfo topic, String id, List<Binding> subscribers) {
+    private static TopicSummary figuresOf(AddressInfo topic, String id, List<Binding> subscribers) {
         var counts = subscribers.stream()
-                .map(binding -> binding.getBindable() instanceof Queue queue ? countsOf(queue) : Counts.NONE)
-                .reduce(Counts.NONE, Counts::plus);
-        return new TopicFigures(
+                .map(binding -> binding.getBindable() instanceof Queue queue ? countsOf(queue) : QueueStatistics.NONE)
+                .reduce(QueueStatistics.NONE, QueueStatistics::plus);
+        return new TopicSummary(
                 topic.getName().toString(),
                 id,
                 subscribers.size(),
@@ -124,12 +124,12 @@ record ArtemisInventory(ActiveMQServer server, EngineContext context, TopicBroke
     }
 
     @Override
-    public List<ConnectionFigures> connections() {
-        return new Peers(server, operator).connections();
+    public List<ConnectionSummary> connections() {
+        return new ClientInventory(server, operator).connections();
     }
 
     @Override
-    public List<ConsumerFigures> consumers(String queue) {
-        return new Peers(server, operator).consumers(operator.queue("queueName", queue, Permission.SEE));
+    public List<ConsumerSummary> consumers(String queue) {
+        return new ClientInventory(server, operator).consumers(operator.queue("queueName", queue, Permission.SEE));
     }
 }

@@ -3,14 +3,14 @@ package io.quorummq.core.artemis.feature.management;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.Permission;
-import io.quorummq.core.management.Management;
-import io.quorummq.core.management.Management.Browsed;
-import io.quorummq.core.management.Management.Browsing;
-import io.quorummq.core.management.Management.DeadLetterGroups;
-import io.quorummq.core.management.Move;
+import io.quorummq.core.management.MessageMove;
 import io.quorummq.core.management.QueueDefinition;
+import io.quorummq.core.management.QueueManagement;
+import io.quorummq.core.management.QueueManagement.BrowseRequest;
+import io.quorummq.core.management.QueueManagement.BrowseResult;
+import io.quorummq.core.management.QueueManagement.DeadLetterGroups;
 import io.quorummq.core.message.MessageId;
-import io.quorummq.core.thread.Calls;
+import io.quorummq.core.thread.FutureExecutor;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -19,18 +19,18 @@ import org.apache.activemq.artemis.core.server.Queue;
 
 /** Implements the management operations on the Artemis engine and checks the operator's permissions for each. */
 record ArtemisManagement(
-        Operator operator,
-        Transfers transfers,
-        Moves running,
-        DeadLetterCensus census,
-        Calls control,
+        OperatorAccess operator,
+        MessageTransferService transfers,
+        MoveRegistry running,
+        DeadLetterCounter census,
+        FutureExecutor control,
         Function<Queue, CompletionStage<Void>> clear,
         LongSupplier nanoTime)
-        implements Management {
+        implements QueueManagement {
     @Override
-    public CompletionStage<Browsed> browse(String name, Browsing what) {
+    public CompletionStage<BrowseResult> browse(String name, BrowseRequest what) {
         var queue = operator.queue("queueName", name, Permission.BROWSE);
-        var browser = new Browser(queue, what, census.pagesOf(queue, what.selection()), nanoTime);
+        var browser = new BacklogBrowser(queue, what, census.pagesOf(queue, what.selection()), nanoTime);
         return what.isOfDelayed() ? control.call(browser::delayed) : browser.visible();
     }
 
@@ -40,24 +40,24 @@ record ArtemisManagement(
     }
 
     @Override
-    public Move move(Move.Request request) {
+    public MessageMove move(MessageMove.Request request) {
         var move = new RunningMove(request, operator, transfers, nanoTime);
         running.start(move, operator.tenants().at(move.address()));
         return move.progress();
     }
 
     @Override
-    public List<Move> moves() {
-        return own().stream()
-                .filter(move -> operator.sees(move.address()))
+    public List<MessageMove> moves() {
+        return tenantMoves().stream()
+                .filter(move -> operator.canSee(move.address()))
                 .map(RunningMove::progress)
                 .toList();
     }
 
     @Override
-    public CompletionStage<Move> cancel(String moveId) {
-        var move = own().stream()
-                .filter(any -> any.progress().id().equals(moveId) && operator.reaches(any.address()))
+    public CompletionStage<MessageMove> cancel(String moveId) {
+        var move = tenantMoves().stream()
+                .filter(any -> any.progress().id().equals(moveId) && operator.isInTenant(any.address()))
                 .findAny()
                 .orElseThrow(
                         () -> CmqError.PARAMETERS_ERROR.because("moveId", moveId, "a move id listed by DescribeMoves"));
@@ -77,7 +77,9 @@ record ArtemisManagement(
     @Override
     public CompletionStage<MessageId> put(String name, String body) {
         var queue = operator.queue("queueName", name, Permission.SEND);
-        return new Calls(Runnable::run).call(() -> transfers.put(queue, body)).thenCompose(stored -> stored);
+        return new FutureExecutor(Runnable::run)
+                .call(() -> transfers.put(queue, body))
+                .thenCompose(stored -> stored);
     }
 
     @Override
@@ -98,13 +100,13 @@ record ArtemisManagement(
         });
     }
 
-    private List<RunningMove> own() {
+    private List<RunningMove> tenantMoves() {
         return operator.tenant()
                 .map(name -> running.of(operator.tenants().of(name)))
                 .orElseGet(running::all);
     }
 
-    private Declarations declarations() {
-        return new Declarations(operator.server(), operator);
+    private DestinationManager declarations() {
+        return new DestinationManager(operator.server(), operator);
     }
 }

@@ -4,13 +4,13 @@ package io.quorummq.core.artemis.feature.management;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.feature.tenant.TenantEngine;
 import io.quorummq.core.artemis.queue.EngineContext;
-import io.quorummq.core.artemis.queue.send.Room;
+import io.quorummq.core.artemis.queue.send.SendCapacity;
 import io.quorummq.core.artemis.queue.send.SendLimits;
 import io.quorummq.core.artemis.security.CallerPermissions;
 import io.quorummq.core.management.Inventory;
-import io.quorummq.core.management.Management;
+import io.quorummq.core.management.QueueManagement;
 import io.quorummq.core.tenant.TenantName;
-import io.quorummq.core.thread.Calls;
+import io.quorummq.core.thread.FutureExecutor;
 import io.quorummq.core.topic.TopicBroker;
 import java.util.List;
 import java.util.Optional;
@@ -32,9 +32,9 @@ public final class ManagementEngine implements EnginePart, ActiveMQServerQueuePl
     private final ActiveMQServer server;
     private final EngineContext context;
     private final CallerPermissions permissions;
-    private final Transfers transfers;
-    private final DeadLetterCensus census;
-    private final Moves moves = new Moves();
+    private final MessageTransferService transfers;
+    private final DeadLetterCounter census;
+    private final MoveRegistry moves = new MoveRegistry();
     private final LongSupplier nanoTime;
 
     public ManagementEngine(
@@ -47,8 +47,8 @@ public final class ManagementEngine implements EnginePart, ActiveMQServerQueuePl
         this.context = context;
         this.permissions = permissions;
         this.nanoTime = nanoTime;
-        this.transfers = new Transfers(server, new Room(server, limits), context.clock());
-        this.census = new DeadLetterCensus(server, context.queues(), nanoTime);
+        this.transfers = new MessageTransferService(server, new SendCapacity(server, limits), context.clock());
+        this.census = new DeadLetterCounter(server, context.queues(), nanoTime);
     }
 
     /** Returns the inventory that is visible to the credential with the given id. An empty id sees everything. */
@@ -62,13 +62,16 @@ public final class ManagementEngine implements EnginePart, ActiveMQServerQueuePl
      * @param control the serial executor on which queues are created and deleted
      * @param clear deletes all messages of a queue and completes when that is durable
      */
-    public Management management(
-            String account, Optional<TenantName> tenant, Calls control, Function<Queue, CompletionStage<Void>> clear) {
+    public QueueManagement management(
+            String account,
+            Optional<TenantName> tenant,
+            FutureExecutor control,
+            Function<Queue, CompletionStage<Void>> clear) {
         return new ArtemisManagement(operator(account, tenant), transfers, moves, census, control, clear, nanoTime);
     }
 
-    private Operator operator(String account, Optional<TenantName> tenant) {
-        return new Operator(server, permissions, account, context.part(TenantEngine.class), tenant);
+    private OperatorAccess operator(String account, Optional<TenantName> tenant) {
+        return new OperatorAccess(server, permissions, account, context.part(TenantEngine.class), tenant);
     }
 
     @Override

@@ -2,10 +2,10 @@
 package io.quorummq.core.artemis.feature.management;
 
 import io.quorummq.core.CmqError;
-import io.quorummq.core.artemis.protocol.selector.SelectorDepth;
-import io.quorummq.core.artemis.protocol.selector.Selectors;
+import io.quorummq.core.artemis.protocol.selector.SelectorDepthLimit;
+import io.quorummq.core.artemis.protocol.selector.SelectorRewriter;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
-import io.quorummq.core.management.Selection;
+import io.quorummq.core.management.MessageSelection;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
@@ -18,10 +18,10 @@ import org.apache.activemq.artemis.utils.SelectorTranslator;
 public final class MessageSelector implements Predicate<MessageReference> {
     private static final int SELECTOR_LENGTH_MAX = 4096;
 
-    private final Selection selection;
+    private final MessageSelection selection;
     private final Optional<Filter> filter;
 
-    MessageSelector(Selection selection) {
+    MessageSelector(MessageSelection selection) {
         this.selection = selection;
         this.filter = filterOf("selector", selection.selector());
     }
@@ -36,26 +36,26 @@ public final class MessageSelector implements Predicate<MessageReference> {
         if (text.length() > SELECTOR_LENGTH_MAX) {
             throw CmqError.OUT_OF_RANGE.because(parameter, text, "up to " + SELECTOR_LENGTH_MAX + " characters");
         }
-        if (SelectorDepth.isTooDeep(text)) {
+        if (SelectorDepthLimit.isTooDeep(text)) {
             throw CmqError.OUT_OF_RANGE.because(
-                    parameter, text, "up to " + SelectorDepth.LEVELS_MAX + " levels of parentheses and operators");
+                    parameter, text, "up to " + SelectorDepthLimit.LEVELS_MAX + " levels of parentheses and operators");
         }
         try {
-            return Optional.ofNullable(
-                    FilterImpl.createFilter(SelectorTranslator.convertToActiveMQFilterString(Selectors.quoted(text))));
+            return Optional.ofNullable(FilterImpl.createFilter(
+                    SelectorTranslator.convertToActiveMQFilterString(SelectorRewriter.quoted(text))));
         } catch (ActiveMQException invalid) {
             throw CmqError.PARAMETERS_ERROR.because(parameter, text, "a JMS selector, such as region = 'north'");
         }
     }
 
     static long idOf(MessageReference ref) {
-        return MessageMapper.shownId(ref.getMessage(), ref.getMessageID()).value();
+        return MessageMapper.visibleId(ref.getMessage(), ref.getMessageID()).value();
     }
 
     @Override
     public boolean test(MessageReference ref) {
         return (selection.ids().isEmpty() || selection.ids().contains(idOf(ref)))
-                && (!selection.namesCause()
+                && (!selection.isForDeadLetters()
                         || MessageMapper.deadLetter(ref.getMessage())
                                 .filter(selection::includes)
                                 .isPresent())

@@ -2,11 +2,11 @@
 package io.quorummq.core.artemis.feature.management;
 
 import io.quorummq.core.CmqException;
-import io.quorummq.core.OneLine;
+import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.Permission;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
-import io.quorummq.core.management.Move;
+import io.quorummq.core.management.MessageMove;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -20,8 +20,8 @@ import org.apache.activemq.artemis.core.server.Queue;
 final class MoveBatch {
     private static final long BYTES_MAX = 1 << 20;
 
-    private final Move.Request request;
-    private final Operator operator;
+    private final MessageMove.Request request;
+    private final OperatorAccess operator;
     private final long messagesMax;
     private final List<MessageReference> refs = new ArrayList<>();
     private final Map<Long, Queue> targets = new HashMap<>();
@@ -33,7 +33,7 @@ final class MoveBatch {
     private long skipped;
     private String problem = "";
 
-    MoveBatch(Move.Request request, Operator operator, long messagesMax) {
+    MoveBatch(MessageMove.Request request, OperatorAccess operator, long messagesMax) {
         this.request = request;
         this.operator = operator;
         this.messagesMax = messagesMax;
@@ -52,10 +52,10 @@ final class MoveBatch {
     private void offer(MessageReference ref) {
         var refusal = switch (request.kind()) {
             case DISCARD -> "";
-            case MOVE -> direct(ref, request.target());
+            case MOVE -> assignTarget(ref, request.target());
             case REDRIVE ->
                 MessageMapper.deadLetter(ref.getMessage())
-                        .map(cause -> direct(ref, cause.sourceQueue()))
+                        .map(cause -> assignTarget(ref, cause.sourceQueue()))
                         .orElse("the message is not a dead letter, so a target queue is required");
         };
         if (refusal.isEmpty()) {
@@ -68,23 +68,25 @@ final class MoveBatch {
     }
 
     /** Assigns a target queue to the message. Returns why it cannot be moved there, or an empty string if it can. */
-    private String direct(MessageReference ref, String name) {
+    private String assignTarget(MessageReference ref, String name) {
         var target = operator.server().locateQueue(name);
         // Validate the target, because a producer can put any origin into its message.
         if (target == null
-                || !operator.reaches(target.getAddress())
+                || !operator.isInTenant(target.getAddress())
                 || (target.isInternalQueue() && !InternalQueues.PUSH.include(target.getName()))
                 || InternalQueues.DELAY.include(target.getName())) {
-            return "queue " + OneLine.of(name, 200) + " does not exist";
+            return "queue " + LineSanitizer.of(name, 200) + " does not exist";
         }
         targets.put(ref.getMessageID(), target);
         var refusal = refusals.computeIfAbsent(
                 name,
-                first -> refusalOf(() -> operator.require("sourceQueue", name, Permission.SEND, target.getAddress())));
-        return refusal.isEmpty() ? refusalOf(() -> Transfers.requireSize(target, ref.getMessage())) : refusal;
+                first -> errorOf(() -> operator.require("sourceQueue", name, Permission.SEND, target.getAddress())));
+        return refusal.isEmpty()
+                ? errorOf(() -> MessageTransferService.requireSize(target, ref.getMessage()))
+                : refusal;
     }
 
-    private static String refusalOf(Runnable check) {
+    private static String errorOf(Runnable check) {
         try {
             check.run();
             return "";

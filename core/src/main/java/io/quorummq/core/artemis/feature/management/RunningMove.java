@@ -6,10 +6,10 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.Permission;
 import io.quorummq.core.artemis.queue.GateQueue;
-import io.quorummq.core.management.Move;
-import io.quorummq.core.management.Move.State;
+import io.quorummq.core.management.MessageMove;
+import io.quorummq.core.management.MessageMove.State;
+import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureFailure;
-import io.quorummq.core.thread.Unattended;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Iterator;
@@ -38,12 +38,12 @@ final class RunningMove {
      */
     private static final int EMPTY_LOOKS = 3;
 
-    private final Move.Request request;
-    private final Operator operator;
-    private final Transfers transfers;
+    private final MessageMove.Request request;
+    private final OperatorAccess operator;
+    private final MessageTransferService transfers;
     private final LongSupplier nanoTime;
     private final Queue source;
-    private final Backlog backlog;
+    private final BacklogCursor backlog;
     private final MessageSelector selector;
 
     /**
@@ -53,7 +53,7 @@ final class RunningMove {
     private final long id;
 
     private final long started;
-    private final CompletableFuture<Move> ended = new CompletableFuture<>();
+    private final CompletableFuture<MessageMove> ended = new CompletableFuture<>();
     private Iterator<MessageReference> page = Collections.emptyIterator();
     private boolean hasPages = true;
     private int emptyLooks;
@@ -61,11 +61,15 @@ final class RunningMove {
     private long skippedInMemory;
     private long skippedOnPages;
     private String problem = "";
-    private volatile Move progress;
+    private volatile MessageMove progress;
     private volatile boolean isCancelled;
 
     /** Creates the move, and throws if the request is invalid or not permitted. */
-    RunningMove(Move.Request request, Operator operator, Transfers transfers, LongSupplier nanoTime) {
+    RunningMove(
+            MessageMove.Request request,
+            OperatorAccess operator,
+            MessageTransferService transfers,
+            LongSupplier nanoTime) {
         this.request = request;
         this.operator = operator;
         this.transfers = transfers;
@@ -73,18 +77,18 @@ final class RunningMove {
         this.source = checkedSource(request, operator);
         this.selector = new MessageSelector(request.selection());
         this.id = operator.server().getStorageManager().generateID();
-        this.backlog = new Backlog(source);
+        this.backlog = new BacklogCursor(source);
         this.started = transfers.clock().millis();
-        this.progress = as(State.RUNNING);
+        this.progress = snapshot(State.RUNNING);
     }
 
     /**
      * Validates the queues and permissions and returns the source queue. Also called before each batch, because they
      * may have changed.
      */
-    private static Queue checkedSource(Move.Request request, Operator operator) {
+    private static Queue checkedSource(MessageMove.Request request, OperatorAccess operator) {
         var queue = operator.queue("queueName", request.queue(), Permission.RECEIVE);
-        if (request.kind() == Move.Kind.MOVE
+        if (request.kind() == MessageMove.Kind.MOVE
                 && operator.queue("targetQueue", request.target(), Permission.SEND)
                         .getID()
                         .equals(queue.getID())) {
@@ -93,7 +97,7 @@ final class RunningMove {
         return queue;
     }
 
-    Move progress() {
+    MessageMove progress() {
         return progress;
     }
 
@@ -101,18 +105,18 @@ final class RunningMove {
         return source.getAddress();
     }
 
-    CompletionStage<Move> cancel() {
+    CompletionStage<MessageMove> cancel() {
         isCancelled = true;
         return ended;
     }
 
-    void goOn() {
+    void runNextBatch() {
         var begun = nanoTime.getAsLong();
-        Unattended.whenDone(backlog.step(this::moveBatch).thenCompose(durable -> durable), (count, failure) -> {
+        BackgroundTasks.whenDone(backlog.step(this::moveBatch).thenCompose(durable -> durable), (count, failure) -> {
             if (count == null) {
                 fail(FutureFailure.cause(failure));
             } else {
-                noteMoved(count, begun);
+                onBatchMoved(count, begun);
             }
         });
     }
@@ -128,7 +132,7 @@ final class RunningMove {
         if (!checkedSource(request, operator).getID().equals(source.getID())) {
             throw CmqError.QUEUE_NOT_FOUND.because("queueName", request.queue());
         }
-        var batch = batchOf(empty -> backlog.inMemory(all -> empty.fill(all, this::isMeant)));
+        var batch = batchOf(empty -> backlog.inMemory(all -> empty.fill(all, this::isSelected)));
         skippedInMemory = batch.skipped();
         if (!batch.refs().isEmpty()) {
             emptyLooks = 0;
@@ -145,42 +149,42 @@ final class RunningMove {
                 emptyLooks = 0;
                 return CompletableFuture.completedFuture(0);
             }
-            page = backlog.readPage().stream().filter(this::isMeant).toList().iterator();
+            page = backlog.readPage().stream().filter(this::isSelected).toList().iterator();
         }
-        var batch = batchOf(empty -> empty.fill(page, ref -> backlog.isUnread(ref) && isMeant(ref)));
+        var batch = batchOf(empty -> empty.fill(page, ref -> backlog.isUnread(ref) && isSelected(ref)));
         skippedOnPages += batch.skipped();
         return transfers.move(source, batch.refs(), batch.targets(), true, operator.account());
     }
 
     private MoveBatch batchOf(Consumer<MoveBatch> filling) {
         var atOnce = Math.max(1, Math.min(BATCH_MAX, request.perSecond() / BATCHES_PER_SECOND));
-        var batch = new MoveBatch(request, operator, Math.min(atOnce, left()));
+        var batch = new MoveBatch(request, operator, Math.min(atOnce, remaining()));
         filling.accept(batch);
         problem = batch.skipped() > 0 ? batch.problem() : problem;
         return batch;
     }
 
-    private boolean isMeant(MessageReference ref) {
+    private boolean isSelected(MessageReference ref) {
         return ref.getMessageID() < id && selector.test(ref);
     }
 
-    private long left() {
+    private long remaining() {
         var ids = request.selection().ids();
         return Math.min(request.messagesMax(), ids.isEmpty() ? Long.MAX_VALUE : ids.size()) - moved;
     }
 
-    private void noteMoved(int count, long begun) {
+    private void onBatchMoved(int count, long begun) {
         moved += count;
         source.deliverAsync(); // The move has freed memory for paged messages.
-        if (left() == 0 || (!hasPages && emptyLooks >= EMPTY_LOOKS)) {
+        if (remaining() == 0 || (!hasPages && emptyLooks >= EMPTY_LOOKS)) {
             end(State.DONE);
         } else if (isCancelled) {
             end(State.CANCELLED);
         } else {
-            progress = as(State.RUNNING);
+            progress = snapshot(State.RUNNING);
             var pause =
                     Duration.ofSeconds(count).dividedBy(request.perSecond()).minusNanos(nanoTime.getAsLong() - begun);
-            Unattended.after(operator.server().getScheduledPool(), pause, this::goOn);
+            BackgroundTasks.after(operator.server().getScheduledPool(), pause, this::runNextBatch);
         }
     }
 
@@ -196,7 +200,7 @@ final class RunningMove {
 
     private void end(State state) {
         page = Collections.emptyIterator();
-        var last = as(state);
+        var last = snapshot(state);
         Audit.log(
                 operator.account(),
                 "move %d out of %s is %s: %d moved, %d skipped"
@@ -205,8 +209,8 @@ final class RunningMove {
         ended.complete(last);
     }
 
-    private Move as(State state) {
-        return new Move(
+    private MessageMove snapshot(State state) {
+        return new MessageMove(
                 Long.toString(id),
                 request,
                 operator.account(),

@@ -7,7 +7,7 @@ import io.quorummq.core.artemis.feature.topic.TopicEngine;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.push.PushListener;
-import io.quorummq.core.thread.Unattended;
+import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,7 +27,7 @@ public final class PushQueues implements EnginePart, ActiveMQServerQueuePlugin {
     private final EngineContext context;
     private final long bytesMax;
     private final Duration pause;
-    private final Map<Long, LeasedPushes> open = new ConcurrentHashMap<>();
+    private final Map<Long, LeasedPushQueue> open = new ConcurrentHashMap<>();
     private volatile @Nullable PushListener listener;
     private @Nullable ScheduledFuture<?> scan;
 
@@ -66,7 +66,7 @@ public final class PushQueues implements EnginePart, ActiveMQServerQueuePlugin {
         }
         var topics = context.part(TopicEngine.class);
         InternalQueues.PUSH.id(gate.getName()).flatMap(topics::find).ifPresent(subscription -> {
-            var made = new LeasedPushes(server, context, gate, topics, subscription, pusher, bytesMax);
+            var made = new LeasedPushQueue(server, context, gate, topics, subscription, pusher, bytesMax);
             if (open.putIfAbsent(gate.getID(), made) == null) {
                 pusher.opened(made);
             }
@@ -74,10 +74,10 @@ public final class PushQueues implements EnginePart, ActiveMQServerQueuePlugin {
     }
 
     private void scan() {
-        open.values().removeIf(LeasedPushes::isClosed);
+        open.values().removeIf(LeasedPushQueue::isClosed);
         open.values()
                 .forEach(queue ->
-                        Unattended.logFailure(queue.giveUpOldest(), "discarding old messages from a push queue"));
+                        BackgroundTasks.logFailure(queue.evictOldest(), "discarding old messages from a push queue"));
     }
 
     @Override

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.rewind;
 
-import io.quorummq.core.artemis.feature.rewind.PageJournal.Left;
+import io.quorummq.core.artemis.feature.rewind.RetainedPageJournal.MovedMessage;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
 import io.quorummq.core.artemis.storage.PageKeeper;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
@@ -35,26 +35,26 @@ final class PageRetention implements PageKeeper {
     private static final int PAGES_OF_WINDOW = 8;
 
     private final StorageManager storage;
-    private final PageJournal journal;
-    private final SeekablePages reader;
+    private final RetainedPageJournal journal;
+    private final SeekablePageSubscription reader;
     private final PageSubscriptionImpl cursor;
     private final EnginePagingStore store;
     private final InstantSource clock;
-    private final ConcurrentSkipListMap<Long, KeptPage> pages = new ConcurrentSkipListMap<>();
-    private final Map<Long, List<Left>> left = new ConcurrentHashMap<>();
+    private final ConcurrentSkipListMap<Long, RetainedPage> pages = new ConcurrentSkipListMap<>();
+    private final Map<Long, List<MovedMessage>> left = new ConcurrentHashMap<>();
     private volatile Duration window = Duration.ZERO;
     private long cleared;
 
-    PageRetention(StorageManager storage, SeekablePages reader, InstantSource clock) {
+    PageRetention(StorageManager storage, SeekablePageSubscription reader, InstantSource clock) {
         this.storage = storage;
-        this.journal = new PageJournal(storage);
+        this.journal = new RetainedPageJournal(storage);
         this.reader = reader;
         this.cursor = (PageSubscriptionImpl) reader.cursor();
         this.store = (EnginePagingStore) cursor.getPagingStore();
         this.clock = clock;
     }
 
-    SeekablePages reader() {
+    SeekablePageSubscription reader() {
         return reader;
     }
 
@@ -66,7 +66,7 @@ final class PageRetention implements PageKeeper {
         return store;
     }
 
-    PageJournal journal() {
+    RetainedPageJournal journal() {
         return journal;
     }
 
@@ -75,12 +75,12 @@ final class PageRetention implements PageKeeper {
     }
 
     /** Restores a record from the journal before the queue is served. */
-    void loaded(KeptPage page) {
+    void loaded(RetainedPage page) {
         pages.put(page.number(), page);
     }
 
-    /** See {@link #loaded(KeptPage)}. */
-    void loaded(Left message) {
+    /** See {@link #loaded(RetainedPage)}. */
+    void loaded(MovedMessage message) {
         left.computeIfAbsent(message.page(), page -> new ArrayList<>()).add(message);
     }
 
@@ -88,11 +88,11 @@ final class PageRetention implements PageKeeper {
      * Sets the retention time for newly produced messages and for those already retained. A time of zero turns
      * retention off.
      */
-    void keepFor(Duration time) throws Exception {
+    void setRetentionTime(Duration time) throws Exception {
         var wasOn = isOn();
         window = time;
         if (isOn()) {
-            store.keep(this);
+            store.setKeeper(this);
             cursor.disableAutoCleanup();
             cursor.notEmpty();
         } else if (wasOn) {
@@ -102,31 +102,31 @@ final class PageRetention implements PageKeeper {
 
     /** Returns the stored metadata of the page, or null if there is none. */
     @Nullable
-    KeptPage kept(long page) {
+    RetainedPage retainedPage(long page) {
         return pages.get(page);
     }
 
     /** Forces all messages to be paged, because a message that is kept in memory would be gone once it is consumed. */
-    void page() {
+    void forcePaging() {
         store.startPaging();
     }
 
     private void end() throws Exception {
-        store.keep(null);
+        store.setKeeper(null);
         cursor.enableAutoCleanup();
-        forget(new ArrayList<>(pages.values()));
+        deleteMetadata(new ArrayList<>(pages.values()));
         store.enableCleanup(); // Enabling cleanup also starts a cleanup run.
     }
 
     /** Deletes the stored metadata after the queue has been deleted. */
-    void forget() throws Exception {
+    void deleteMetadata() throws Exception {
         window = Duration.ZERO;
-        store.keep(null);
-        forget(new ArrayList<>(pages.values()));
+        store.setKeeper(null);
+        deleteMetadata(new ArrayList<>(pages.values()));
     }
 
     @Override
-    public boolean keeps(long page) {
+    public boolean retainsPage(long page) {
         if (pages.containsKey(page)) {
             return true;
         }
@@ -135,8 +135,9 @@ final class PageRetention implements PageKeeper {
     }
 
     /** Records that the transaction moves the message to a bucket, from which it will reenter the queue later. */
-    void leaves(Transaction tx, PagedMessage message) throws Exception {
-        var gone = new Left(journal.nextId(), cursor.getId(), message.getPageNumber(), message.getMessageNumber());
+    void recordMove(Transaction tx, PagedMessage message) throws Exception {
+        var gone =
+                new MovedMessage(journal.nextId(), cursor.getId(), message.getPageNumber(), message.getMessageNumber());
         journal.add(tx.getID(), gone);
         tx.setContainsPersistent();
         loaded(gone);
@@ -173,7 +174,7 @@ final class PageRetention implements PageKeeper {
             closePage();
         }
         closeOldPage();
-        rememberConsumed();
+        storeConsumedPages();
         expire();
     }
 
@@ -204,7 +205,7 @@ final class PageRetention implements PageKeeper {
         }
     }
 
-    private void rememberConsumed() throws Exception {
+    private void storeConsumedPages() throws Exception {
         var open = new ArrayList<PageCursorInfo>();
         cursor.forEachConsumedPage(page -> {
             if (page instanceof PageCursorInfo consumed && consumed.getCompleteInfo() == null) {
@@ -219,7 +220,7 @@ final class PageRetention implements PageKeeper {
         }
         var tx = new TransactionImpl(storage);
         for (var page : done) {
-            remember(tx, described(page));
+            storeMetadata(tx, computeMetadata(page));
         }
         tx.setContainsPersistent();
         tx.commit();
@@ -233,8 +234,8 @@ final class PageRetention implements PageKeeper {
         }
     }
 
-    private void remember(Transaction tx, KeptPage page) throws Exception {
-        forget(tx, page.number());
+    private void storeMetadata(Transaction tx, RetainedPage page) throws Exception {
+        deleteMetadata(tx, page.number());
         journal.add(tx.getID(), page);
         pages.put(page.number(), page);
     }
@@ -243,7 +244,7 @@ final class PageRetention implements PageKeeper {
      * Deletes the metadata of a page that is about to be read again. The metadata is recomputed when the page has been
      * consumed again.
      */
-    void forget(Transaction tx, long page) throws Exception {
+    void deleteMetadata(Transaction tx, long page) throws Exception {
         var before = pages.remove(page);
         if (before != null) {
             journal.delete(tx.getID(), before.recordId());
@@ -251,14 +252,14 @@ final class PageRetention implements PageKeeper {
     }
 
     /** Returns the numbers of this page's messages that were moved to a bucket. */
-    BitSet leftFrom(long page) {
+    BitSet movedFrom(long page) {
         var numbers = new BitSet();
         left.getOrDefault(page, List.of()).forEach(message -> numbers.set(message.message()));
         return numbers;
     }
 
-    private KeptPage described(PageCursorInfo page) throws Exception {
-        var gone = goneFrom(page);
+    private RetainedPage computeMetadata(PageCursorInfo page) throws Exception {
+        var gone = notReplayableOn(page);
         var messagesLeft = 0;
         var hasTransactions = false;
         var bytes = 0L;
@@ -280,7 +281,7 @@ final class PageRetention implements PageKeeper {
                 }
             }
         }
-        return new KeptPage(
+        return new RetainedPage(
                 journal.nextId(),
                 cursor.getId(),
                 page.getPageId(),
@@ -295,8 +296,8 @@ final class PageRetention implements PageKeeper {
     }
 
     /** Returns the numbers of the messages that Artemis skipped or that were moved to a bucket. */
-    private BitSet goneFrom(PageCursorInfo page) {
-        var gone = leftFrom(page.getPageId());
+    private BitSet notReplayableOn(PageCursorInfo page) {
+        var gone = movedFrom(page.getPageId());
         synchronized (page) {
             page.forEachAck((number, position) -> {
                 if (number >= 0 && position.getRecordID() < 0) {
@@ -329,7 +330,7 @@ final class PageRetention implements PageKeeper {
                 }
             });
         }
-        consumed.andNot(leftFrom(number));
+        consumed.andNot(movedFrom(number));
         return consumed;
     }
 
@@ -354,21 +355,21 @@ final class PageRetention implements PageKeeper {
                 .filter(page -> (page.last() < oldest || page.lastId() < cleared) && isComplete(page.number()))
                 .toList();
         if (!expired.isEmpty()) {
-            forget(expired);
+            deleteMetadata(expired);
             store.enableCleanup(); // Enabling cleanup also starts a cleanup run.
         }
     }
 
     /** Returns the fully consumed pages that are being retained. */
-    List<KeptPage> complete() {
+    List<RetainedPage> completePages() {
         return pages.values().stream().filter(page -> isComplete(page.number())).toList();
     }
 
     /** Deletes the given pages before their retention time has elapsed. */
-    void giveUp(List<KeptPage> some) {
+    void deleteEarly(List<RetainedPage> some) {
         store.execute(() -> {
             try {
-                forget(some);
+                deleteMetadata(some);
                 store.enableCleanup(); // Enabling cleanup also starts a cleanup run.
             } catch (Exception e) {
                 LOG.warn(
@@ -379,7 +380,7 @@ final class PageRetention implements PageKeeper {
         });
     }
 
-    private void forget(List<KeptPage> expired) throws Exception {
+    private void deleteMetadata(List<RetainedPage> expired) throws Exception {
         if (expired.isEmpty()) {
             return;
         }

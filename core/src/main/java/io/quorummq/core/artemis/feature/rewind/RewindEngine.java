@@ -7,9 +7,9 @@ import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.catalog.QueueRecords;
-import io.quorummq.core.artemis.storage.Operation;
+import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.queue.RewindPreview;
-import io.quorummq.core.thread.Calls;
+import io.quorummq.core.thread.FutureExecutor;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -44,7 +44,7 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
 
     private final ActiveMQServer server;
     private final EngineContext context;
-    private final RewindDisk disk;
+    private final RewindDiskLimiter disk;
     private final FeatureLevel level;
     private final Map<Long, PageRetention> retentions = new ConcurrentHashMap<>();
 
@@ -71,7 +71,7 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
     public RewindEngine(ActiveMQServer server, EngineContext context, long diskMax) {
         this.server = server;
         this.context = context;
-        this.disk = new RewindDisk(server.getConfiguration(), diskMax);
+        this.disk = new RewindDiskLimiter(server.getConfiguration(), diskMax);
         this.level = context.level();
     }
 
@@ -88,14 +88,15 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
                 || queue.isTemporary()) {
             return pages;
         }
-        var seekable = new SeekablePages(pages);
+        var seekable = new SeekablePageSubscription(pages);
         var retention = new PageRetention(server.getStorageManager(), seekable, context.clock());
         retentions.put(pages.getId(), retention);
-        keep(pages.getId(), retention, context.part(QueueRecords.class).rewindOf(queue.getName()));
+        applyRetention(
+                pages.getId(), retention, context.part(QueueRecords.class).rewindOf(queue.getName()));
         return seekable;
     }
 
-    private void keep(long queueId, PageRetention retention, Duration time) {
+    private void applyRetention(long queueId, PageRetention retention, Duration time) {
         if (!time.isZero()) {
             inUse.put(queueId, retention);
         }
@@ -103,20 +104,20 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
             return; // A leader that runs an older version would delete the pages.
         }
         try {
-            retention.keepFor(time);
+            retention.setRetentionTime(time);
         } catch (Exception e) {
             throw new IllegalStateException("failed to change the retention of the queue's consumed messages", e);
         }
         if (isLoaded && retention.isOn()) {
-            retention.page();
+            retention.forcePaging();
         }
     }
 
     /** Applies the retention time from the queue's current attributes. */
-    public void settle(GateQueue queue) {
+    public void applyAttributes(GateQueue queue) {
         var retention = retentions.get(queue.getID());
         if (retention != null) {
-            keep(queue.getID(), retention, rewindOf(queue));
+            applyRetention(queue.getID(), retention, rewindOf(queue));
         }
     }
 
@@ -129,11 +130,11 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
 
     @Override
     public Map<Byte, Consumer<RecordInfo>> recordReaders() {
-        return Map.of(PageJournal.PAGE, this::readPage, PageJournal.LEFT, this::readLeft);
+        return Map.of(RetainedPageJournal.PAGE, this::readPage, RetainedPageJournal.LEFT, this::readLeft);
     }
 
     private void readPage(RecordInfo record) {
-        var page = PageJournal.page(record);
+        var page = RetainedPageJournal.page(record);
         var retention = retentions.get(page.queueId());
         if (retention == null) {
             orphans.add(record.id);
@@ -144,7 +145,7 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
     }
 
     private void readLeft(RecordInfo record) {
-        var left = PageJournal.left(record);
+        var left = RetainedPageJournal.left(record);
         var retention = retentions.get(left.queueId());
         if (retention == null) {
             orphans.add(record.id);
@@ -163,7 +164,7 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
             }
             for (var retention : retentions.values()) {
                 if (retention.isOn()) {
-                    retention.page();
+                    retention.forcePaging();
                 }
             }
         } catch (Exception e) {
@@ -194,14 +195,14 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
                     return;
                 }
             } else if (!rewindOf(queue).isZero()) {
-                settle(queue); // All nodes may have been upgraded by now.
+                applyAttributes(queue); // All nodes may have been upgraded by now.
             }
         }
     }
 
     @SuppressWarnings("try") // The storage context only has to be held here.
     private void maintain(GateQueue queue, PageRetention retention) {
-        try (var operation = new Operation(server)) {
+        try (var operation = new StorageOperation(server)) {
             retention.maintain(queue.clearing().clearedBelow());
         } catch (Exception e) {
             if (server.isStarted()) {
@@ -216,7 +217,7 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
 
     /** Replays all messages produced since the given time. The returned stage completes when the rewind is durable. */
     public CompletionStage<Void> rewind(GateQueue queue, Instant since, String client) {
-        var rewind = new Rewind(server, queue, retentionOf(queue), since.toEpochMilli());
+        var rewind = new RewindOperation(server, queue, retentionOf(queue), since.toEpochMilli());
         rewoundBelow.put(queue.getID(), server.getStorageManager().generateID());
         return rewind.run(client);
     }
@@ -231,8 +232,8 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
     /** Returns a summary of the messages that {@link #rewind} would replay. */
     public CompletionStage<RewindPreview> preview(GateQueue queue, Instant since) {
         var retention = retentionOf(queue);
-        return new Calls(retention.store().getExecutor())
-                .call(() -> new Preview(
+        return new FutureExecutor(retention.store().getExecutor())
+                .call(() -> new RewindPreviewCalculator(
                                 retention,
                                 since.toEpochMilli(),
                                 queue.clearing().clearedBelow())
@@ -260,7 +261,7 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
     public void postponed(Transaction tx, Queue queue, MessageReference ref) throws Exception {
         var retention = retentions.get(queue.getID());
         if (retention != null && retention.isOn() && ref instanceof PagedReference paged) {
-            retention.leaves(tx, paged.getPagedMessage());
+            retention.recordMove(tx, paged.getPagedMessage());
         }
     }
 
@@ -277,7 +278,7 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
         var retention = retentions.remove(queue.getID());
         if (retention != null) {
             try {
-                retention.forget();
+                retention.deleteMetadata();
             } catch (Exception e) {
                 LOG.warn(
                         "Failed to delete the rewind metadata of deleted queue {}. It will be deleted at the"

@@ -8,8 +8,8 @@ import io.quorummq.core.tenant.Quota;
 import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.tenant.Tenants;
-import io.quorummq.core.tenant.Traffic;
-import io.quorummq.core.thread.Calls;
+import io.quorummq.core.tenant.TrafficClass;
+import io.quorummq.core.thread.FutureExecutor;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Comparator;
@@ -35,7 +35,7 @@ public record ArtemisTenants(
         Credentials credentials,
         Predicate<String> operators,
         FeatureLevel level,
-        Calls control,
+        FutureExecutor control,
         InstantSource clock)
         implements Tenants {
     private static final int TENANTS_MAX = 1000;
@@ -63,7 +63,7 @@ public record ArtemisTenants(
     }
 
     @Override
-    public void admit(TenantName tenant, Traffic traffic) {
+    public void admit(TenantName tenant, TrafficClass traffic) {
         engine.of(tenant).rate().admit(traffic, Duration.ZERO);
     }
 
@@ -78,15 +78,15 @@ public record ArtemisTenants(
     }
 
     @Override
-    public List<Figures> figures(Predicate<TenantName> wanted) {
+    public List<TenantStatistics> statistics(Predicate<TenantName> wanted) {
         return engine.usages().values().stream()
                 .filter(usage -> wanted.test(usage.name()))
                 .sorted(Comparator.comparing(usage -> usage.name().value()))
-                .map(usage -> figuresOf(usage, engine.holdingsOf(usage.name())))
+                .map(usage -> statisticsOf(usage, engine.resourcesOf(usage.name())))
                 .toList();
     }
 
-    private static Figures figuresOf(TenantUsage usage, Holdings holdings) {
+    private static TenantStatistics statisticsOf(TenantUsage usage, TenantResources holdings) {
         var used = new EnumMap<Quota, Long>(Quota.class);
         used.put(Quota.QUEUES, holdings.queues());
         used.put(Quota.TOPICS, holdings.topics());
@@ -94,21 +94,21 @@ public record ArtemisTenants(
         used.put(Quota.CONNECTIONS, usage.connections());
         used.put(Quota.LEASED, usage.hidden().leased());
         used.put(Quota.DELAYED, usage.delayed());
-        return new Figures(
-                usage.tenant(), used, holdings.messages(), usage.rate().refused());
+        return new TenantStatistics(
+                usage.tenant(), used, holdings.messages(), usage.rate().rejectedCount());
     }
 
     @Override
     public CompletionStage<Void> create(Tenant tenant) {
         return control.call(() -> {
             requireUpgrade(tenant.name());
-            var queues = new DeadLetterQueues(server, tenant.name());
+            var queues = new TenantDeadLetterQueues(server, tenant.name());
             // Artemis creates queues under this lock, so no queue can appear between the check and the change of
             // ownership.
             synchronized (server.getPostOffice()) {
                 requireFree(tenant.name());
                 engine.store(new Tenant(tenant.name(), tenant.limits(), clock.millis()));
-                queues.serve(queues.match());
+                queues.configureFor(queues.match());
             }
             queues.create();
             return null;
@@ -132,11 +132,11 @@ public record ArtemisTenants(
                         !TenantName.namedBy(taken.toString()).equals(name),
                         name,
                         "a different name, because it conflicts with the existing address or queue " + taken));
-        if (!engine.owners().areSeveral()) {
+        if (!engine.owners().isMultiTenant()) {
             server.getPostOffice()
                     .getAllBindings()
                     .forEach(binding -> require(
-                            !Owners.spansAll(binding.getAddress().toString(), wildcards),
+                            !TenantResolver.spansAllTenants(binding.getAddress().toString(), wildcards),
                             name,
                             "a first tenant only when there is no subscription to " + binding.getAddress()
                                     + ", which would receive the tenant's messages"));
@@ -162,7 +162,7 @@ public record ArtemisTenants(
                             false,
                             name,
                             "a tenant without credentials; this one has credential " + credential.secretId()));
-            var left = engine.holdingsOf(name);
+            var left = engine.resourcesOf(name);
             require(
                     left.queues() + left.topics() + left.messages() == 0,
                     name,

@@ -7,7 +7,7 @@ import io.quorummq.core.artemis.limit.QueueLimit;
 import io.quorummq.core.tenant.Quota;
 import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;
-import io.quorummq.core.visibility.HiddenTotals;
+import io.quorummq.core.visibility.HiddenMessageTotals;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,21 +24,22 @@ import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
 /** Manages the tenants while this node is the leader, and rejects operations that exceed a tenant's limits. */
 public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlugin {
     private final ActiveMQServer server;
-    private final Owners owners;
-    private final HiddenTotals hidden;
+    private final TenantResolver owners;
+    private final HiddenMessageTotals hidden;
     private final TenantRecords records;
-    private final Census census;
+    private final TenantResourceTracker census;
     private final QueueLimit queueLimit;
     private final Map<TenantName, TenantUsage> usages = new ConcurrentHashMap<>();
     private volatile boolean isRead;
 
-    public TenantEngine(ActiveMQServer server, Owners owners, HiddenTotals hidden, QueueLimit queueLimit) {
+    public TenantEngine(
+            ActiveMQServer server, TenantResolver owners, HiddenMessageTotals hidden, QueueLimit queueLimit) {
         this.queueLimit = queueLimit;
         this.server = server;
         this.owners = owners;
         this.hidden = hidden;
         this.records = new TenantRecords(server::getStorageManager);
-        this.census = new Census(server, owners);
+        this.census = new TenantResourceTracker(server, owners);
         put(new Tenant(TenantName.DEFAULT, Map.of()));
     }
 
@@ -68,7 +69,7 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
     public void load() {
         read();
         census.recount();
-        deadLetterQueues().forEach(queues -> queues.serve(queues.match()));
+        deadLetterQueues().forEach(queues -> queues.configureFor(queues.match()));
     }
 
     /**
@@ -86,14 +87,14 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
         }
     }
 
-    private List<DeadLetterQueues> deadLetterQueues() {
+    private List<TenantDeadLetterQueues> deadLetterQueues() {
         return usages.keySet().stream()
                 .filter(name -> !name.isDefault())
-                .map(name -> new DeadLetterQueues(server, name))
+                .map(name -> new TenantDeadLetterQueues(server, name))
                 .toList();
     }
 
-    public Owners owners() {
+    public TenantResolver owners() {
         return owners;
     }
 
@@ -130,7 +131,7 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
     }
 
     /** Rejects a new queue or subscription if it, or its topic, would exceed a limit of its tenant or of the broker. */
-    public void requireRoom(QueueConfiguration queue) {
+    public void requireCapacity(QueueConfiguration queue) {
         var usage = at(queue.getAddress());
         if (server.locateQueue(queue.getName()) != null) {
             return;
@@ -141,27 +142,27 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
                         .getMatch(queue.getAddress().toString())
                         .getDefaultQueueRoutingType());
         if (routing == RoutingType.MULTICAST) {
-            requireRoomForTopic(queue.getAddress());
-            requireRoomForSubscription(queue.getAddress());
+            requireTopicCapacity(queue.getAddress());
+            requireSubscriptionCapacity(queue.getAddress());
         } else {
-            usage.require(Quota.QUEUES, () -> holdingsOf(usage.name()).queues() + 1);
-            queueLimit.requireRoomAt(queue.getAddress(), CmqError.TOO_MANY_QUEUES);
+            usage.require(Quota.QUEUES, () -> resourcesOf(usage.name()).queues() + 1);
+            queueLimit.requireCapacityAt(queue.getAddress(), CmqError.TOO_MANY_QUEUES);
         }
     }
 
-    public void requireRoomForTopic(SimpleString address) {
+    public void requireTopicCapacity(SimpleString address) {
         var known = server.getAddressInfo(address);
         if (known == null || !known.getRoutingTypes().contains(RoutingType.MULTICAST)) {
             var usage = at(address);
-            usage.require(Quota.TOPICS, () -> holdingsOf(usage.name()).topics() + 1);
-            queueLimit.requireRoomForTopic(address);
+            usage.require(Quota.TOPICS, () -> resourcesOf(usage.name()).topics() + 1);
+            queueLimit.requireCapacityForTopic(address);
         }
     }
 
-    public void requireRoomForSubscription(SimpleString topic) {
+    public void requireSubscriptionCapacity(SimpleString topic) {
         var usage = at(topic);
-        usage.require(Quota.SUBSCRIPTIONS, () -> holdingsOf(usage.name()).subscriptions() + 1);
-        queueLimit.requireRoomAt(topic, CmqError.TOO_MANY_SUBSCRIPTIONS);
+        usage.require(Quota.SUBSCRIPTIONS, () -> resourcesOf(usage.name()).subscriptions() + 1);
+        queueLimit.requireCapacityAt(topic, CmqError.TOO_MANY_SUBSCRIPTIONS);
     }
 
     /** Records a queue update. This must be called explicitly, because Artemis has no plugin callback for it. */
@@ -169,7 +170,7 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
         census.afterUpdateQueue(queue);
     }
 
-    Holdings holdingsOf(TenantName name) {
+    TenantResources resourcesOf(TenantName name) {
         return census.of(name);
     }
 
@@ -180,11 +181,11 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
     public boolean claim(SimpleString address, TenantName tenant) {
         var name = address.toString();
         var isClaimed = !tenant.isDefault()
-                && Owners.isRandom(name)
+                && TenantResolver.isGeneratedName(name)
                 && server.getAddressInfo(address) == null
                 && owners.claim(name, tenant);
         if (isClaimed) {
-            new DeadLetterQueues(server, tenant).serve(name);
+            new TenantDeadLetterQueues(server, tenant).configureFor(name);
         }
         return isClaimed;
     }

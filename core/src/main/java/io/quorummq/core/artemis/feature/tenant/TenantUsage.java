@@ -5,8 +5,8 @@ import io.quorummq.core.tenant.Quota;
 import io.quorummq.core.tenant.RateLimiter;
 import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;
-import io.quorummq.core.thread.Unattended;
-import io.quorummq.core.visibility.HiddenTotals;
+import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.visibility.HiddenMessageTotals;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -17,16 +17,16 @@ import org.apache.activemq.artemis.core.server.Queue;
 
 /** Tracks one tenant's resource usage on this leader against the tenant's limits. */
 public final class TenantUsage {
-    private final HiddenTotals hidden;
+    private final HiddenMessageTotals hidden;
     private final RateLimiter rate;
     private final Set<Queue> queues = ConcurrentHashMap.newKeySet();
     private final Set<Object> connections = ConcurrentHashMap.newKeySet();
     private volatile Tenant tenant;
     private volatile boolean isDeleted;
 
-    TenantUsage(Tenant first, HiddenTotals ofBroker) {
+    TenantUsage(Tenant first, HiddenMessageTotals ofBroker) {
         tenant = first;
-        hidden = new HiddenTotals(ofBroker);
+        hidden = new HiddenMessageTotals(ofBroker);
         rate = new RateLimiter(quota -> tenant().limit(quota), quota -> quota.exceededBy(tenant()), System::nanoTime);
     }
 
@@ -55,7 +55,7 @@ public final class TenantUsage {
     }
 
     /** Returns the totals in which the tenant's queues count their leases. */
-    public HiddenTotals hidden() {
+    public HiddenMessageTotals hidden() {
         return hidden;
     }
 
@@ -73,7 +73,7 @@ public final class TenantUsage {
     }
 
     /** Throws if the given number of additional delayed messages would exceed the tenant's limit. */
-    public void requireRoomForDelayed(int more) {
+    public void requireDelayedCapacity(int more) {
         require(Quota.DELAYED, () -> delayed() + more);
     }
 
@@ -89,7 +89,7 @@ public final class TenantUsage {
     }
 
     /** Runs a call and, if the call may wait, counts it as a connection until it completes. */
-    public <T> CompletableFuture<T> waiting(Duration wait, Supplier<CompletableFuture<T>> call) {
+    public <T> CompletableFuture<T> countWhileWaiting(Duration wait, Supplier<CompletableFuture<T>> call) {
         if (wait.isZero()) {
             return call.get();
         }
@@ -97,7 +97,7 @@ public final class TenantUsage {
         connect(caller);
         try {
             var work = call.get();
-            Unattended.whenDone(work, (result, failure) -> disconnect(caller));
+            BackgroundTasks.whenDone(work, (result, failure) -> disconnect(caller));
             return work;
         } catch (RuntimeException e) {
             disconnect(caller);

@@ -2,19 +2,19 @@
 package io.quorummq.core.artemis.feature.topic;
 
 import io.quorummq.core.Permission;
-import io.quorummq.core.artemis.extension.Ids;
+import io.quorummq.core.artemis.extension.CmqResourceIds;
 import io.quorummq.core.artemis.feature.tenant.TenantEngine;
-import io.quorummq.core.artemis.queue.send.Room;
+import io.quorummq.core.artemis.queue.send.SendCapacity;
 import io.quorummq.core.artemis.queue.send.SendLimits;
 import io.quorummq.core.artemis.security.CallerPermissions;
 import io.quorummq.core.message.MessageId;
-import io.quorummq.core.thread.Calls;
+import io.quorummq.core.thread.FutureExecutor;
 import io.quorummq.core.topic.FilterType;
 import io.quorummq.core.topic.PublishedMessage;
 import io.quorummq.core.topic.Subscription;
 import io.quorummq.core.topic.SubscriptionFilter;
 import io.quorummq.core.topic.SubscriptionName;
-import io.quorummq.core.topic.Target;
+import io.quorummq.core.topic.SubscriptionTarget;
 import io.quorummq.core.topic.Topic;
 import io.quorummq.core.topic.TopicBroker;
 import io.quorummq.core.topic.TopicName;
@@ -32,11 +32,11 @@ public final class ArtemisTopics implements TopicBroker {
     private final ActiveMQServer server;
     private final TopicCatalog catalog;
     private final TenantEngine tenants;
-    private final Subscriptions subscriptions;
+    private final SubscriptionManager subscriptions;
     private final CallerPermissions permissions;
-    private final Publisher publisher;
+    private final CmqTopicPublisher publisher;
     private final InstantSource clock;
-    private final Calls control;
+    private final FutureExecutor control;
 
     /**
      * Creates the topic broker.
@@ -49,13 +49,13 @@ public final class ArtemisTopics implements TopicBroker {
             CallerPermissions permissions,
             SendLimits limits,
             InstantSource clock,
-            Calls control) {
+            FutureExecutor control) {
         this.server = server;
         this.catalog = engine.catalog();
         this.tenants = engine.tenants();
         this.subscriptions = engine.subscriptions();
         this.permissions = permissions;
-        this.publisher = new Publisher(server, engine.subscribers(), new Room(server, limits), clock);
+        this.publisher = new CmqTopicPublisher(server, engine.subscribers(), new SendCapacity(server, limits), clock);
         this.clock = clock;
         this.control = control;
     }
@@ -71,8 +71,8 @@ public final class ArtemisTopics implements TopicBroker {
     }
 
     @Override
-    public Optional<String> lacking(String account, Permission permission, TopicName topic) {
-        return permissions.lacking(account, permission, TopicCatalog.addressOf(topic));
+    public Optional<String> missingPermission(String account, Permission permission, TopicName topic) {
+        return permissions.missingPermission(account, permission, TopicCatalog.addressOf(topic));
     }
 
     @Override
@@ -109,12 +109,12 @@ public final class ArtemisTopics implements TopicBroker {
 
     @Override
     public CompletionStage<Subscription> subscribe(
-            Topic topic, SubscriptionName name, String owner, Target target, SubscriptionFilter filter) {
+            Topic topic, SubscriptionName name, String owner, SubscriptionTarget target, SubscriptionFilter filter) {
         return control.call(() -> {
-            tenants.requireRoomForSubscription(TopicCatalog.addressOf(topic.name()));
-            catalog.keep(topic);
+            tenants.requireSubscriptionCapacity(TopicCatalog.addressOf(topic.name()));
+            catalog.ensureStored(topic);
             var now = now();
-            var id = Ids.of("subsc-", server.getStorageManager().generateID());
+            var id = CmqResourceIds.of("subsc-", server.getStorageManager().generateID());
             var made = new Subscription(topic.name(), name, id, owner, target, filter, now, now);
             subscriptions.add(made);
             return made;
@@ -122,7 +122,8 @@ public final class ArtemisTopics implements TopicBroker {
     }
 
     @Override
-    public CompletionStage<Subscription> update(Subscription subscription, Target target, SubscriptionFilter filter) {
+    public CompletionStage<Subscription> update(
+            Subscription subscription, SubscriptionTarget target, SubscriptionFilter filter) {
         return control.call(() -> {
             var changed = new Subscription(
                     subscription.topic(),

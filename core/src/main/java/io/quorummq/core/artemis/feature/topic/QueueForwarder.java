@@ -2,7 +2,7 @@
 package io.quorummq.core.artemis.feature.topic;
 
 import io.quorummq.core.artemis.extension.QueueAddress;
-import io.quorummq.core.artemis.queue.send.DurableForm;
+import io.quorummq.core.artemis.queue.send.DurabilityUpgrade;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.message.QueueName;
 import java.time.InstantSource;
@@ -49,11 +49,11 @@ final class QueueForwarder implements Divert {
     @Override
     public void route(Message message, RoutingContext context) throws Exception {
         context.setReusable(false);
-        if (context.getRoutingType() != RoutingType.MULTICAST && !isForTopicAlone(context)) {
+        if (context.getRoutingType() != RoutingType.MULTICAST && !isForTopicOnly(context)) {
             return;
         }
         var target = queue;
-        makeAgain(target);
+        recreateIfMissing(target);
         var copy = message.copy(server.getStorageManager().generateID());
         copy.setAddress(target);
         copy.setRoutingType(RoutingType.ANYCAST);
@@ -61,7 +61,7 @@ final class QueueForwarder implements Divert {
         MessageMapper.stamp(copy, clock.millis());
         if (message.isDurable() && !copy.isDurable()) {
             // The copy of a large message is decoded again from the bytes that its producer sent.
-            DurableForm.give(copy);
+            DurabilityUpgrade.makeDurable(copy);
         }
         copy.reencode();
         var toQueue = new RoutingContextImpl(context.getTransaction()).setRoutingType(RoutingType.ANYCAST);
@@ -75,13 +75,13 @@ final class QueueForwarder implements Divert {
      * Returns whether the message has no routing type and can only be meant for the topic, because the address has no
      * queue.
      */
-    private boolean isForTopicAlone(RoutingContext context) throws Exception {
+    private boolean isForTopicOnly(RoutingContext context) throws Exception {
         return context.getRoutingType() == null
-                && server.getPostOffice().getDirectBindings(topic).stream().noneMatch(Subscribers::isQueue);
+                && server.getPostOffice().getDirectBindings(topic).stream().noneMatch(SubscriberValidator::isQueue);
     }
 
     /** Re-creates the target queue if it is missing. Artemis deletes an auto-created queue when it is unused. */
-    private void makeAgain(SimpleString target) throws Exception {
+    private void recreateIfMissing(SimpleString target) throws Exception {
         if (server.locateQueue(target) == null) {
             server.createQueue(QueueAddress.queue(target), true);
         }

@@ -4,7 +4,7 @@ package io.quorummq.core.artemis.feature.topic;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.Limits;
-import io.quorummq.core.artemis.extension.Ids;
+import io.quorummq.core.artemis.extension.CmqResourceIds;
 import io.quorummq.core.artemis.feature.tenant.TenantEngine;
 import io.quorummq.core.topic.FilterType;
 import io.quorummq.core.topic.Topic;
@@ -56,7 +56,7 @@ final class TopicCatalog {
     void load() throws Exception {
         for (var topic : records.topics()) {
             told.put(topic.name().address(), topic);
-            keepAddress(topic.name());
+            ensureAddress(topic.name());
         }
     }
 
@@ -67,7 +67,7 @@ final class TopicCatalog {
     /** Returns all topics, ordered by name. */
     List<Topic> all() {
         return server.getPostOffice().getAddresses().stream()
-                .flatMap(address -> TopicName.at(address.toString()).stream())
+                .flatMap(address -> TopicName.fromAddress(address.toString()).stream())
                 .filter(name -> name.tenant().equals(tenants.owners().of(name.address())))
                 .flatMap(name -> exact(name).stream())
                 .sorted(Comparator.comparing(topic -> topic.name().address(), String.CASE_INSENSITIVE_ORDER))
@@ -91,17 +91,17 @@ final class TopicCatalog {
             return Optional.empty();
         }
         var kept = told.get(name.address());
-        return Optional.of(kept == null ? untold(name, address) : kept);
+        return Optional.of(kept == null ? withDefaultAttributes(name, address) : kept);
     }
 
-    private static Topic untold(TopicName name, AddressInfo address) {
+    private static Topic withDefaultAttributes(TopicName name, AddressInfo address) {
         var created = Instant.ofEpochMilli(address.getCreatedTimestamp());
         return new Topic(
                 name, id(address), "", Limits.DEFAULT.messageBytes(), FilterType.TAGS, false, created, created);
     }
 
     private static String id(AddressInfo address) {
-        return Ids.of("topic-", address.getId());
+        return CmqResourceIds.of("topic-", address.getId());
     }
 
     Topic create(TopicName name, String owner, int maxMessageBytes, FilterType filterType, boolean trace)
@@ -109,10 +109,10 @@ final class TopicCatalog {
         if (exact(name).isPresent()) {
             throw CmqError.TOPIC_EXISTS.exception();
         }
-        requireAllToKnowTopics(name);
-        tenants.requireRoomForTopic(addressOf(name));
+        requireTopicSupport(name);
+        tenants.requireTopicCapacity(addressOf(name));
         var now = Instant.ofEpochMilli(clock.millis());
-        var id = Ids.of("topic-", server.getStorageManager().generateID());
+        var id = CmqResourceIds.of("topic-", server.getStorageManager().generateID());
         return store(new Topic(name, id, owner, maxMessageBytes, filterType, trace, now, now));
     }
 
@@ -120,14 +120,14 @@ final class TopicCatalog {
      * Stores the topic so that it exists until it is deleted explicitly. A topic that JMS created would otherwise be
      * removed with its last subscriber.
      */
-    void keep(Topic topic) throws Exception {
-        if (!isKept(addressOf(topic.name()))) {
+    void ensureStored(Topic topic) throws Exception {
+        if (!isStored(addressOf(topic.name()))) {
             store(topic);
         }
     }
 
     /** Returns whether the topic at this address is stored and therefore remains when it is unused. */
-    boolean isKept(SimpleString address) {
+    boolean isStored(SimpleString address) {
         return told.containsKey(address.toString());
     }
 
@@ -137,8 +137,8 @@ final class TopicCatalog {
     }
 
     Topic store(Topic topic) throws Exception {
-        requireAllToKnowTopics(topic.name());
-        keepAddress(topic.name());
+        requireTopicSupport(topic.name());
+        ensureAddress(topic.name());
         records.store(topic);
         told.put(topic.name().address(), topic);
         return topic;
@@ -148,7 +148,7 @@ final class TopicCatalog {
      * Throws unless all nodes support topics, because a leader that runs an older version would bypass the
      * subscriptions when publishing.
      */
-    private void requireAllToKnowTopics(TopicName name) {
+    private void requireTopicSupport(TopicName name) {
         if (!level.allows(FeatureLevel.TOPICS)) {
             throw CmqError.PARAMETERS_ERROR.because(
                     "topicName",
@@ -159,7 +159,7 @@ final class TopicCatalog {
     }
 
     /** Ensures that the topic's multicast address exists permanently. A queue may share the address. */
-    private void keepAddress(TopicName name) throws Exception {
+    private void ensureAddress(TopicName name) throws Exception {
         var address = addressOf(name);
         var known = server.getAddressInfo(address);
         if (known == null) {
@@ -177,7 +177,7 @@ final class TopicCatalog {
     void delete(Topic topic) throws Exception {
         var address = addressOf(topic.name());
         var bindings = server.getPostOffice().getDirectBindings(address);
-        if (bindings.stream().anyMatch(binding -> !Subscribers.isQueue(binding))) {
+        if (bindings.stream().anyMatch(binding -> !SubscriberValidator.isQueue(binding))) {
             throw CmqError.TOPIC_HAS_SUBSCRIPTIONS.because("topicName", topic.name());
         }
         told.remove(topic.name().address());
@@ -190,7 +190,7 @@ final class TopicCatalog {
     }
 
     /** Deletes the stored topic. Must be called after its address was removed. */
-    void forget(SimpleString address) {
+    void addressRemoved(SimpleString address) {
         var topic = told.remove(address.toString());
         if (topic != null) {
             try {

@@ -9,7 +9,7 @@ import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import io.quorummq.core.artemis.queue.catalog.QueueLookup;
-import io.quorummq.core.artemis.queue.send.Room;
+import io.quorummq.core.artemis.queue.send.SendCapacity;
 import io.quorummq.core.artemis.queue.send.SendLimits;
 import io.quorummq.core.topic.Subscription;
 import io.quorummq.core.topic.Topic;
@@ -37,9 +37,9 @@ public final class TopicEngine implements EnginePart, ActiveMQServerQueuePlugin,
     private final ActiveMQServer server;
     private final TopicCatalog catalog;
     private final TenantEngine tenants;
-    private final Subscriptions subscriptions;
-    private final Subscribers subscribers;
-    private final PublishRules rules;
+    private final SubscriptionManager subscriptions;
+    private final SubscriberValidator subscribers;
+    private final PublishRulesPlugin rules;
     private boolean isRead;
 
     public TopicEngine(ActiveMQServer server, EngineContext context, SendLimits limits, TenantEngine tenants) {
@@ -48,15 +48,15 @@ public final class TopicEngine implements EnginePart, ActiveMQServerQueuePlugin,
         var clock = context.clock();
         var records = new TopicRecords(server::getStorageManager);
         this.catalog = new TopicCatalog(server, records, clock, context.level(), tenants);
-        this.subscriptions = new Subscriptions(server, records, clock);
+        this.subscriptions = new SubscriptionManager(server, records, clock);
         var lookup = new QueueLookup(server, context.queues());
-        this.subscribers = new Subscribers(server, lookup, new Room(server, limits), clock);
-        this.rules = new PublishRules(subscribers, limits, clock);
+        this.subscribers = new SubscriberValidator(server, lookup, new SendCapacity(server, limits), clock);
+        this.rules = new PublishRulesPlugin(subscribers, limits, clock);
     }
 
     /** Returns the view of the topics that message tracing needs. */
     public TracedTopics traced() {
-        return new TopicsOfTraces(catalog, subscriptions);
+        return new TracedTopicsAdapter(catalog, subscriptions);
     }
 
     TenantEngine tenants() {
@@ -67,11 +67,11 @@ public final class TopicEngine implements EnginePart, ActiveMQServerQueuePlugin,
         return catalog;
     }
 
-    Subscriptions subscriptions() {
+    SubscriptionManager subscriptions() {
         return subscriptions;
     }
 
-    Subscribers subscribers() {
+    SubscriberValidator subscribers() {
         return subscribers;
     }
 
@@ -79,8 +79,8 @@ public final class TopicEngine implements EnginePart, ActiveMQServerQueuePlugin,
      * Adds the multicast routing type to an address declared in broker.xml if the address is a stored topic. The file
      * may declare only the queue on that address.
      */
-    public void settle(AddressInfo declared) {
-        if (catalog.isKept(declared.getName())) {
+    public void preserveTopicRouting(AddressInfo declared) {
+        if (catalog.isStored(declared.getName())) {
             declared.addRoutingType(RoutingType.MULTICAST);
         }
     }
@@ -148,8 +148,8 @@ public final class TopicEngine implements EnginePart, ActiveMQServerQueuePlugin,
             boolean removeConsumers,
             boolean autoDeleteAddress) {
         if (queue.getRoutingType() == RoutingType.ANYCAST
-                && !DeletionRules.isOfUnused(queue, checkConsumerCount, autoDeleteAddress)) {
-            subscriptions.endThoseTo(queue.getName());
+                && !DeletionRules.isAutoDelete(queue, checkConsumerCount, autoDeleteAddress)) {
+            subscriptions.deleteForwardingTo(queue.getName());
         }
     }
 
@@ -159,8 +159,8 @@ public final class TopicEngine implements EnginePart, ActiveMQServerQueuePlugin,
      */
     @Override
     public void afterRemoveAddress(SimpleString address, AddressInfo removed) {
-        subscriptions.endThoseOf(address);
-        catalog.forget(address);
+        subscriptions.deleteForTopic(address);
+        catalog.addressRemoved(address);
     }
 
     /** Deletes the push queues of subscriptions that were never stored or have been deleted. */

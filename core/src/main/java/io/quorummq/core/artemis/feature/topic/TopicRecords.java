@@ -11,8 +11,8 @@ import io.quorummq.core.topic.SignatureKey;
 import io.quorummq.core.topic.Subscription;
 import io.quorummq.core.topic.SubscriptionFilter;
 import io.quorummq.core.topic.SubscriptionName;
+import io.quorummq.core.topic.SubscriptionTarget;
 import io.quorummq.core.topic.Tags;
-import io.quorummq.core.topic.Target;
 import io.quorummq.core.topic.Topic;
 import io.quorummq.core.topic.TopicName;
 import java.net.URI;
@@ -35,7 +35,7 @@ final class TopicRecords {
 
     List<Topic> topics() {
         return topics.all().values().stream()
-                .map(Fields::parse)
+                .map(RecordFields::parse)
                 .filter(fields -> fields.find(ENDED).isEmpty())
                 .map(TopicRecords::topic)
                 .toList();
@@ -43,14 +43,14 @@ final class TopicRecords {
 
     List<Subscription> subscriptions() {
         return subscriptions.all().values().stream()
-                .map(Fields::parse)
+                .map(RecordFields::parse)
                 .filter(fields -> fields.find(ENDED).isEmpty())
                 .map(TopicRecords::subscription)
                 .toList();
     }
 
     void store(Topic topic) throws Exception {
-        var fields = new Fields()
+        var fields = new RecordFields()
                 .put("name", topic.name().address())
                 .put("id", topic.id())
                 .put("owner", topic.owner())
@@ -62,9 +62,9 @@ final class TopicRecords {
         topics.store(topic.name().address(), fields.toString());
     }
 
-    private static Topic topic(Fields fields) {
+    private static Topic topic(RecordFields fields) {
         return new Topic(
-                TopicName.at(fields.get("name")).orElseThrow(),
+                TopicName.fromAddress(fields.get("name")).orElseThrow(),
                 fields.get("id"),
                 fields.get("owner"),
                 Integer.parseInt(fields.get("maxMessageBytes")),
@@ -75,11 +75,11 @@ final class TopicRecords {
     }
 
     void delete(Topic topic) throws Exception {
-        end(topics, topic.name().address());
+        deleteDurably(topics, topic.name().address());
     }
 
     void store(Subscription subscription) throws Exception {
-        var fields = new Fields()
+        var fields = new RecordFields()
                 .put("topic", subscription.topic().address())
                 .put("name", subscription.name().value())
                 .put("id", subscription.id())
@@ -91,7 +91,7 @@ final class TopicRecords {
         subscriptions.store(subscription.id(), fields.toString());
     }
 
-    private static void put(Fields fields, SubscriptionFilter filter) {
+    private static void put(RecordFields fields, SubscriptionFilter filter) {
         if (filter instanceof SubscriptionFilter.ByTags byTags) {
             fields.put("tags", byTags.tags().values());
         } else if (filter instanceof SubscriptionFilter.ByRoutingKey byKey) {
@@ -101,13 +101,13 @@ final class TopicRecords {
         }
     }
 
-    private static void put(Fields fields, Target target) {
-        if (target instanceof Target.OfQueue ofQueue) {
+    private static void put(RecordFields fields, SubscriptionTarget target) {
+        if (target instanceof SubscriptionTarget.QueueTarget ofQueue) {
             fields.put("queue", ofQueue.queue().address());
             if (ofQueue.retries() != RetryPolicy.EXPONENTIAL_DECAY_RETRY) {
                 fields.put("retries", ofQueue.retries().name());
             }
-        } else if (target instanceof Target.OfHttp http) {
+        } else if (target instanceof SubscriptionTarget.HttpTarget http) {
             fields.put("uri", http.uri().toString())
                     .put("retries", http.retries().name())
                     .put("format", http.format().name());
@@ -121,9 +121,9 @@ final class TopicRecords {
         }
     }
 
-    private static Subscription subscription(Fields fields) {
+    private static Subscription subscription(RecordFields fields) {
         return new Subscription(
-                TopicName.at(fields.get("topic")).orElseThrow(),
+                TopicName.fromAddress(fields.get("topic")).orElseThrow(),
                 new SubscriptionName(fields.get("name")),
                 fields.get("id"),
                 fields.get("owner"),
@@ -133,25 +133,25 @@ final class TopicRecords {
                 fields.time("modified"));
     }
 
-    private static Target target(Fields fields) {
+    private static SubscriptionTarget target(RecordFields fields) {
         var queue = fields.find("queue");
         if (queue.isPresent()) {
-            return new Target.OfQueue(
-                    QueueName.at(queue.get()).orElseThrow(),
+            return new SubscriptionTarget.QueueTarget(
+                    QueueName.fromAddress(queue.get()).orElseThrow(),
                     fields.find("retries").map(RetryPolicy::valueOf).orElse(RetryPolicy.EXPONENTIAL_DECAY_RETRY));
         }
-        return new Target.OfHttp(
+        return new SubscriptionTarget.HttpTarget(
                 URI.create(fields.get("uri")),
                 RetryPolicy.valueOf(fields.get("retries")),
                 ContentFormat.valueOf(fields.get("format")),
-                fields.find("deadLetterQueue").flatMap(QueueName::at),
+                fields.find("deadLetterQueue").flatMap(QueueName::fromAddress),
                 fields.find("signatureKey")
                         .map(key ->
                                 new SignatureKey(key, fields.find(KEY_ENCODED).isPresent())),
                 fields.find("ordered").isPresent());
     }
 
-    private static SubscriptionFilter filter(Fields fields) {
+    private static SubscriptionFilter filter(RecordFields fields) {
         var keys = fields.all("bindingKeys");
         return keys.isEmpty()
                 ? new SubscriptionFilter.ByTags(new Tags(fields.all("tags")))
@@ -160,15 +160,15 @@ final class TopicRecords {
     }
 
     void delete(Subscription subscription) throws Exception {
-        end(subscriptions, subscription.id());
+        deleteDurably(subscriptions, subscription.id());
     }
 
     /**
      * Stores a tombstone and then deletes the record. A crash could undo a plain deletion, and the deleted topic or
      * subscription would unexpectedly reappear.
      */
-    private static void end(KeyValueRecords records, String key) throws Exception {
-        records.store(key, new Fields().put(ENDED, "true").toString());
+    private static void deleteDurably(KeyValueRecords records, String key) throws Exception {
+        records.store(key, new RecordFields().put(ENDED, "true").toString());
         records.delete(key);
     }
 }

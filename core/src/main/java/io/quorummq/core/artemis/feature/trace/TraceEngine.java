@@ -2,7 +2,7 @@
 package io.quorummq.core.artemis.feature.trace;
 
 import io.quorummq.core.artemis.extension.EnginePart;
-import io.quorummq.core.trace.Destination;
+import io.quorummq.core.trace.TraceDestination;
 import io.quorummq.core.trace.TraceEvent;
 import io.quorummq.core.trace.TracePage;
 import io.quorummq.core.trace.TraceQuery;
@@ -36,9 +36,9 @@ public final class TraceEngine implements EnginePart, Traces {
     private final TraceSettings settings;
     private final InstantSource clock;
 
-    private final Recorder recorder;
+    private final TraceRecorder recorder;
     private volatile @Nullable TraceLog log;
-    private @Nullable SpanExport spans;
+    private @Nullable TraceSpanExporter spans;
     private @Nullable ScheduledFuture<?> writes;
 
     /**
@@ -57,7 +57,7 @@ public final class TraceEngine implements EnginePart, Traces {
         this.topics = topics;
         this.settings = settings;
         this.clock = clock;
-        this.recorder = new Recorder(
+        this.recorder = new TraceRecorder(
                 server, clock, this::add, events -> Objects.requireNonNull(log).drop(events));
     }
 
@@ -113,7 +113,7 @@ public final class TraceEngine implements EnginePart, Traces {
     private void export(TraceEvent event) {
         if (settings.endpoint().isPresent()) {
             if (spans == null) {
-                spans = new SpanExport(
+                spans = new TraceSpanExporter(
                         settings.endpoint().get(),
                         settings.headers(),
                         server.getNodeID().toString());
@@ -123,7 +123,7 @@ public final class TraceEngine implements EnginePart, Traces {
     }
 
     @Override
-    public CompletionStage<TracePage> find(Destination destination, TraceQuery query) {
+    public CompletionStage<TracePage> find(TraceDestination destination, TraceQuery query) {
         return Objects.requireNonNull(log)
                 .find(
                         destination,
@@ -132,22 +132,22 @@ public final class TraceEngine implements EnginePart, Traces {
 
     @Override
     public <T> T onBehalfOf(String account, Supplier<T> work) {
-        Clients.enter(() -> account + " by CMQ");
+        TraceClientContext.enter(() -> account + " by CMQ");
         try {
             return work.get();
         } finally {
-            Clients.leave();
+            TraceClientContext.leave();
         }
     }
 
     @Override
     public void postponed(Transaction tx, Queue queue, MessageReference ref) {
-        if (queue instanceof Traced traced) {
-            traced.trace().leavesAs(ref, null, "");
+        if (queue instanceof TraceableQueue traced) {
+            traced.trace().announceRemoval(ref, null, "");
         }
     }
 
-    Recorder recorder() {
+    TraceRecorder recorder() {
         return recorder;
     }
 
@@ -156,7 +156,7 @@ public final class TraceEngine implements EnginePart, Traces {
     }
 
     String nameOf(ServerConsumer consumer) {
-        return Clients.nameOf(server.getSessionByID(consumer.getSessionID()));
+        return TraceClientContext.nameOf(server.getSessionByID(consumer.getSessionID()));
     }
 
     @Override

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.trace;
 
-import io.quorummq.core.thread.Calls;
-import io.quorummq.core.trace.Destination;
+import io.quorummq.core.thread.FutureExecutor;
 import io.quorummq.core.trace.TraceBlock;
+import io.quorummq.core.trace.TraceDestination;
 import io.quorummq.core.trace.TraceEvent;
 import io.quorummq.core.trace.TracePage;
 import io.quorummq.core.trace.TraceQuery;
@@ -129,21 +129,22 @@ final class TraceLog {
     }
 
     /** Searches the trace, including all events that were added before this call. */
-    CompletionStage<TracePage> find(Destination destination, TraceQuery query) {
+    CompletionStage<TracePage> find(TraceDestination destination, TraceQuery query) {
         writeSoon();
-        return goOn(new TraceSearch(destination, query));
+        return continueSearch(new TraceSearch(destination, query));
     }
 
     /** Continues a search one segment at a time, so that events can be written in between. */
-    private CompletionStage<TracePage> goOn(TraceSearch search) {
-        return new Calls(executor)
-                .call(() -> showNext(search))
-                .thenCompose(wasShown ->
-                        wasShown && !search.isFull() ? goOn(search) : CompletableFuture.completedStage(search.page()));
+    private CompletionStage<TracePage> continueSearch(TraceSearch search) {
+        return new FutureExecutor(executor)
+                .call(() -> searchNextSegment(search))
+                .thenCompose(wasShown -> wasShown && !search.isFull()
+                        ? continueSearch(search)
+                        : CompletableFuture.completedStage(search.page()));
     }
 
-    private synchronized boolean showNext(TraceSearch search) throws Exception {
-        return segments.showNext(search);
+    private synchronized boolean searchNextSegment(TraceSearch search) throws Exception {
+        return segments.searchNextSegment(search);
     }
 
     /** Writes the pending events and stops all further writing. */

@@ -3,9 +3,9 @@ package io.quorummq.core.artemis.feature.trace;
 
 import io.quorummq.core.artemis.storage.EnginePagingStore;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
-import io.quorummq.core.trace.Destination;
-import io.quorummq.core.trace.Stage;
+import io.quorummq.core.trace.TraceDestination;
 import io.quorummq.core.trace.TraceEvent;
+import io.quorummq.core.trace.TraceStage;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TracePlugin implements ActiveMQServerMessagePlugin {
     private final TraceEngine engine;
-    private final Recorder recorder;
+    private final TraceRecorder recorder;
 
     TracePlugin(TraceEngine engine) {
         this.engine = engine;
@@ -42,7 +42,7 @@ final class TracePlugin implements ActiveMQServerMessagePlugin {
             Message message,
             boolean direct,
             boolean noAutoCreateQueue) {
-        Clients.enter(() -> Clients.nameOf(session));
+        TraceClientContext.enter(() -> TraceClientContext.nameOf(session));
     }
 
     @Override
@@ -53,7 +53,7 @@ final class TracePlugin implements ActiveMQServerMessagePlugin {
             boolean direct,
             boolean noAutoCreateQueue,
             RoutingStatus result) {
-        Clients.leave();
+        TraceClientContext.leave();
     }
 
     @Override
@@ -64,7 +64,7 @@ final class TracePlugin implements ActiveMQServerMessagePlugin {
             boolean direct,
             boolean noAutoCreateQueue,
             Exception e) {
-        Clients.leave();
+        TraceClientContext.leave();
     }
 
     /** Creates the events for a send. Runs before a delayed message is diverted from its queues to a bucket. */
@@ -80,7 +80,7 @@ final class TracePlugin implements ActiveMQServerMessagePlugin {
             queues.getNonDurableQueues().forEach(queue -> routed(message, queue, events));
         }
         if (!events.isEmpty()) {
-            recorder.arrives(message.getMessageID(), events);
+            recorder.beforeStore(message.getMessageID(), events);
         }
     }
 
@@ -98,31 +98,37 @@ final class TracePlugin implements ActiveMQServerMessagePlugin {
     }
 
     private void published(Message message, SimpleString address, List<TraceEvent> events) {
-        var topic = Destination.topic(address.toString());
-        var traced = Recorder.describe(message);
+        var topic = TraceDestination.topic(address.toString());
+        var traced = TraceRecorder.describe(message);
         var now = recorder.now();
-        events.add(new TraceEvent(now, Stage.PRODUCED, topic, "", traced, Clients.current(), origin(message)));
+        events.add(new TraceEvent(
+                now, TraceStage.PRODUCED, topic, "", traced, TraceClientContext.current(), origin(message)));
         engine.topics()
                 .queuesFor(address, message)
                 .forEach((subscription, queue) -> events.add(
-                        new TraceEvent(now, Stage.STORED, topic, subscription, traced, "", "in queue " + queue)));
+                        new TraceEvent(now, TraceStage.STORED, topic, subscription, traced, "", "in queue " + queue)));
     }
 
     private void routed(Message message, Queue queue, List<TraceEvent> events) {
-        if (!(queue instanceof Traced target) || !target.trace().isOn()) {
+        if (!(queue instanceof TraceableQueue target) || !target.trace().isOn()) {
             return;
         }
-        var traced = Recorder.describe(message);
+        var traced = TraceRecorder.describe(message);
         if (queue.getRoutingType() == RoutingType.ANYCAST) {
-            events.add(target.trace().event(Stage.PRODUCED, traced, Clients.current(), origin(message)));
+            events.add(
+                    target.trace().event(TraceStage.PRODUCED, traced, TraceClientContext.current(), origin(message)));
         }
-        if (queue.getPagingStore() instanceof EnginePagingStore pages && pages.drops()) {
-            events.add(target.trace().event(Stage.DELETED, traced, "", "dropped by a full address"));
+        if (queue.getPagingStore() instanceof EnginePagingStore pages && pages.dropsMessages()) {
+            events.add(target.trace().event(TraceStage.DELETED, traced, "", "dropped by a full address"));
             return;
         }
         var due = MessageMapper.dueMillis(message);
         events.add(target.trace()
-                .event(Stage.STORED, traced, "", due > recorder.now() ? "due at " + Instant.ofEpochMilli(due) : ""));
+                .event(
+                        TraceStage.STORED,
+                        traced,
+                        "",
+                        due > recorder.now() ? "due at " + Instant.ofEpochMilli(due) : ""));
     }
 
     private static String origin(Message message) {
@@ -135,20 +141,20 @@ final class TracePlugin implements ActiveMQServerMessagePlugin {
     public void afterMessageRoute(
             Message message, RoutingContext context, boolean direct, boolean rejectDuplicates, RoutingStatus result) {
         var id = message.getMessageID();
-        if (recorder.isArriving(id)) {
-            recorder.whenDurable(context.getTransaction(), () -> recorder.arrived(id), () -> recorder.neverArrives(id));
+        if (recorder.isBeingStored(id)) {
+            recorder.whenDurable(context.getTransaction(), () -> recorder.stored(id), () -> recorder.storeAborted(id));
         }
     }
 
     @Override
     public void onMessageRouteException(
             Message message, RoutingContext context, boolean direct, boolean rejectDuplicates, Exception e) {
-        recorder.neverArrives(message.getMessageID());
+        recorder.storeAborted(message.getMessageID());
     }
 
     @Override
     public void beforeDeliver(ServerConsumer consumer, MessageReference ref) {
-        if (consumer.getQueue() instanceof Traced queue && queue.trace().isOn() && !consumer.isBrowseOnly()) {
+        if (consumer.getQueue() instanceof TraceableQueue queue && queue.trace().isOn() && !consumer.isBrowseOnly()) {
             queue.trace().delivered(ref, engine.nameOf(consumer));
         }
     }

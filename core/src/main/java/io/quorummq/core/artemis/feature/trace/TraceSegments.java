@@ -35,13 +35,13 @@ final class TraceSegments {
         this.settings = settings;
         files.createDirs();
         for (var name : files.listFiles(EXTENSION)) {
-            grown(
+            addSize(
                     Long.parseLong(name.substring(0, name.indexOf('.'))),
                     files.createSequentialFile(name).size());
         }
     }
 
-    private void grown(long segment, long by) {
+    private void addSize(long segment, long by) {
         sizes.merge(segment, by, Long::sum);
         bytes += by;
     }
@@ -51,7 +51,7 @@ final class TraceSegments {
         var segment = current(now);
         var end = sizes.getOrDefault(segment, 0L);
         isLastOpen = false;
-        grown(segment, block.remaining());
+        addSize(segment, block.remaining());
         var file = file(segment);
         file.open();
         try {
@@ -100,7 +100,7 @@ final class TraceSegments {
     }
 
     /** Passes the next segment that the search needs to it. Returns false if there is none. */
-    boolean showNext(TraceSearch search) throws Exception {
+    boolean searchNextSegment(TraceSearch search) throws Exception {
         long begunBefore = Objects.requireNonNullElse(sizes.lowerKey(search.from()), 0L);
         var segment = sizes.ceilingEntry(Math.max(begunBefore, search.nextSegment()));
         if (segment == null) {

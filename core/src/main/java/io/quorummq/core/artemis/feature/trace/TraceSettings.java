@@ -41,7 +41,7 @@ public record TraceSettings(Duration retention, long diskMax, Optional<URI> endp
     }
 
     private static URI endpoint(PluginProperties read, String text) {
-        var refusal = read.refusal(ENDPOINT, text, "an http or https URL, such as http://collector:4318");
+        var refusal = read.invalidValueMessage(ENDPOINT, text, "an http or https URL, such as http://collector:4318");
         try {
             var uri = new URI(text);
             if (uri.getHost() == null || !text.matches("https?:.*")) {
@@ -59,7 +59,7 @@ public record TraceSettings(Duration retention, long diskMax, Optional<URI> endp
             var header = HEADER.matcher(text);
             if (!header.matches()) { // The value is not shown, because it usually contains a secret.
                 throw new ConfigurationException(
-                        read.refusal(HEADERS, "…", "NAME=VALUE in ASCII, separated by commas"));
+                        read.invalidValueMessage(HEADERS, "…", "NAME=VALUE in ASCII, separated by commas"));
             }
             headers.put(header.group(1), header.group(2));
         }

@@ -22,13 +22,13 @@ public final class ClientStateLimits implements EnginePart {
 
     private final ActiveMQServer server;
     private final long quarterBytes;
-    private final UnusedPagingStores pagingStores;
+    private final UnusedPagingStoreCleaner pagingStores;
     private @Nullable ScheduledFuture<?> cleanup;
 
     public ClientStateLimits(ActiveMQServer server, MemoryBudget budget) {
         this.server = server;
         this.quarterBytes = budget.bytes(Share.CLIENT_STATE) / 4;
-        this.pagingStores = new UnusedPagingStores(server, quarterBytes / 2);
+        this.pagingStores = new UnusedPagingStoreCleaner(server, quarterBytes / 2);
         MatchCache.install(server.getAddressSettingsRepository(), quarterBytes);
         MatchCache.install(server.getSecurityRepository(), quarterBytes);
     }

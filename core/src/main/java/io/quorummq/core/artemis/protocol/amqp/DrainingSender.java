@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.amqp;
 
-import io.quorummq.core.artemis.protocol.convert.ShownReference;
+import io.quorummq.core.artemis.protocol.convert.ConvertedMessageReference;
 import java.util.function.BiConsumer;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.server.MessageReference;
@@ -36,7 +36,7 @@ final class DrainingSender extends ProtonServerSenderContext {
     private static final int FRUITLESS_ROUNDS_MAX = 1_000;
 
     private final BiConsumer<ServerConsumer, MessageReference> refusals;
-    private final SettledAcks acks;
+    private final SettledAckBatcher acks;
     private boolean isAnswerAwaited;
     private boolean isDraining;
     private int creditBefore;
@@ -51,13 +51,13 @@ final class DrainingSender extends ProtonServerSenderContext {
             BiConsumer<ServerConsumer, MessageReference> refusals) {
         super(connection, sender, session, session.getSessionSPI());
         this.refusals = refusals;
-        this.acks = new SettledAcks(connection, session.getSessionSPI());
+        this.acks = new SettledAckBatcher(connection, session.getSessionSPI());
     }
 
     @Override
     public int deliverMessage(MessageReference ref, ServerConsumer consumer) throws Exception {
         var delivered = super.deliverMessage(ref, consumer);
-        if (ref instanceof ShownReference shown && shown.isWorthReleasing()) {
+        if (ref instanceof ConvertedMessageReference shown && shown.isWorthReleasing()) {
             connection.runNow(shown::release); // Runs after the write, on the same thread.
         }
         return delivered;
@@ -70,7 +70,7 @@ final class DrainingSender extends ProtonServerSenderContext {
             transaction = (ProtonTransactionImpl)
                     getSessionContext().getSessionSPI().getTransaction(inTransaction.getTxnId(), false);
         }
-        if (isRefusal(state) && delivery.getContext() instanceof MessageReference ref) {
+        if (isRejection(state) && delivery.getContext() instanceof MessageReference ref) {
             refusals.accept(getBrokerConsumer(), ref);
         }
         isAnswerAwaited = !delivery.remotelySettled();
@@ -106,7 +106,7 @@ final class DrainingSender extends ProtonServerSenderContext {
         super.close(condition);
     }
 
-    private static boolean isRefusal(@Nullable DeliveryState state) {
+    private static boolean isRejection(@Nullable DeliveryState state) {
         return state instanceof Rejected
                 || (state instanceof Modified modified && Boolean.TRUE.equals(modified.getUndeliverableHere()));
     }

@@ -3,9 +3,9 @@ package io.quorummq.core.artemis.protocol.amqp;
 
 import io.quorummq.core.artemis.limit.ConnectionUsage;
 import io.quorummq.core.artemis.limit.LimitExceededException;
-import io.quorummq.core.artemis.limit.OpenTransactions;
-import io.quorummq.core.artemis.limit.Resource;
-import io.quorummq.core.limit.Limit;
+import io.quorummq.core.artemis.limit.LimitedResource;
+import io.quorummq.core.artemis.limit.TransactionLimiter;
+import io.quorummq.core.limit.ResourceLimit;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -39,12 +39,12 @@ final class EndpointLimits implements EventHandler {
 
     private final AMQPConnectionContext connection;
     private final ConnectionUsage usage;
-    private final OpenTransactions transactions;
+    private final TransactionLimiter transactions;
     private final Map<Session, Set<Link>> counted = new HashMap<>();
     private final Set<Session> uncounted = new HashSet<>();
     private boolean isClosed;
 
-    EndpointLimits(AMQPConnectionContext connection, ConnectionUsage usage, OpenTransactions transactions) {
+    EndpointLimits(AMQPConnectionContext connection, ConnectionUsage usage, TransactionLimiter transactions) {
         this.connection = connection;
         this.usage = usage;
         this.transactions = transactions;
@@ -82,7 +82,7 @@ final class EndpointLimits implements EventHandler {
     private Set<Link> count(Session session) throws LimitExceededException {
         var links = counted.get(session);
         if (links == null) {
-            usage.acquire(Resource.SESSION);
+            usage.acquire(LimitedResource.SESSION);
             links = new HashSet<>();
             counted.put(session, links);
             uncounted.remove(session);
@@ -105,7 +105,7 @@ final class EndpointLimits implements EventHandler {
         }
         try {
             var links = count(link.getSession());
-            usage.acquire(Resource.LINK);
+            usage.acquire(LimitedResource.LINK);
             links.add(link);
         } catch (LimitExceededException e) {
             reject(link, conditionOf(e.reason()));
@@ -131,7 +131,7 @@ final class EndpointLimits implements EventHandler {
      */
     private static boolean correctCondition(Endpoint endpoint) {
         var text = String.valueOf(endpoint.getCondition().getDescription());
-        var start = text.indexOf(Limit.ERROR_PREFIX);
+        var start = text.indexOf(ResourceLimit.ERROR_PREFIX);
         var isLimit = start >= 0
                 && AmqpError.INTERNAL_ERROR.equals(endpoint.getCondition().getCondition());
         if (isLimit) {
@@ -146,7 +146,7 @@ final class EndpointLimits implements EventHandler {
 
     @Override
     public void onDelivery(Delivery delivery) {
-        if (delivery.getLink().getContext() instanceof Coordinator coordinator) {
+        if (delivery.getLink().getContext() instanceof CoordinatorLinkHandler coordinator) {
             coordinator.latest().ifPresent(declared -> transactions.track(declared, usage));
         }
     }
@@ -155,7 +155,7 @@ final class EndpointLimits implements EventHandler {
     public void onRemoteClose(Link link) {
         var links = counted.get(link.getSession());
         if (links != null && links.remove(link)) {
-            usage.release(Resource.LINK);
+            usage.release(LimitedResource.LINK);
         }
     }
 
@@ -174,8 +174,8 @@ final class EndpointLimits implements EventHandler {
         uncounted.remove(session);
         var links = counted.remove(session);
         if (links != null) {
-            links.forEach(link -> usage.release(Resource.LINK));
-            usage.release(Resource.SESSION);
+            links.forEach(link -> usage.release(LimitedResource.LINK));
+            usage.release(LimitedResource.SESSION);
         }
     }
 

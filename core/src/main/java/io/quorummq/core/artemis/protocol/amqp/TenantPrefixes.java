@@ -26,7 +26,7 @@ public final class TenantPrefixes {
      * frame.
      */
     @SuppressWarnings("unchecked") // The cast matches the field's declaration in Artemis.
-    public static void give(ActiveMQProtonRemotingConnection amqp, TenantName tenant) {
+    public static void applyTo(ActiveMQProtonRemotingConnection amqp, TenantName tenant) {
         var context = amqp.getAmqpConnection();
         var connection = (ConnectionImpl) context.getHandler().getConnection();
         CONTAINER.set(connection, tenant.addressOf(connection.getRemoteContainer()));

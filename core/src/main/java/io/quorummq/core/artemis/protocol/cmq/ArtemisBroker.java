@@ -5,7 +5,7 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.Permission;
 import io.quorummq.core.artemis.extension.QueueAddress;
-import io.quorummq.core.artemis.feature.half.HalfEngine;
+import io.quorummq.core.artemis.feature.half.HalfMessageEngine;
 import io.quorummq.core.artemis.feature.management.ManagementEngine;
 import io.quorummq.core.artemis.feature.rewind.RewindEngine;
 import io.quorummq.core.artemis.feature.tenant.ArtemisTenants;
@@ -13,25 +13,25 @@ import io.quorummq.core.artemis.feature.tenant.TenantEngine;
 import io.quorummq.core.artemis.feature.topic.ArtemisTopics;
 import io.quorummq.core.artemis.feature.topic.TopicEngine;
 import io.quorummq.core.artemis.feature.trace.TraceEngine;
-import io.quorummq.core.artemis.limit.LimitEngine;
+import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.catalog.CaseConflicts;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
+import io.quorummq.core.artemis.queue.catalog.QueueAliases;
 import io.quorummq.core.artemis.queue.catalog.QueueLookup;
 import io.quorummq.core.artemis.queue.catalog.QueueRecords;
-import io.quorummq.core.artemis.queue.catalog.Spellings;
 import io.quorummq.core.artemis.queue.send.SendLimits;
 import io.quorummq.core.artemis.security.CallerPermissions;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
-import io.quorummq.core.artemis.storage.Operation;
-import io.quorummq.core.artemis.storage.commit.HeldAnswers;
-import io.quorummq.core.artemis.storage.commit.RepeatedSends;
+import io.quorummq.core.artemis.storage.StorageOperation;
+import io.quorummq.core.artemis.storage.commit.DeferredResponses;
+import io.quorummq.core.artemis.storage.commit.DuplicateSendHandler;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.limit.LimitUsage;
 import io.quorummq.core.management.Inventory;
-import io.quorummq.core.management.Management;
+import io.quorummq.core.management.QueueManagement;
 import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.message.MessageId;
@@ -40,16 +40,16 @@ import io.quorummq.core.message.QueueName;
 import io.quorummq.core.message.ReceiptHandle;
 import io.quorummq.core.queue.Broker;
 import io.quorummq.core.queue.HalfMessages;
-import io.quorummq.core.queue.OtherQueue;
+import io.quorummq.core.queue.NonCmqQueue;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueCounts;
 import io.quorummq.core.queue.QueueRecord;
 import io.quorummq.core.queue.RewindPreview;
-import io.quorummq.core.queue.TimeFigures;
+import io.quorummq.core.queue.TimingStatistics;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.tenant.Tenants;
-import io.quorummq.core.tenant.Traffic;
-import io.quorummq.core.thread.Calls;
+import io.quorummq.core.tenant.TrafficClass;
+import io.quorummq.core.thread.FutureExecutor;
 import io.quorummq.core.topic.TopicBroker;
 import io.quorummq.core.trace.Traces;
 import java.time.Duration;
@@ -67,19 +67,19 @@ import org.apache.activemq.artemis.core.server.Queue;
 /** Implements the broker interface of the CMQ API on the queues of an embedded Artemis server. */
 public final class ArtemisBroker implements Broker {
     private final ActiveMQServer server;
-    private final RepeatedSends repeatedSends;
+    private final DuplicateSendHandler repeatedSends;
     private final EngineContext context;
     private final CallerPermissions permissions;
     private final QueueLookup lookup;
-    private final Spellings spellings;
+    private final QueueAliases spellings;
     private final QueueRecords records;
     private final CmqSender sender;
-    private final LeasedDeletion deletion;
+    private final LeasedMessageDeleter deletion;
     /**
      * Runs operations that create or change queues and topics. They block on disk I/O, so they run serially on a broker
      * thread.
      */
-    private final Calls control;
+    private final FutureExecutor control;
 
     private final TopicBroker topics;
     private final Traces traces;
@@ -90,20 +90,20 @@ public final class ArtemisBroker implements Broker {
             EngineContext context,
             CredentialSecurityManager security,
             SendLimits limits,
-            RepeatedSends repeatedSends,
-            HeldAnswers answers,
+            DuplicateSendHandler repeatedSends,
+            DeferredResponses answers,
             Credentials credentials) {
         this.server = server;
         this.repeatedSends = repeatedSends;
         this.context = context;
         this.traces = context.part(TraceEngine.class);
         this.permissions = new CallerPermissions(server, security);
-        this.spellings = context.part(Spellings.class);
+        this.spellings = context.part(QueueAliases.class);
         this.lookup = new QueueLookup(server, context.queues());
         this.records = context.part(QueueRecords.class);
         this.sender = new CmqSender(server, repeatedSends, limits, context.clock());
-        this.deletion = new LeasedDeletion(server, answers);
-        this.control = new Calls(server.getExecutorFactory().getExecutor());
+        this.deletion = new LeasedMessageDeleter(server, answers);
+        this.control = new FutureExecutor(server.getExecutorFactory().getExecutor());
         this.tenants = new ArtemisTenants(
                 server,
                 context.part(TenantEngine.class),
@@ -147,12 +147,12 @@ public final class ArtemisBroker implements Broker {
     }
 
     @Override
-    public Management management(String account) {
+    public QueueManagement management(String account) {
         return context.part(ManagementEngine.class).management(account, Optional.empty(), control, this::deleteAll);
     }
 
     @Override
-    public Management management(String account, TenantName tenant) {
+    public QueueManagement management(String account, TenantName tenant) {
         return context.part(ManagementEngine.class).management(account, Optional.of(tenant), control, this::deleteAll);
     }
 
@@ -165,17 +165,17 @@ public final class ArtemisBroker implements Broker {
     }
 
     @Override
-    public List<OtherQueue> otherQueues() {
+    public List<NonCmqQueue> otherQueues() {
         return lookup.others();
     }
 
     @Override
     public Optional<QueueRecord> find(QueueName name) {
-        return lookup.forgiving(name).flatMap(records::of);
+        return lookup.findIgnoringCase(name).flatMap(records::of);
     }
 
     @Override
-    public Optional<QueueRecord> findMeant(QueueName name) {
+    public Optional<QueueRecord> resolve(QueueName name) {
         return spellings.queue(name).flatMap(records::of);
     }
 
@@ -185,13 +185,13 @@ public final class ArtemisBroker implements Broker {
     }
 
     @Override
-    public Optional<String> inTheWay(QueueName name) {
-        return lookup.inTheWay(name);
+    public Optional<String> nameConflict(QueueName name) {
+        return lookup.describeNameConflict(name);
     }
 
     @Override
-    public Optional<String> lacking(String account, Permission permission, QueueName name) {
-        return permissions.lacking(account, permission, QueueAddress.of(name));
+    public Optional<String> missingPermission(String account, Permission permission, QueueName name) {
+        return permissions.missingPermission(account, permission, QueueAddress.of(name));
     }
 
     @Override
@@ -202,8 +202,8 @@ public final class ArtemisBroker implements Broker {
             if (server.getPostOffice().getBinding(address) != null) {
                 throw CmqError.QUEUE_EXISTS.exception();
             }
-            requireAllToKnow(attributes);
-            context.part(TenantEngine.class).requireRoom(QueueAddress.queue(address));
+            requireClusterSupport(attributes);
+            context.part(TenantEngine.class).requireCapacity(QueueAddress.queue(address));
             var pending = new QueueRecord(name, "", attributes, true, now, now);
             // Store the record first, because a queue without its attributes would be worse than attributes without a
             // queue.
@@ -220,12 +220,12 @@ public final class ArtemisBroker implements Broker {
     public CompletionStage<QueueRecord> update(QueueRecord queue, QueueAttributes attributes) {
         return control.call(() -> {
             var gate = gate(queue.name());
-            requireAllToKnow(attributes);
+            requireClusterSupport(attributes);
             var modified = Instant.ofEpochMilli(context.now());
             var updated = new QueueRecord(queue.name(), queue.id(), attributes, true, queue.created(), modified);
             records.store(updated);
             gate.rules().record(updated);
-            rewinds().settle(gate);
+            rewinds().applyAttributes(gate);
             return updated;
         });
     }
@@ -235,8 +235,8 @@ public final class ArtemisBroker implements Broker {
         var maxAge = attributes.maxAge();
         return maxAge.isEmpty()
                 ? CompletableFuture.completedStage(0L)
-                : control.call(
-                        () -> TooOldMessages.count(gate(queue.name()), maxAge.get(), messagesMax, context.now()));
+                : control.call(() ->
+                        OverageMessageCounter.count(gate(queue.name()), maxAge.get(), messagesMax, context.now()));
     }
 
     @Override
@@ -254,7 +254,7 @@ public final class ArtemisBroker implements Broker {
     }
 
     private CompletionStage<Void> deleteAll(Queue queue) {
-        try (var operation = new Operation(server)) {
+        try (var operation = new StorageOperation(server)) {
             // Clear the duplicate IDs first, so that a retried send is not reported as a duplicate of a deleted
             // message.
             if (queue.getName().equals(queue.getAddress())) {
@@ -315,23 +315,23 @@ public final class ArtemisBroker implements Broker {
                 gate.getMessagesAdded(),
                 gate.getMessagesAcknowledged(),
                 oldest,
-                TimeReport.next(gate),
+                TimeMetricsCollector.next(gate),
                 first.flatMap(MessageMapper::deadLetter));
     }
 
     @Override
     public HalfMessages halfMessages(QueueRecord queue) {
-        return context.part(HalfEngine.class).of(gate(queue.name()));
+        return context.part(HalfMessageEngine.class).of(gate(queue.name()));
     }
 
     @Override
     public List<LimitUsage> limits() {
-        return context.part(LimitEngine.class).usage();
+        return context.part(ResourceLimitEngine.class).usage();
     }
 
     @Override
-    public TimeFigures timeFigures() {
-        return new TimeReport(context).now();
+    public TimingStatistics timeFigures() {
+        return new TimeMetricsCollector(context).now();
     }
 
     @Override
@@ -350,10 +350,10 @@ public final class ArtemisBroker implements Broker {
         if (gate.leases().areFull()) {
             throw CmqError.TOO_MANY_INACTIVE.because("queueName", queue.name());
         }
-        gate.rules().rate().admit(Traffic.RECEIVE, Duration.ZERO);
+        gate.rules().rate().admit(TrafficClass.RECEIVE, Duration.ZERO);
         return gate.rules()
                 .tenant()
-                .waiting(
+                .countWhileWaiting(
                         wait,
                         () -> gate.receiver()
                                 .receive(max, wait, queue.attributes().visibilityTimeout()));
@@ -365,7 +365,7 @@ public final class ArtemisBroker implements Broker {
         return deletion.delete(gate, gate.leases(), handles);
     }
 
-    private void requireAllToKnow(QueueAttributes attributes) {
+    private void requireClusterSupport(QueueAttributes attributes) {
         attributes.optional().forEach((attribute, value) -> {
             if (!level().allows(FeatureLevel.TOPICS)) {
                 throw CmqError.PARAMETERS_ERROR.because(
@@ -378,6 +378,6 @@ public final class ArtemisBroker implements Broker {
     }
 
     private GateQueue gate(QueueName name) {
-        return lookup.exact(name).orElseThrow(() -> CmqError.QUEUE_NOT_FOUND.because("queueName", name));
+        return lookup.findExact(name).orElseThrow(() -> CmqError.QUEUE_NOT_FOUND.because("queueName", name));
     }
 }

@@ -3,11 +3,11 @@ package io.quorummq.core.artemis.protocol.cmq;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.artemis.queue.GateQueue;
-import io.quorummq.core.artemis.queue.send.CommittedSends;
-import io.quorummq.core.artemis.queue.send.Room;
+import io.quorummq.core.artemis.queue.send.DeletedQueueSendGuard;
+import io.quorummq.core.artemis.queue.send.SendCapacity;
 import io.quorummq.core.artemis.queue.send.SendLimits;
-import io.quorummq.core.artemis.storage.Operation;
-import io.quorummq.core.artemis.storage.commit.RepeatedSends;
+import io.quorummq.core.artemis.storage.StorageOperation;
+import io.quorummq.core.artemis.storage.commit.DuplicateSendHandler;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.MessageId;
@@ -37,21 +37,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class CmqSender {
     private final ActiveMQServer server;
-    private final Room room;
+    private final SendCapacity room;
     private final InstantSource clock;
-    private final SendsOnce sendsOnce;
+    private final IdempotentSender sendsOnce;
 
-    CmqSender(ActiveMQServer server, RepeatedSends repeatedSends, SendLimits limits, InstantSource clock) {
+    CmqSender(ActiveMQServer server, DuplicateSendHandler repeatedSends, SendLimits limits, InstantSource clock) {
         this.server = server;
-        this.room = new Room(server, limits);
+        this.room = new SendCapacity(server, limits);
         this.clock = clock;
-        this.sendsOnce = new SendsOnce(server, repeatedSends);
+        this.sendsOnce = new IdempotentSender(server, repeatedSends);
     }
 
     /** Sends messages to a queue, enforcing the attributes in the given record. */
     CompletableFuture<List<MessageId>> send(GateQueue queue, QueueRecord rules, List<NewMessage> messages) {
         requireOpen(queue);
-        checkRoom(queue, rules, messages);
+        checkCapacity(queue, rules, messages);
         var ids = newIds(messages.size());
         var tx = messages.size() == 1 ? null : new TransactionImpl(server.getStorageManager());
         return store(queue, messages, ids, ids, tx);
@@ -61,10 +61,10 @@ final class CmqSender {
     CompletableFuture<List<MessageId>> sendOnce(
             GateQueue queue, QueueRecord rules, List<NewMessage> messages, DeduplicationId id) {
         requireOpen(queue);
-        return sendsOnce.send(queue, id, messages.size(), new SendsOnce.Send() {
+        return sendsOnce.send(queue, id, messages.size(), new IdempotentSender.Send() {
             @Override
             public void check() {
-                checkRoom(queue, rules, messages);
+                checkCapacity(queue, rules, messages);
             }
 
             @Override
@@ -87,7 +87,7 @@ final class CmqSender {
         }
     }
 
-    private void checkRoom(GateQueue queue, QueueRecord rules, List<NewMessage> messages) {
+    private void checkCapacity(GateQueue queue, QueueRecord rules, List<NewMessage> messages) {
         room.check(
                 queue,
                 SendRules.of(rules),
@@ -106,7 +106,7 @@ final class CmqSender {
             List<MessageId> ids,
             List<MessageId> shown,
             @Nullable Transaction tx) {
-        try (var operation = new Operation(server)) {
+        try (var operation = new StorageOperation(server)) {
             try {
                 for (var i = 0; i < messages.size(); i++) {
                     var id = ids.get(i).value();
@@ -115,7 +115,7 @@ final class CmqSender {
                             MessageMapper.stored(messages.get(i), id, shown.get(i), queue.getAddress(), clock.millis()),
                             tx);
                 }
-                CommittedSends.requireOpen(queue);
+                DeletedQueueSendGuard.requireOpen(queue);
             } catch (Exception e) {
                 if (tx != null) {
                     // Otherwise the messages already routed would still count toward the size of the address.
@@ -155,10 +155,10 @@ final class CmqSender {
         var bindings = server.getPostOffice().lookupBindingsForAddress(queue.getAddress());
         if (bindings != null
                 && bindings.getBindings().stream()
-                        .anyMatch(binding -> binding.isExclusive() && takes(binding.getFilter(), message))) {
+                        .anyMatch(binding -> binding.isExclusive() && matches(binding.getFilter(), message))) {
             return;
         }
-        throw takes(queue.getFilter(), message)
+        throw matches(queue.getFilter(), message)
                 ? CmqError.QUEUE_NOT_FOUND.because("queueName", queue.getName())
                 : CmqError.PARAMETERS_ERROR.because(
                         "queueName",
@@ -167,7 +167,7 @@ final class CmqSender {
                                 + queue.getFilter().getFilterString());
     }
 
-    private static boolean takes(@Nullable Filter filter, Message message) {
+    private static boolean matches(@Nullable Filter filter, Message message) {
         return filter == null || filter.match(message);
     }
 }

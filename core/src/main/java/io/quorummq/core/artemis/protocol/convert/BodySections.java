@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.convert;
 
-import io.quorummq.core.artemis.protocol.decode.AmqpEncoding;
+import io.quorummq.core.artemis.protocol.decode.AmqpEncodingValidator;
 import io.quorummq.core.artemis.protocol.decode.SymbolCache;
 import io.quorummq.core.artemis.protocol.decode.UnsafeEncodingException;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ public final class BodySections {
      * to a pooled buffer, which is released afterward.
      */
     public static <T> T read(AMQPMessage message, Function<ReadableBuffer, T> reader) {
-        ClaimedLength.correct(message);
+        StringLengthCorrector.correct(message);
         var encoded = message instanceof AMQPLargeMessage large ? large.getData() : message.getSendBuffer(1, null);
         try {
             return reader.apply(encoded);
@@ -54,8 +54,8 @@ public final class BodySections {
 
     private static List<Section> decoded(ReadableBuffer encoded, boolean withFooter) {
         SymbolCache.limit();
-        AmqpEncoding.skipHead(encoded);
-        AmqpEncoding.checkBody(encoded);
+        AmqpEncodingValidator.skipHead(encoded);
+        AmqpEncodingValidator.checkBody(encoded);
         var decoder = TLSEncode.getDecoder();
         var found = new ArrayList<Section>();
         decoder.setBuffer(encoded);

@@ -21,13 +21,13 @@ import org.apache.activemq.artemis.spi.core.remoting.ReadyListener;
  */
 public final class ConvertingCallback implements SessionCallback {
     private final SessionCallback session;
-    private final SetAside setAside;
-    private final Attempts attempts;
+    private final UnconvertibleMessageHandler setAside;
+    private final DeliveryAttemptTracker attempts;
     private final Predicate<ServerConsumer> kept;
-    private final LargeConversions conversions;
-    private final ClassicDuplicates duplicates;
-    private final Form form;
-    private final BrowserEnds browserEnds = new BrowserEnds();
+    private final LargeConversionLimiter conversions;
+    private final OpenWireDuplicateBypass duplicates;
+    private final DeliveryConverter form;
+    private final BrowserEndMarkers browserEnds = new BrowserEndMarkers();
 
     /**
      * Wraps the callback of one session.
@@ -37,24 +37,26 @@ public final class ConvertingCallback implements SessionCallback {
      */
     public ConvertingCallback(
             SessionCallback session,
-            SetAside setAside,
-            RequestIds ids,
-            Attempts attempts,
+            UnconvertibleMessageHandler setAside,
+            RequestIdTranslator ids,
+            DeliveryAttemptTracker attempts,
             Predicate<ServerConsumer> kept,
-            LargeConversions conversions,
-            ClassicDuplicates duplicates) {
+            LargeConversionLimiter conversions,
+            OpenWireDuplicateBypass duplicates) {
         this.duplicates = duplicates;
         this.conversions = conversions;
         this.kept = kept;
         this.session = session;
         this.setAside = setAside;
         this.attempts = attempts;
-        this.form = session instanceof AMQPSessionCallback ? new AmqpForm() : new ClassicForm(new CoreForm(ids), ids);
+        this.form = session instanceof AMQPSessionCallback
+                ? new AmqpDeliveryConverter()
+                : new OpenWireDeliveryConverter(new CoreDeliveryConverter(ids), ids);
     }
 
     @Override
     public int sendMessage(MessageReference ref, ServerConsumer consumer, int deliveryCount) {
-        if (browserEnds.keeps(consumer, ref)) {
+        if (browserEnds.holdIfPremature(consumer, ref)) {
             return 0;
         }
         SymbolCache.limit(); // Delivery threads also decode the messages that they read from pages.
@@ -67,16 +69,17 @@ public final class ConvertingCallback implements SessionCallback {
     private int send(MessageReference ref, Message stored, ServerConsumer consumer, int deliveryCount) {
         MessageReference shown;
         try {
-            shown = duplicates.forDelivery(shown(ref, stored, form.of(stored, consumer)), consumer, session);
+            shown = duplicates.forDelivery(
+                    convertedReference(ref, stored, form.of(stored, consumer)), consumer, session);
         } catch (Exception | StackOverflowError e) {
-            setAside.setAside(consumer, ref, e);
+            setAside.handleUnconvertible(consumer, ref, e);
             return 0;
         }
         return session.sendMessage(shown, consumer, deliveryCount);
     }
 
-    private static MessageReference shown(MessageReference ref, Message stored, Message shown) {
-        return shown == stored ? ref : new ShownReference(ref, shown);
+    private static MessageReference convertedReference(MessageReference ref, Message stored, Message shown) {
+        return shown == stored ? ref : new ConvertedMessageReference(ref, shown);
     }
 
     @Override
@@ -84,7 +87,7 @@ public final class ConvertingCallback implements SessionCallback {
         // This path is used only for core messages to core consumers.
         var stored = (ICoreMessage) ref.getMessage();
         return session.sendLargeMessage(
-                shown(ref, stored, DeliveryModes.head(stored)), consumer, bodySize, deliveryCount);
+                convertedReference(ref, stored, DeliveryModes.head(stored)), consumer, bodySize, deliveryCount);
     }
 
     @Override
@@ -92,7 +95,7 @@ public final class ConvertingCallback implements SessionCallback {
         // An OpenWire client reports which messages its application received, unless it disconnected abruptly. The
         // other protocols do not report this.
         var isTried = session.updateDeliveryCountAfterCancel(consumer, ref, failed);
-        attempts.givenBack(consumer, ref, failed || isTried);
+        attempts.onRelease(consumer, ref, failed || isTried);
         return true;
     }
 
@@ -159,7 +162,7 @@ public final class ConvertingCallback implements SessionCallback {
     @Override
     public void browserFinished(ServerConsumer consumer) {
         session.browserFinished(consumer);
-        browserEnds.reached(consumer).ifPresent(marker -> session.sendMessage(marker, consumer, 0));
+        browserEnds.onEndReached(consumer).ifPresent(marker -> session.sendMessage(marker, consumer, 0));
     }
 
     @Override

@@ -37,12 +37,12 @@ public final class DeliveryModes {
     static Message core(Message stored, Message converted) {
         return isStoredAsSent(stored)
                 ? converted
-                : asSent(converted == stored ? CoreCopy.of((ICoreMessage) stored) : converted);
+                : asSent(converted == stored ? CoreMessageCopier.of((ICoreMessage) stored) : converted);
     }
 
     /** Restores the original delivery mode on the headers of a large message, whose body is sent separately. */
     static Message head(ICoreMessage stored) {
-        return isStoredAsSent(stored) ? stored : asSent(CoreCopy.head(stored));
+        return isStoredAsSent(stored) ? stored : asSent(CoreMessageCopier.head(stored));
     }
 
     private static Message asSent(Message shown) {
@@ -59,7 +59,7 @@ public final class DeliveryModes {
         if (isStoredAsSent(stored) || converted instanceof AMQPLargeMessage) {
             return converted;
         }
-        var shown = converted == stored ? new AmqpCopy((AMQPStandardMessage) converted) : converted;
+        var shown = converted == stored ? new AmqpMessageCopy((AMQPStandardMessage) converted) : converted;
         shown.setDurable(false);
         shown.reencode();
         return shown;

@@ -42,7 +42,7 @@ final class IncomingMemory {
         largeFrameBytes.addAndGet(bytes);
     }
 
-    boolean hasRoomForLargeFrames() {
+    boolean hasCapacityForLargeFrames() {
         return largeFrameBytes.get() <= bytesMax;
     }
 

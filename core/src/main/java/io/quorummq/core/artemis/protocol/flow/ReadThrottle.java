@@ -5,7 +5,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.quorummq.core.thread.Unattended;
+import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -121,7 +121,7 @@ final class ReadThrottle extends ChannelDuplexHandler {
     private void beginAlarmPause() {
         if (isThrottled && !isInAlarmPause) {
             isInAlarmPause = true;
-            Unattended.after(channel.eventLoop(), ALARM_PAUSE, () -> {
+            BackgroundTasks.after(channel.eventLoop(), ALARM_PAUSE, () -> {
                 isInAlarmPause = false;
                 update();
             });
@@ -175,7 +175,7 @@ final class ReadThrottle extends ChannelDuplexHandler {
     }
 
     private boolean waitsForTurn() {
-        if (countedFrameBytes == 0 || hasTurn || memory.hasRoomForLargeFrames()) {
+        if (countedFrameBytes == 0 || hasTurn || memory.hasCapacityForLargeFrames()) {
             return false;
         }
         hasTurn = memory.tryTakeTurn(this);
@@ -193,7 +193,7 @@ final class ReadThrottle extends ChannelDuplexHandler {
         }
         var number = ++checkNumber;
         isCheckScheduled = true;
-        Unattended.after(channel.eventLoop(), delay, () -> {
+        BackgroundTasks.after(channel.eventLoop(), delay, () -> {
             if (number == checkNumber) {
                 check(delay);
             }

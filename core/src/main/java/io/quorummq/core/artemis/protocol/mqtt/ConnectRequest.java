@@ -27,10 +27,10 @@ record ConnectRequest(
         String clientId,
         Duration expiry,
         Duration silenceMax,
-        @Nullable Will will) {
+        @Nullable MqttWill will) {
 
     /** Parses a CONNECT packet, and sets the protocol version and client id on the Artemis connection. */
-    static ConnectRequest read(MqttConnectMessage connect, ArtemisSession artemis, MQTTProtocolManager protocol)
+    static ConnectRequest read(MqttConnectMessage connect, MqttSessionAccessor artemis, MQTTProtocolManager protocol)
             throws PacketRejectedException {
         var header = connect.variableHeader();
         artemis.session().setVersion(MQTTVersion.getVersion(header.version()));
@@ -51,14 +51,14 @@ record ConnectRequest(
         }
         artemis.connection().setClientID(clientId);
         return new ConnectRequest(
-                forArtemis(connect, clientId),
+                packetForArtemis(connect, clientId),
                 clientId,
                 expiry(header, artemis, protocol),
                 silenceMax(header, protocol),
-                header.isWillFlag() ? Will.of(connect, clientId, artemis) : null);
+                header.isWillFlag() ? MqttWill.of(connect, clientId, artemis) : null);
     }
 
-    private static MqttConnectMessage forArtemis(MqttConnectMessage connect, String clientId) {
+    private static MqttConnectMessage packetForArtemis(MqttConnectMessage connect, String clientId) {
         var header = connect.variableHeader();
         return new MqttConnectMessage(
                 connect.fixedHeader(),
@@ -83,9 +83,9 @@ record ConnectRequest(
     }
 
     private static Duration expiry(
-            MqttConnectVariableHeader header, ArtemisSession artemis, MQTTProtocolManager protocol) {
+            MqttConnectVariableHeader header, MqttSessionAccessor artemis, MQTTProtocolManager protocol) {
         if (artemis.isMqtt5()) {
-            return Packets.interval(header.properties(), MqttPropertyType.SESSION_EXPIRY_INTERVAL)
+            return MqttPacketFields.interval(header.properties(), MqttPropertyType.SESSION_EXPIRY_INTERVAL)
                     .orElse(Duration.ZERO);
         }
         return header.isCleanSession()

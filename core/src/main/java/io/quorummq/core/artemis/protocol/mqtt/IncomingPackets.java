@@ -7,13 +7,13 @@ import org.apache.activemq.artemis.core.transaction.Transaction;
 
 /** The packet ids of the QoS 2 messages that a client has published and not yet released. Guarded by the lock of the session. */
 final class IncomingPackets {
-    private final SessionJournal journal;
-    private final ClientSession session;
+    private final MqttSessionJournal journal;
+    private final MqttClientSession session;
 
     /** The journal record of each packet id. */
     private final Map<Integer, Long> records = new HashMap<>();
 
-    IncomingPackets(SessionJournal journal, ClientSession session) {
+    IncomingPackets(MqttSessionJournal journal, MqttClientSession session) {
         this.journal = journal;
         this.session = session;
     }
@@ -35,7 +35,7 @@ final class IncomingPackets {
 
     void release(int packetId) throws Exception {
         var recordId = records.remove(packetId);
-        if (recordId != null && recordId != SessionJournal.NO_RECORD) {
+        if (recordId != null && recordId != MqttSessionJournal.NO_RECORD) {
             var tx = journal.begin();
             journal.delete(tx, recordId);
             tx.commit();

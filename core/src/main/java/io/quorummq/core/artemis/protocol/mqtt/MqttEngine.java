@@ -5,7 +5,7 @@ import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.credential.Credentials;
-import io.quorummq.core.credential.Refusals;
+import io.quorummq.core.credential.RejectionLog;
 import io.quorummq.core.memory.MemoryBudget;
 import java.util.List;
 import java.util.Map;
@@ -25,11 +25,11 @@ public final class MqttEngine implements EnginePart {
     private static final int IDLE_SESSIONS_DIVISOR = 8;
 
     private final ActiveMQServer server;
-    private final SessionJournal journal;
+    private final MqttSessionJournal journal;
     private final SubscriptionStore subscriptions;
     private final RetainedMessages retained;
-    private final ClientSessions sessions;
-    private final Refusals refusals;
+    private final MqttSessionRegistry sessions;
+    private final RejectionLog refusals;
     private volatile boolean isClosed;
     private @Nullable ScheduledFuture<?> scan;
 
@@ -45,15 +45,15 @@ public final class MqttEngine implements EnginePart {
             Credentials credentials,
             long packetBytesMax) {
         this.server = server;
-        this.refusals = new Refusals("MQTT request", context.clock());
-        this.journal = new SessionJournal(server, context.level());
+        this.refusals = new RejectionLog("MQTT request", context.clock());
+        this.journal = new MqttSessionJournal(server, context.level());
         this.subscriptions = new SubscriptionStore(server);
         this.retained = new RetainedMessages(server);
-        this.sessions = new ClientSessions(
+        this.sessions = new MqttSessionRegistry(
                 server,
                 journal,
                 subscriptions,
-                new Ownership(subscriptions, security, credentials),
+                new MqttSessionOwnershipPolicy(subscriptions, security, credentials),
                 new WillPublisher(server, security, retained, refusals),
                 context.clock(),
                 context.budget().bytes(MemoryBudget.Share.CLIENT_STATE) / IDLE_SESSIONS_DIVISOR);
@@ -67,7 +67,7 @@ public final class MqttEngine implements EnginePart {
 
     @Override
     public Map<Byte, Consumer<RecordInfo>> recordReaders() {
-        return Map.of(SessionJournal.SESSION, journal::readSession, SessionJournal.PACKET, journal::readPacket);
+        return Map.of(MqttSessionJournal.SESSION, journal::readSession, MqttSessionJournal.PACKET, journal::readPacket);
     }
 
     /**
@@ -90,7 +90,7 @@ public final class MqttEngine implements EnginePart {
         return subscriptions.isShared(queue.toString());
     }
 
-    ClientSessions sessions() {
+    MqttSessionRegistry sessions() {
         return sessions;
     }
 
@@ -102,7 +102,7 @@ public final class MqttEngine implements EnginePart {
         return retained;
     }
 
-    Refusals refusals() {
+    RejectionLog refusals() {
         return refusals;
     }
 

@@ -27,7 +27,7 @@ import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.apache.activemq.artemis.spi.core.remoting.Acceptor;
 import org.apache.activemq.artemis.spi.core.remoting.Connection;
 
-/** Creates Artemis' MQTT protocol with a {@link ClientHandler} for each connection. */
+/** Creates Artemis' MQTT protocol with a {@link MqttClientHandler} for each connection. */
 @SuppressWarnings({"rawtypes", "unchecked"}) // Artemis declares its interceptors and protocol managers with raw types.
 final class MqttProtocolFactory extends MQTTProtocolManagerFactory {
     private final MqttEngine engine;
@@ -50,22 +50,22 @@ final class MqttProtocolFactory extends MQTTProtocolManagerFactory {
             artemis.setMaximumPacketSize(packetBytesMax);
         }
         engine.open(artemis.getStateManager());
-        return new Manager(server, artemis);
+        return new DelegatingProtocolManager(server, artemis);
     }
 
     /**
-     * Does nothing. {@link ClientSessions#scan} replaces Artemis' session scan, which mistakes intervals of 25 days or
+     * Does nothing. {@link MqttSessionRegistry#scan} replaces Artemis' session scan, which mistakes intervals of 25 days or
      * more for shorter ones.
      */
     @Override
     public void loadProtocolServices(ActiveMQServer server, List<ActiveMQComponent> services) {}
 
     /** Delegates to Artemis' protocol manager, which cannot be extended. */
-    private final class Manager implements ProtocolManager<MQTTInterceptor, MQTTRoutingHandler> {
+    private final class DelegatingProtocolManager implements ProtocolManager<MQTTInterceptor, MQTTRoutingHandler> {
         private final ActiveMQServer server;
         private final MQTTProtocolManager artemis;
 
-        Manager(ActiveMQServer server, MQTTProtocolManager artemis) {
+        DelegatingProtocolManager(ActiveMQServer server, MQTTProtocolManager artemis) {
             this.server = server;
             this.artemis = artemis;
         }
@@ -75,7 +75,7 @@ final class MqttProtocolFactory extends MQTTProtocolManagerFactory {
             pipeline.addLast(
                     MqttEncoder.INSTANCE,
                     new MqttDecoder(packetBytesMax),
-                    new ClientHandler(server, artemis, engine, packetBytesMax));
+                    new MqttClientHandler(server, artemis, engine, packetBytesMax));
         }
 
         @Override
@@ -88,7 +88,7 @@ final class MqttProtocolFactory extends MQTTProtocolManagerFactory {
             ((NettyServerConnection) connection)
                     .getChannel()
                     .pipeline()
-                    .get(ClientHandler.class)
+                    .get(MqttClientHandler.class)
                     .opened((MQTTConnection) entry.connection);
             return entry;
         }

@@ -35,8 +35,8 @@ final class OutgoingPackets {
      */
     private static final int INTERRUPTED_MAX = 2 * EXACTLY_ONCE_IN_FLIGHT_MAX;
 
-    private final SessionJournal journal;
-    private final ClientSession session;
+    private final MqttSessionJournal journal;
+    private final MqttClientSession session;
 
     /** The exchanges, in the order in which their ids were assigned. */
     private final Map<Integer, Exchange> byPacketId = new LinkedHashMap<>();
@@ -46,7 +46,7 @@ final class OutgoingPackets {
     private int exactlyOnceInFlight;
     private int lastId;
 
-    OutgoingPackets(SessionJournal journal, ClientSession session) {
+    OutgoingPackets(MqttSessionJournal journal, MqttClientSession session) {
         this.journal = journal;
         this.session = session;
     }
@@ -207,7 +207,7 @@ final class OutgoingPackets {
         final int packetId;
         final MessageKey message;
         final boolean isExactlyOnce;
-        long recordId = SessionJournal.NO_RECORD;
+        long recordId = MqttSessionJournal.NO_RECORD;
         boolean isReleased;
 
         @Nullable

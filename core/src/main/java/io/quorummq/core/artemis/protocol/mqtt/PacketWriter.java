@@ -13,8 +13,8 @@ import io.netty.handler.codec.mqtt.MqttProperties.MqttPropertyType;
 import io.netty.handler.codec.mqtt.MqttPubReplyMessageVariableHeader;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.util.ReferenceCountUtil;
-import io.quorummq.core.OneLine;
-import io.quorummq.core.thread.Unattended;
+import io.quorummq.core.LineSanitizer;
+import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
 import org.apache.activemq.artemis.core.io.IOCallback;
 import org.apache.activemq.artemis.core.persistence.OperationContext;
@@ -28,12 +28,12 @@ import org.jspecify.annotations.Nullable;
 final class PacketWriter {
     private static final int REASON_CHARACTERS_MAX = 300;
 
-    private final ArtemisSession artemis;
+    private final MqttSessionAccessor artemis;
     private final MQTTProtocolManager protocol;
     private final Channel channel;
     private volatile OperationContext writes;
 
-    PacketWriter(ArtemisSession artemis, MQTTProtocolManager protocol) {
+    PacketWriter(MqttSessionAccessor artemis, MQTTProtocolManager protocol) {
         this.artemis = artemis;
         this.protocol = protocol;
         this.channel = ((NettyConnection) artemis.connection().getTransportConnection()).getChannel();
@@ -115,7 +115,7 @@ final class PacketWriter {
         afterWrites(() -> {
             sendDisconnect(reasonCode, reason);
             if (channel.isActive()) {
-                Unattended.after(channel.eventLoop(), linger, this::close);
+                BackgroundTasks.after(channel.eventLoop(), linger, this::close);
             }
         });
     }
@@ -154,7 +154,7 @@ final class PacketWriter {
         var properties = new MqttProperties();
         if (reason != null) {
             properties.add(new MqttProperties.StringProperty(
-                    MqttPropertyType.REASON_STRING.value(), OneLine.of(reason, REASON_CHARACTERS_MAX)));
+                    MqttPropertyType.REASON_STRING.value(), LineSanitizer.of(reason, REASON_CHARACTERS_MAX)));
         }
         return properties;
     }

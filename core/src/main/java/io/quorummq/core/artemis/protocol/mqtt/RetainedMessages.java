@@ -34,10 +34,10 @@ final class RetainedMessages {
     private final ActiveMQServer server;
 
     /** The newest value of each queue, for as long as it may not be visible in the queue yet. */
-    private final Map<Queue, Value> arriving = new ConcurrentHashMap<>();
+    private final Map<Queue, RetainedValue> arriving = new ConcurrentHashMap<>();
 
     /** The newest durable value of each queue whose older values have not been deleted yet. */
-    private final Map<Queue, Value> superseding = new ConcurrentHashMap<>();
+    private final Map<Queue, RetainedValue> superseding = new ConcurrentHashMap<>();
 
     /** Striped locks that prevent a value from being deleted while it is being copied. */
     private final List<Object> locks =
@@ -76,7 +76,7 @@ final class RetainedMessages {
                 published.copy(storage.generateID()).setDurable(true), storage);
         var used = tx == null ? new TransactionImpl(storage) : tx;
         try {
-            add(queue, new Value(message, message.getMessageID()), used);
+            add(queue, new RetainedValue(message, message.getMessageID()), used);
             if (tx == null) {
                 used.commit();
             }
@@ -86,14 +86,14 @@ final class RetainedMessages {
         }
     }
 
-    private void add(Queue queue, Value value, Transaction tx) throws Exception {
+    private void add(Queue queue, RetainedValue value, Transaction tx) throws Exception {
         MQTTUtil.sendMessageDirectlyToQueue(
                 server.getStorageManager(), server.getPostOffice(), value.message(), queue, tx);
-        arriving.merge(queue, value, Value::newer);
+        arriving.merge(queue, value, RetainedValue::newer);
         tx.addOperation(new TransactionOperationAbstract() {
             @Override
             public void afterCommit(Transaction committed) {
-                if (superseding.merge(queue, value, Value::newer).id() == value.id()) {
+                if (superseding.merge(queue, value, RetainedValue::newer).id() == value.id()) {
                     cleaner().execute(() -> deleteSuperseded(queue));
                 } else {
                     arriving.remove(queue, value);
@@ -122,10 +122,11 @@ final class RetainedMessages {
         synchronized (lockOf(queue)) {
             try {
                 server.getStorageManager().clearContext();
-                queue.deleteMatchingReferences(new MatchingMessages(message -> message.getMessageID() < newest.id()));
+                queue.deleteMatchingReferences(
+                        new PredicateMessageFilter(message -> message.getMessageID() < newest.id()));
                 if (isEmpty(newest.message())) {
                     queue.deleteMatchingReferences(
-                            new MatchingMessages(message -> message.getMessageID() == newest.id()));
+                            new PredicateMessageFilter(message -> message.getMessageID() == newest.id()));
                 }
             } catch (Exception e) {
                 LOG.debug("Failed to delete old messages of {}. Will retry with its next message.", queue.getName(), e);
@@ -163,12 +164,12 @@ final class RetainedMessages {
                 while (stored.hasNext()) {
                     var ref = stored.next();
                     if (newest == null || ref.getMessageID() > newest.id()) {
-                        newest = new Value(ref.getMessage(), ref.getMessageID());
+                        newest = new RetainedValue(ref.getMessage(), ref.getMessageID());
                     }
                 }
             }
             return Optional.ofNullable(newest)
-                    .map(Value::message)
+                    .map(RetainedValue::message)
                     .filter(message -> !isEmpty(message) && !message.isExpired())
                     .map(message -> message.copy(server.getStorageManager().generateID()));
         }
@@ -186,8 +187,8 @@ final class RetainedMessages {
         isClosed = true;
     }
 
-    private record Value(Message message, long id) {
-        Value newer(Value other) {
+    private record RetainedValue(Message message, long id) {
+        RetainedValue newer(RetainedValue other) {
             return other.id > id ? other : this;
         }
     }

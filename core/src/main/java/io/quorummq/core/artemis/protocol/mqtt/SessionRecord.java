@@ -22,7 +22,7 @@ record SessionRecord(
         Duration expiry,
         Duration silenceMax,
         long disconnectedAt,
-        @Nullable Will will) {
+        @Nullable MqttWill will) {
     static final long CONNECTED = Long.MAX_VALUE / 2;
 
     static SessionRecord withoutOwner(long id, String clientId, long now) {

@@ -48,7 +48,7 @@ final class SubscriptionStore {
             store = server.locateQueue(MQTTUtil.MQTT_SESSION_STORE);
         }
         states = loaded;
-        all().values().forEach(state -> state.getSubscriptionsPlusID().keySet().forEach(this::note));
+        all().values().forEach(state -> state.getSubscriptionsPlusID().keySet().forEach(this::trackFilter));
     }
 
     /** Returns a copy of Artemis' session states, keyed by client id. */
@@ -58,7 +58,7 @@ final class SubscriptionStore {
 
     /** Makes Artemis report the session as present, and keep it if the connection fails before CONNACK. */
     void resume(String clientId) throws Exception {
-        states().getSessionState(clientId).setClientSessionExpiryInterval(ArtemisSession.NEVER_EXPIRES);
+        states().getSessionState(clientId).setClientSessionExpiryInterval(MqttSessionAccessor.NEVER_EXPIRES);
     }
 
     SimpleString address(String filter) {
@@ -87,7 +87,7 @@ final class SubscriptionStore {
     }
 
     /** Records whether the filter is a shared subscription. Must be called for every subscription. */
-    void note(String filter) {
+    void trackFilter(String filter) {
         if (MQTTUtil.isSharedSubscription(filter)) {
             hasSeenShared = true;
         }
@@ -168,7 +168,7 @@ final class SubscriptionStore {
             @Override
             public void done() {
                 try {
-                    queue.deleteMatchingReferences(new MatchingMessages(
+                    queue.deleteMatchingReferences(new PredicateMessageFilter(
                             message -> message.getMessageID() <= lastId && key.equals(message.getLastValueProperty())));
                 } catch (Exception e) {
                     onError(0, e.toString());

@@ -3,7 +3,7 @@ package io.quorummq.core.artemis.protocol.mqtt;
 
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
-import io.quorummq.core.credential.Refusals;
+import io.quorummq.core.credential.RejectionLog;
 import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Publishes wills, with the permissions that the owner of the session has at that time. */
 record WillPublisher(
-        ActiveMQServer server, CredentialSecurityManager security, RetainedMessages retained, Refusals refusals) {
+        ActiveMQServer server, CredentialSecurityManager security, RetainedMessages retained, RejectionLog refusals) {
 
     /**
      * Publishes a will. A will that is rejected is logged and discarded.
@@ -23,7 +23,7 @@ record WillPublisher(
      * @param connection the publisher of the connection that registered the will, or null if that connection was to
      *     an earlier leader
      */
-    void publish(Will will, String owner, @Nullable Publisher connection, long now) {
+    void publish(MqttWill will, String owner, @Nullable MqttPublishHandler connection, long now) {
         var message = will.publishedAt(now, server.getStorageManager().generateID());
         try {
             if (connection == null) {
@@ -45,7 +45,7 @@ record WillPublisher(
         var queue = CompositeAddress.extractQueueName(message.getAddressSimpleString());
         if (InternalQueues.of(queue).isPresent()
                 || address.toString().equals(MQTTUtil.MQTT_SESSION_STORE)
-                || security.lacking(owner, address, CheckType.SEND).isPresent()) {
+                || security.missingPermission(owner, address, CheckType.SEND).isPresent()) {
             throw new ActiveMQSecurityException("the user lacks permission send on address " + address);
         }
         var known = server.getAddressInfo(address);

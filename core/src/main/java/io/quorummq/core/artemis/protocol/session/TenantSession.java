@@ -2,18 +2,18 @@
 package io.quorummq.core.artemis.protocol.session;
 
 import io.quorummq.core.CmqException;
-import io.quorummq.core.artemis.feature.half.JmsHalves;
-import io.quorummq.core.artemis.feature.tenant.Owners;
+import io.quorummq.core.artemis.feature.half.JmsHalfMessageHandler;
+import io.quorummq.core.artemis.feature.tenant.TenantResolver;
 import io.quorummq.core.artemis.limit.LimitExceededException;
 import io.quorummq.core.artemis.limit.OpenTransaction;
-import io.quorummq.core.artemis.limit.OpenTransactions;
 import io.quorummq.core.artemis.limit.SessionUsage;
+import io.quorummq.core.artemis.limit.TransactionLimiter;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
-import io.quorummq.core.artemis.queue.send.Refusal;
-import io.quorummq.core.artemis.security.CreationRules;
-import io.quorummq.core.limit.Limit;
-import io.quorummq.core.thread.Calls;
-import io.quorummq.core.thread.Unattended;
+import io.quorummq.core.artemis.queue.send.SendRejectedException;
+import io.quorummq.core.artemis.security.TemporaryQueueCreationPolicy;
+import io.quorummq.core.limit.ResourceLimit;
+import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.thread.FutureExecutor;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -56,11 +56,11 @@ import org.jspecify.annotations.Nullable;
  * answers queries without a permission check, and its errors reveal whether an address exists.
  */
 public final class TenantSession extends ServerSessionImpl {
-    private final Admission admission;
-    private final SessionNames names;
-    private final CreationRules creationRules;
+    private final ClientAdmission admission;
+    private final SessionNameResolver names;
+    private final TemporaryQueueCreationPolicy creationRules;
     private final SessionUsage usage;
-    private final ClosedConsumers closedConsumers = new ClosedConsumers();
+    private final ClosedConsumerTracker closedConsumers = new ClosedConsumerTracker();
 
     /** Whether this is the session on which an OpenWire connection begins its transactions. False during construction. */
     private final boolean beginsOpenWireTransactions;
@@ -84,7 +84,7 @@ public final class TenantSession extends ServerSessionImpl {
             Map<SimpleString, RoutingType> prefixes,
             String securityDomain,
             boolean isLegacyProducer,
-            Admission admission,
+            ClientAdmission admission,
             SessionUsage usage)
             throws Exception {
         super(
@@ -107,22 +107,22 @@ public final class TenantSession extends ServerSessionImpl {
                 securityDomain,
                 isLegacyProducer);
         this.admission = admission;
-        this.creationRules = new CreationRules(server, admission.security(), this);
+        this.creationRules = new TemporaryQueueCreationPolicy(server, admission.security(), this);
         this.usage = usage;
         this.beginsOpenWireTransactions = callback == null && usage.isOpenWire();
-        this.names = new SessionNames(
+        this.names = new SessionNameResolver(
                 server, admission.security(), username, admission.security().tenantOf(username));
     }
 
-    private boolean reaches(SimpleString address) {
-        return names.reaches(removePrefix(address));
+    private boolean isVisible(SimpleString address) {
+        return names.isVisible(removePrefix(address));
     }
 
     @Override
     public QueueQueryResult executeQueueQuery(SimpleString name) throws Exception {
         var own = names.queue(removePrefix(name));
         closedConsumers.queried(own);
-        if (names.reachesQueue(own)) {
+        if (names.isQueueVisible(own)) {
             return super.executeQueueQuery(own);
         }
         var missing = QueueConfiguration.of(own);
@@ -132,14 +132,14 @@ public final class TenantSession extends ServerSessionImpl {
 
     @Override
     public AddressQueryResult executeAddressQuery(SimpleString name) throws Exception {
-        return reaches(name)
+        return isVisible(name)
                 ? super.executeAddressQuery(name)
                 : new AddressQueryResult(name, null, -1, false, false, false, false, -1);
     }
 
     @Override
     public BindingQueryResult executeBindingQuery(SimpleString address) throws Exception {
-        if (!reaches(address)) {
+        if (!isVisible(address)) {
             return new BindingQueryResult(
                     false, null, List.of(), false, false, false, -1, false, false, null, false, 0, -1L);
         }
@@ -148,28 +148,29 @@ public final class TenantSession extends ServerSessionImpl {
 
     @Override
     public @Nullable AddressInfo getAddress(SimpleString address) {
-        return reaches(address) ? super.getAddress(address) : null;
+        return isVisible(address) ? super.getAddress(address) : null;
     }
 
     @Override
     public @Nullable SimpleString getMatchingQueue(SimpleString address, RoutingType routing) throws Exception {
-        return reaches(address) ? super.getMatchingQueue(address, routing) : null;
+        return isVisible(address) ? super.getMatchingQueue(address, routing) : null;
     }
 
     @Override
     public AutoCreateResult checkAutoCreate(QueueConfiguration queue) throws Exception {
-        if (reaches(queue.getAddress())
-                || (queue.isTemporary() && Owners.isRandom(queue.getAddress().toString()))) {
-            return super.checkAutoCreate(named(queue));
+        if (isVisible(queue.getAddress())
+                || (queue.isTemporary()
+                        && TenantResolver.isGeneratedName(queue.getAddress().toString()))) {
+            return super.checkAutoCreate(withTenantPrefix(queue));
         }
         if (getRemotingConnection() instanceof ActiveMQProtonRemotingConnection) {
             return AutoCreateResult.NOT_FOUND;
         }
         // The other protocols would go on to query the server directly.
-        throw names.missing(queue.getAddress());
+        throw names.notFoundError(queue.getAddress());
     }
 
-    private QueueConfiguration named(QueueConfiguration queue) {
+    private QueueConfiguration withTenantPrefix(QueueConfiguration queue) {
         return names.tenant().isDefault()
                 ? queue
                 : queue.setAddress(queue.getAddress()).setName(names.queue(removePrefix(queue.getName())));
@@ -179,16 +180,16 @@ public final class TenantSession extends ServerSessionImpl {
     public AddressInfo createAddress(AddressInfo address, boolean autoCreated) throws Exception {
         var bare = removePrefix(address.getName());
         var isClaimed = admission.tenants().claim(bare, names.tenant());
-        return making(bare, () -> {
+        return createChecked(bare, () -> {
             if (!isClaimed && !address.isTemporary()) {
                 creationRules.checkPermanentAddress(bare);
             }
-            admission.limits().queues().requireRoomForAddress(bare, remotingConnection.getRemoteAddress());
+            admission.limits().queues().requireCapacityForAddress(bare, remotingConnection.getRemoteAddress());
             if ((isClaimed || address.isTemporary()) && server.getAddressInfo(bare) == null) {
                 usage.connection().addQueue(bare);
             }
             if (address.getRoutingTypes().contains(RoutingType.MULTICAST)) {
-                admission.tenants().requireRoomForTopic(bare);
+                admission.tenants().requireTopicCapacity(bare);
             }
             return super.createAddress(isClaimed ? address.setTemporary(true) : address, autoCreated);
         });
@@ -200,48 +201,51 @@ public final class TenantSession extends ServerSessionImpl {
         if (queue.isTemporary()) {
             admission.tenants().claim(address, names.tenant());
         }
-        return making(address, () -> super.createQueue(admitted(queue, queue.isTemporary())));
+        return createChecked(address, () -> super.createQueue(admitQueue(queue, queue.isTemporary())));
     }
 
     @Override
     public void createSharedQueue(QueueConfiguration queue) throws Exception {
-        making(removePrefix(queue.getAddress()), () -> {
-            super.createSharedQueue(admitted(queue, false));
+        createChecked(removePrefix(queue.getAddress()), () -> {
+            super.createSharedQueue(admitQueue(queue, false));
             return queue;
         });
     }
 
-    private QueueConfiguration admitted(QueueConfiguration queue, boolean endsWithConnection) throws ActiveMQException {
-        var name = removePrefix(named(queue).getName());
+    private QueueConfiguration admitQueue(QueueConfiguration queue, boolean endsWithConnection)
+            throws ActiveMQException {
+        var name = removePrefix(withTenantPrefix(queue).getName());
         var address = removePrefix(queue.getAddress());
 
-        var isNested = admission.security().owners().areSeveral() && CompositeAddress.isFullyQualified(name);
+        var isNested = admission.security().owners().isMultiTenant() && CompositeAddress.isFullyQualified(name);
         // The next leader would not know which tenant owns an address with a random name.
         if (isNested
-                || !names.reachesQueue(name)
-                || (!names.tenant().isDefault() && queue.isDurable() && Owners.isRandom(address.toString()))) {
-            throw names.missing(name);
+                || !names.isQueueVisible(name)
+                || (!names.tenant().isDefault()
+                        && queue.isDurable()
+                        && TenantResolver.isGeneratedName(address.toString()))) {
+            throw names.notFoundError(name);
         }
         var bare = QueueConfiguration.of(queue).setName(name).setAddress(address);
         creationRules.checkQueue(bare, endsWithConnection);
-        admission.limits().queues().requireRoom(bare, remotingConnection.getRemoteAddress());
-        admission.tenants().requireRoom(bare);
+        admission.limits().queues().requireCapacity(bare, remotingConnection.getRemoteAddress());
+        admission.tenants().requireCapacity(bare);
         if ((queue.isTemporary() || !queue.isDurable()) && server.locateQueue(name) == null) {
             usage.connection().addQueue(name);
         }
         return queue;
     }
 
-    private <T> T making(SimpleString address, Callable<T> make) throws Exception {
+    private <T> T createChecked(SimpleString address, Callable<T> make) throws Exception {
         try {
-            if (!names.reaches(address)) {
-                throw names.missing(address);
+            if (!names.isVisible(address)) {
+                throw names.notFoundError(address);
             }
             return make.call();
         } catch (CmqException tooMany) {
-            throw usage.connection().reported(LimitExceededException.of(tooMany));
+            throw usage.connection().reportToClient(LimitExceededException.of(tooMany));
         } catch (LimitExceededException tooMany) {
-            throw usage.connection().reported(tooMany);
+            throw usage.connection().reportToClient(tooMany);
         } finally {
             admission.tenants().release(address);
         }
@@ -254,8 +258,8 @@ public final class TenantSession extends ServerSessionImpl {
         if (remotingConnection instanceof MQTTConnection && admission.mqtt().isSharedSubscription(name)) {
             return;
         }
-        var own = existing(name);
-        if (!closedConsumers.explainsDeletionOf(own) || !DeletionRules.isOfJms(server, this)) {
+        var own = requireVisibleQueue(name);
+        if (!closedConsumers.explainsDeletionOf(own) || !DeletionRules.isJmsSession(server, this)) {
             super.deleteQueue(own, enforceSecurity);
         }
     }
@@ -280,7 +284,7 @@ public final class TenantSession extends ServerSessionImpl {
             Integer credits,
             boolean enforceSecurity)
             throws Exception {
-        var name = existing(queue);
+        var name = requireVisibleQueue(queue);
         usage.addConsumer(id);
         try {
             return super.createConsumer(
@@ -310,9 +314,9 @@ public final class TenantSession extends ServerSessionImpl {
         super.removeProducer(name);
     }
 
-    private SimpleString existing(SimpleString queue) throws ActiveMQException {
+    private SimpleString requireVisibleQueue(SimpleString queue) throws ActiveMQException {
         var own = names.queue(removePrefix(queue));
-        if (!names.reachesQueue(own)) {
+        if (!names.isQueueVisible(own)) {
             throw ActiveMQMessageBundle.BUNDLE.noSuchQueue(own);
         }
         return names.tenant().isDefault() ? queue : own;
@@ -348,7 +352,7 @@ public final class TenantSession extends ServerSessionImpl {
     /** Grants producer credits, with a delay if the Core client is exceeding a rate limit. */
     @Override
     public void requestProducerCredits(SimpleString address, int credits) throws Exception {
-        if (!reaches(address)) {
+        if (!isVisible(address)) {
             callback.sendProducerCreditsMessage(credits, address);
             return;
         }
@@ -356,11 +360,11 @@ public final class TenantSession extends ServerSessionImpl {
         if (pause.isZero()) {
             super.requestProducerCredits(address, credits);
         } else if (!isClosed()) {
-            Unattended.after(
+            BackgroundTasks.after(
                     server.getScheduledPool(),
                     pause,
-                    () -> Unattended.logFailure(
-                            new Calls(getSessionExecutor()).call(() -> {
+                    () -> BackgroundTasks.logFailure(
+                            new FutureExecutor(getSessionExecutor()).call(() -> {
                                 requestProducerCredits(address, credits);
                                 return credits;
                             }),
@@ -382,7 +386,7 @@ public final class TenantSession extends ServerSessionImpl {
         try {
             usage.requireCounted(sender);
         } catch (LimitExceededException tooMany) {
-            throw refused(tx, usage.connection().reported(tooMany));
+            throw failTransaction(tx, usage.connection().reportToClient(tooMany));
         }
         if (tx == null || autoCommitSends) {
             return route(tx, address, routing, message, direct, sender, noAutoCreateQueue, context);
@@ -405,7 +409,7 @@ public final class TenantSession extends ServerSessionImpl {
             large.deleteFile();
         }
         if (!usage.isCore()) {
-            throw usage.connection().reported(reason);
+            throw usage.connection().reportToClient(reason);
         }
         return RoutingStatus.OK;
     }
@@ -425,8 +429,8 @@ public final class TenantSession extends ServerSessionImpl {
             throw ActiveMQMessageBundle.BUNDLE.noAddress();
         }
         var bare = removePrefix(named);
-        if (!names.reaches(bare)) {
-            throw refused(tx, names.missing(bare));
+        if (!names.isVisible(bare)) {
+            throw failTransaction(tx, names.notFoundError(bare));
         }
         var own = names.queue(bare);
         if (!own.equals(bare)) {
@@ -436,12 +440,14 @@ public final class TenantSession extends ServerSessionImpl {
         try {
             var queue = admission.queueAt(own);
             admission.admit(own, queue, message);
-            if (queue != null && routing != RoutingType.MULTICAST && JmsHalves.isStep(queue, message)) {
+            if (queue != null
+                    && routing != RoutingType.MULTICAST
+                    && JmsHalfMessageHandler.isTransactionRequest(queue, message)) {
                 admission.halves().perform(this, queue, message, tx != null && !autoCommitSends);
                 return RoutingStatus.OK;
             }
         } catch (CmqException tooMuch) {
-            throw refused(tx, new Refusal(tooMuch.message()));
+            throw failTransaction(tx, new SendRejectedException(tooMuch.message()));
         }
         return super.send(tx, named, routing, message, direct, sender, noAutoCreateQueue, context);
     }
@@ -450,7 +456,7 @@ public final class TenantSession extends ServerSessionImpl {
      * Marks the transaction as rollback-only and returns the reason. Core clients do not wait for the response to a
      * send in a transaction, so the commit has to report the error.
      */
-    private ActiveMQException refused(@Nullable Transaction in, ActiveMQException reason) {
+    private ActiveMQException failTransaction(@Nullable Transaction in, ActiveMQException reason) {
         if (in != null && !autoCommitSends) {
             in.markAsRollbackOnly(reason);
         }
@@ -463,12 +469,12 @@ public final class TenantSession extends ServerSessionImpl {
 
     @Override
     public List<Long> acknowledge(long consumer, long message) throws Exception {
-        return acknowledging(() -> super.acknowledge(consumer, message));
+        return runAcknowledgement(() -> super.acknowledge(consumer, message));
     }
 
     @Override
     public void individualAcknowledge(long consumer, long message) throws Exception {
-        acknowledging(() -> {
+        runAcknowledgement(() -> {
             super.individualAcknowledge(consumer, message);
             return message;
         });
@@ -478,7 +484,7 @@ public final class TenantSession extends ServerSessionImpl {
      * Runs an acknowledgement, within the transaction limits if the session is transacted. Sessions that auto-commit
      * their sends use a transaction only to batch acknowledgements.
      */
-    private <T> T acknowledging(Callable<T> acknowledgement) throws Exception {
+    private <T> T runAcknowledgement(Callable<T> acknowledgement) throws Exception {
         var current = tx;
         return current == null || autoCommitSends || autoCommitAcks
                 ? acknowledgement.call()
@@ -516,7 +522,7 @@ public final class TenantSession extends ServerSessionImpl {
         try {
             super.xaCommit(xid, onePhase);
         } catch (ActiveMQException e) {
-            if (String.valueOf(e.getMessage()).startsWith(Limit.ERROR_PREFIX)) {
+            if (String.valueOf(e.getMessage()).startsWith(ResourceLimit.ERROR_PREFIX)) {
                 throw new ActiveMQXAException(XAException.XA_RBROLLBACK, e.getMessage());
             }
             throw e;
@@ -525,11 +531,11 @@ public final class TenantSession extends ServerSessionImpl {
 
     @Override
     public synchronized void commit() throws Exception {
-        var failure = OpenTransactions.failureOf(tx);
+        var failure = TransactionLimiter.failureOf(tx);
         try {
             super.commit();
         } finally {
-            failure.ifPresent(usage.connection()::reported);
+            failure.ifPresent(usage.connection()::reportToClient);
         }
     }
 

@@ -2,8 +2,8 @@
 package io.quorummq.core.artemis.protocol.stomp;
 
 import io.quorummq.core.artemis.extension.PrivateField;
-import io.quorummq.core.artemis.limit.LimitEngine;
-import io.quorummq.core.thread.Unattended;
+import io.quorummq.core.artemis.limit.ResourceLimitEngine;
+import io.quorummq.core.thread.BackgroundTasks;
 import java.lang.invoke.VarHandle;
 import java.time.Duration;
 import java.util.Objects;
@@ -33,24 +33,24 @@ final class StompFrameHandler extends VersionedStompFrameHandler {
     /** Lets a client finish writing an oversized frame. Closing earlier would reset the connection before it has read the error. */
     private static final Duration CLOSE_DELAY = Duration.ofSeconds(5);
 
-    private final LimitEngine limits;
-    private final FrameReader reader;
+    private final ResourceLimitEngine limits;
+    private final StompFrameReader reader;
     private final StompOptions options;
     private volatile VersionedStompFrameHandler artemis;
-    private volatile @Nullable StompClient client;
+    private volatile @Nullable StompClientState client;
     private boolean isNegotiated;
     private boolean isClosing;
 
     /** A DISCONNECT frame that has waited for the earlier frames and is handled next. */
     private @Nullable StompFrame dueDisconnect;
 
-    StompFrameHandler(StompConnection connection, LimitEngine limits, StompOptions options) {
+    StompFrameHandler(StompConnection connection, ResourceLimitEngine limits, StompOptions options) {
         super(
                 connection,
                 connection.getManager().getServer().getScheduledPool(),
                 connection.getManager().getServer().getExecutorFactory());
         this.limits = limits;
-        this.reader = new FrameReader(options.frameBytesMax());
+        this.reader = new StompFrameReader(options.frameBytesMax());
         this.options = options;
         this.artemis = connection.getFrameHandler();
     }
@@ -86,7 +86,7 @@ final class StompFrameHandler extends VersionedStompFrameHandler {
     private @Nullable StompFrame read(ActiveMQBuffer input) throws ActiveMQStompException {
         try {
             return reader.read(decoder, input);
-        } catch (FrameReader.SizeException e) {
+        } catch (StompFrameReader.FrameSizeException e) {
             reject(e);
             return null;
         } catch (ActiveMQStompException e) {
@@ -101,7 +101,7 @@ final class StompFrameHandler extends VersionedStompFrameHandler {
         }
     }
 
-    private void reject(FrameReader.SizeException reason) {
+    private void reject(StompFrameReader.FrameSizeException reason) {
         isClosing = true;
         var current = client;
         if (current != null) {
@@ -110,7 +110,7 @@ final class StompFrameHandler extends VersionedStompFrameHandler {
         var error = errorFrame(reason);
         error.setNeedsDisconnect(false);
         connection.sendFrame(error, null);
-        Unattended.after(connection.getTransportConnection().getEventLoop(), CLOSE_DELAY, connection::destroy);
+        BackgroundTasks.after(connection.getTransportConnection().getEventLoop(), CLOSE_DELAY, connection::destroy);
     }
 
     /**
@@ -135,7 +135,7 @@ final class StompFrameHandler extends VersionedStompFrameHandler {
      * Defers a DISCONNECT frame until the earlier frames are durable. Artemis would confirm it before that and drop
      * their receipts.
      */
-    private void postpone(StompFrame disconnect, StompClient current) {
+    private void postpone(StompFrame disconnect, StompClientState current) {
         isClosing = true;
         current.whenDurable(() -> connection
                 .getTransportConnection()
@@ -187,7 +187,7 @@ final class StompFrameHandler extends VersionedStompFrameHandler {
     private @Nullable StompFrame connected(@Nullable StompFrame response) {
         if (client == null && response != null && response.getCommand().equals(Stomp.Responses.CONNECTED)) {
             try {
-                client = new StompClient(connection, artemis, limits, options);
+                client = new StompClientState(connection, artemis, limits, options);
             } catch (ActiveMQStompException | ActiveMQException e) {
                 return errorFrame(e);
             }
@@ -269,7 +269,7 @@ final class StompFrameHandler extends VersionedStompFrameHandler {
         }
     }
 
-    private StompClient client() throws ActiveMQStompException {
+    private StompClientState client() throws ActiveMQStompException {
         var current = client;
         if (current == null) {
             throw new ActiveMQStompException(connection, "The client has not logged in");
@@ -297,6 +297,6 @@ final class StompFrameHandler extends VersionedStompFrameHandler {
     /** An operation on a logged-in client that returns an ERROR frame, or null on success. */
     private interface Command {
         @Nullable
-        StompFrame perform(StompClient client) throws Exception;
+        StompFrame perform(StompClientState client) throws Exception;
     }
 }

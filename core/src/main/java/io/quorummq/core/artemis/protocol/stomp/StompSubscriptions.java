@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.stomp;
 
-import io.quorummq.core.OneLine;
+import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.artemis.extension.PrivateField;
 import java.lang.invoke.VarHandle;
 import java.util.List;
@@ -42,14 +42,14 @@ final class StompSubscriptions {
     private final Map<Long, StompSubscription> subscriptions;
     private final ServerSession session;
     private final StompDestinations destinations;
-    private final Acknowledgements acknowledgements;
+    private final StompAckHandler acknowledgements;
 
     StompSubscriptions(
             StompConnection connection,
             VersionedStompFrameHandler artemis,
             StompSession session,
             StompDestinations destinations,
-            Acknowledgements acknowledgements) {
+            StompAckHandler acknowledgements) {
         this.connection = connection;
         this.artemis = artemis;
         this.subscriptions = of(session);
@@ -85,7 +85,7 @@ final class StompSubscriptions {
                 : artemis.onSubscribe(request);
         var prefix = session.getPrefix(destination);
         if (prefix != null) {
-            MessageFrames.setPrefix(session.locateConsumer(find(id).getKey()), prefix.toString());
+            StompMessageFrameFactory.setPrefix(session.locateConsumer(find(id).getKey()), prefix.toString());
         }
         return start;
     }
@@ -207,6 +207,6 @@ final class StompSubscriptions {
     }
 
     private ActiveMQStompException error(String message) {
-        return new ActiveMQStompException(connection, OneLine.of(message, NAME_CHARACTERS_MAX));
+        return new ActiveMQStompException(connection, LineSanitizer.of(message, NAME_CHARACTERS_MAX));
     }
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.stomp;
 
-import io.quorummq.core.OneLine;
+import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.artemis.extension.PrivateField;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
@@ -75,7 +75,8 @@ final class StompTransactions {
         var session = openSession(request);
         if (session == null) {
             throw new ActiveMQStompException(
-                    connection, "Transaction " + OneLine.of(id, ID_CHARACTERS_MAX) + " is not open. Send BEGIN first");
+                    connection,
+                    "Transaction " + LineSanitizer.of(id, ID_CHARACTERS_MAX) + " is not open. Send BEGIN first");
         }
         return session.getCoreSession().getCurrentTransaction();
     }

@@ -5,7 +5,7 @@ import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.extension.KeyValueRecords;
 import io.quorummq.core.artemis.extension.QueueAddress;
-import io.quorummq.core.artemis.queue.GateQueues;
+import io.quorummq.core.artemis.queue.GateQueueRegistry;
 import io.quorummq.core.message.QueueName;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,7 +28,7 @@ public final class CaseConflicts implements EnginePart, ActiveMQServerQueuePlugi
     private static final Logger LOG = LoggerFactory.getLogger(CaseConflicts.class);
 
     private final ActiveMQServer server;
-    private final GateQueues queues;
+    private final GateQueueRegistry queues;
     private final FeatureLevel level;
     private final QueueLookup lookup;
     /** One for each marked queue, by its id. */
@@ -36,7 +36,7 @@ public final class CaseConflicts implements EnginePart, ActiveMQServerQueuePlugi
     /** The ids of the queues that were marked before the feature level allowed storing the mark. */
     private final Set<String> unstoredMarks = ConcurrentHashMap.newKeySet();
 
-    public CaseConflicts(ActiveMQServer server, GateQueues queues, FeatureLevel level) {
+    public CaseConflicts(ActiveMQServer server, GateQueueRegistry queues, FeatureLevel level) {
         this.server = server;
         this.queues = queues;
         this.level = level;
@@ -50,7 +50,7 @@ public final class CaseConflicts implements EnginePart, ActiveMQServerQueuePlugi
         // second.
         return level.allows(FeatureLevel.OWNERSHIP)
                 && isOnlySpelling(name.address())
-                && lookup.exact(name)
+                && lookup.findExact(name)
                         .filter(CaseConflicts::isCreatedByApi)
                         .map(CaseConflicts::key)
                         .filter(key ->

@@ -50,7 +50,7 @@ public final class DeletedTemporaryQueues implements ActiveMQServerQueuePlugin, 
     @Override
     public void beforeAddAddress(AddressInfo address, boolean reload) throws ActiveMQException {
         if (!address.isTemporary()) {
-            refuse(address.getName());
+            rejectIfDeleted(address.getName());
         }
     }
 
@@ -59,11 +59,11 @@ public final class DeletedTemporaryQueues implements ActiveMQServerQueuePlugin, 
         if (queue.isTemporary()) {
             names.remove(queue.getName());
         } else {
-            refuse(queue.getAddress());
+            rejectIfDeleted(queue.getAddress());
         }
     }
 
-    private void refuse(SimpleString address) throws ActiveMQException {
+    private void rejectIfDeleted(SimpleString address) throws ActiveMQException {
         if (names.contains(address)) {
             // Core clients also understand this exception.
             throw new ActiveMQAMQPNotFoundException("the temporary queue " + address + " has been deleted");

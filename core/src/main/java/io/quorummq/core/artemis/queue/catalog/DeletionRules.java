@@ -29,7 +29,7 @@ public final class DeletionRules implements ActiveMQServerQueuePlugin, ActiveMQS
      * Returns whether the arguments indicate that Artemis is auto-deleting an unused, auto-created queue, which is
      * allowed.
      */
-    public static boolean isOfUnused(Queue queue, boolean checkConsumerCount, boolean autoDeleteAddress) {
+    public static boolean isAutoDelete(Queue queue, boolean checkConsumerCount, boolean autoDeleteAddress) {
         return queue.isSwept() && checkConsumerCount && !autoDeleteAddress;
     }
 
@@ -41,13 +41,13 @@ public final class DeletionRules implements ActiveMQServerQueuePlugin, ActiveMQS
             boolean removeConsumers,
             boolean autoDeleteAddress)
             throws ActiveMQException {
-        if (queue.isTemporary() || isOfUnused(queue, checkConsumerCount, autoDeleteAddress)) {
+        if (queue.isTemporary() || isAutoDelete(queue, checkConsumerCount, autoDeleteAddress)) {
             return;
         }
-        if (endsSubscriptionsOnly(session)) {
+        if (canDeleteOnlySubscriptions(session)) {
             requireSubscription(queue);
         }
-        var use = useOf(queue);
+        var use = dependentSetting(queue);
         if (use.isPresent()) {
             throw new ActiveMQException(
                     "queue " + queue.getName() + " cannot be deleted while it is the " + use.get() + " of broker.xml",
@@ -57,7 +57,7 @@ public final class DeletionRules implements ActiveMQServerQueuePlugin, ActiveMQS
 
     /** Rejects a CMQ request to delete a queue that {@code broker.xml} depends on, with error 4000/10750. */
     public void requireUnused(Queue queue) {
-        useOf(queue).ifPresent(use -> {
+        dependentSetting(queue).ifPresent(use -> {
             throw CmqError.DEAD_LETTER_TARGET_IN_USE.because(
                     "queueName", queue.getName(), "a queue that is not the " + use + " of broker.xml");
         });
@@ -80,7 +80,7 @@ public final class DeletionRules implements ActiveMQServerQueuePlugin, ActiveMQS
         var isBound = server.getPostOffice()
                 .getAllBindings()
                 .anyMatch(binding -> binding.getAddress().equals(address));
-        var use = isBound ? useOf(address) : Optional.<String>empty();
+        var use = isBound ? dependentSetting(address) : Optional.<String>empty();
         if (use.isPresent()) {
             throw new ActiveMQException(
                     "address " + address + " cannot be removed while it is the " + use.get() + " of broker.xml",
@@ -92,16 +92,16 @@ public final class DeletionRules implements ActiveMQServerQueuePlugin, ActiveMQS
      * Returns whether the client may delete only subscriptions. JMS and AMQP have no operation for deleting a queue,
      * but Artemis' clients treat any queue with a matching name as the subscription.
      */
-    private boolean endsSubscriptionsOnly(SecurityAuth client) {
+    private boolean canDeleteOnlySubscriptions(SecurityAuth client) {
         return client instanceof ServerSession session
                 && (session.getRemotingConnection() instanceof ActiveMQProtonRemotingConnection
-                        || isOfJms(server, session));
+                        || isJmsSession(server, session));
     }
 
     /**
      * Returns whether the session belongs to Artemis' JMS client, which marks only the first session of its connection.
      */
-    public static boolean isOfJms(ActiveMQServer server, ServerSession session) {
+    public static boolean isJmsSession(ActiveMQServer server, ServerSession session) {
         return server.getSessions(session.getConnectionID().toString()).stream()
                 .anyMatch(any -> any.getMetaData(ClientSession.JMS_SESSION_IDENTIFIER_PROPERTY) != null);
     }
@@ -110,17 +110,17 @@ public final class DeletionRules implements ActiveMQServerQueuePlugin, ActiveMQS
      * Returns the {@code broker.xml} setting that would be left without a queue if this queue were deleted. Expired
      * messages would then be lost, or a poison message would be redelivered forever.
      */
-    public Optional<String> useOf(Queue queue) {
-        return useOf(queue.getAddress()).filter(used -> isLast(queue));
+    public Optional<String> dependentSetting(Queue queue) {
+        return dependentSetting(queue.getAddress()).filter(used -> isLast(queue));
     }
 
-    private Optional<String> useOf(SimpleString address) {
+    private Optional<String> dependentSetting(SimpleString address) {
         return server.getAddressSettingsRepository().values().stream()
-                .flatMap(settings -> use(address, settings).stream())
+                .flatMap(settings -> referencingSetting(address, settings).stream())
                 .findFirst();
     }
 
-    private static Optional<String> use(SimpleString address, AddressSettings settings) {
+    private static Optional<String> referencingSetting(SimpleString address, AddressSettings settings) {
         if (address.equals(settings.getDeadLetterAddress()) && !settings.isAutoCreateDeadLetterResources()) {
             return Optional.of("dead-letter-address");
         }

@@ -3,11 +3,11 @@ package io.quorummq.core.artemis.queue.catalog;
 
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.extension.QueueAddress;
-import io.quorummq.core.artemis.protocol.amqp.LinkRouting;
+import io.quorummq.core.artemis.protocol.amqp.LinkRoutingHandler;
 import io.quorummq.core.artemis.queue.GateQueue;
-import io.quorummq.core.artemis.queue.GateQueues;
+import io.quorummq.core.artemis.queue.GateQueueRegistry;
 import io.quorummq.core.message.QueueName;
-import io.quorummq.core.queue.OtherQueue;
+import io.quorummq.core.queue.NonCmqQueue;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -29,9 +29,9 @@ import org.apache.activemq.artemis.utils.CompositeAddress;
  */
 public final class QueueLookup {
     private final ActiveMQServer server;
-    private final GateQueues queues;
+    private final GateQueueRegistry queues;
 
-    public QueueLookup(ActiveMQServer server, GateQueues queues) {
+    public QueueLookup(ActiveMQServer server, GateQueueRegistry queues) {
         this.server = server;
         this.queues = queues;
     }
@@ -56,14 +56,14 @@ public final class QueueLookup {
     }
 
     /** Returns the queue with exactly this name. */
-    public Optional<GateQueue> exact(QueueName name) {
-        return bearer(QueueAddress.of(name)).filter(QueueLookup::isShared).map(GateQueue.class::cast);
+    public Optional<GateQueue> findExact(QueueName name) {
+        return queueNamed(QueueAddress.of(name)).filter(QueueLookup::isShared).map(GateQueue.class::cast);
     }
 
     /** Returns the queue with exactly this name, or else the oldest queue whose name differs only in case. */
-    public Optional<GateQueue> forgiving(QueueName name) {
+    public Optional<GateQueue> findIgnoringCase(QueueName name) {
         var address = QueueAddress.of(name).toString();
-        return exact(name)
+        return findExact(name)
                 .or(() -> queues.all().stream()
                         .filter(queue -> queue.getName().toString().equalsIgnoreCase(address))
                         .filter(QueueLookup::isShared)
@@ -71,7 +71,7 @@ public final class QueueLookup {
     }
 
     /** Returns a short description of the object that has exactly this name but is not a CMQ queue, if there is one. */
-    public Optional<String> inTheWay(QueueName name) {
+    public Optional<String> describeNameConflict(QueueName name) {
         var binding = server.getPostOffice().getBinding(QueueAddress.of(name));
         if (binding == null) {
             return Optional.empty();
@@ -83,7 +83,7 @@ public final class QueueLookup {
     }
 
     /** Returns the durable queues that are not visible to CMQ callers, excluding the broker's internal queues. */
-    public List<OtherQueue> others() {
+    public List<NonCmqQueue> others() {
         return server.getPostOffice()
                 .getAllBindings()
                 .map(binding -> binding.getBindable())
@@ -92,7 +92,7 @@ public final class QueueLookup {
                 .filter(queue -> queue.isDurable() && !queue.isTemporary() && !queue.isInternalQueue())
                 .filter(queue ->
                         !isShared(queue) && InternalQueues.of(queue.getName()).isEmpty())
-                .map(queue -> new OtherQueue(
+                .map(queue -> new NonCmqQueue(
                         queue.getName().toString(), queue.getAddress().toString(), queue.getMessageCount()))
                 .toList();
     }
@@ -124,12 +124,12 @@ public final class QueueLookup {
      *     use
      */
     public Optional<GateQueue> targetOf(Message message, SimpleString address) throws ActiveMQException {
-        var bearer = bearer(address);
+        var bearer = queueNamed(address);
         if (bearer.isEmpty()) {
             return Optional.empty();
         }
         var queue = bearer.get();
-        var type = LinkRouting.of(message);
+        var type = LinkRoutingHandler.of(message);
         if (queue.getAddress().equals(CompositeAddress.extractAddressName(address))) {
             return bearer.filter(found -> type == null || type == found.getRoutingType())
                     .filter(GateQueue.class::isInstance)
@@ -145,11 +145,11 @@ public final class QueueLookup {
      * Rejects the auto-creation of a queue whose name belongs to a subscription. A JMS client treats "already exists"
      * as success and would consume from the subscription instead.
      */
-    public void refuseSubscriptionInPlaceOf(QueueConfiguration wanted) throws ActiveMQException {
+    public void rejectIfNameIsSubscription(QueueConfiguration wanted) throws ActiveMQException {
         if (wanted.getRoutingType() != RoutingType.ANYCAST || !wanted.isAutoCreated()) {
             return;
         }
-        var bearer = bearer(wanted.getName()).filter(queue -> queue.getRoutingType() == RoutingType.MULTICAST);
+        var bearer = queueNamed(wanted.getName()).filter(queue -> queue.getRoutingType() == RoutingType.MULTICAST);
         if (bearer.isPresent()) {
             throw nameTaken(wanted.getName(), bearer.get());
         }
@@ -174,7 +174,7 @@ public final class QueueLookup {
                 ActiveMQExceptionType.INVALID_QUEUE_CONFIGURATION);
     }
 
-    private Optional<Queue> bearer(SimpleString name) {
+    private Optional<Queue> queueNamed(SimpleString name) {
         return Optional.ofNullable(server.getPostOffice().getBinding(name))
                 .map(binding -> binding.getBindable())
                 .filter(Queue.class::isInstance)

@@ -4,8 +4,8 @@ package io.quorummq.core.artemis.queue.catalog;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonToken;
 import io.quorummq.core.message.QueueName;
-import io.quorummq.core.queue.Attribute;
 import io.quorummq.core.queue.DeadLetterPolicy;
+import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueRecord;
 import io.quorummq.core.tenant.TenantName;
@@ -86,7 +86,7 @@ final class QueueRecordJson {
                 seconds(fields, "rewind"),
                 policy(fields, name.tenant()),
                 Boolean.parseBoolean(fields.get("trace")),
-                Stream.of(Attribute.values())
+                Stream.of(QueueAttribute.values())
                         .filter(attribute -> attribute.isOptional() && fields.containsKey(attribute.parameter()))
                         .collect(Collectors.toMap(
                                 Function.identity(), attribute -> number(fields, attribute.parameter()))));

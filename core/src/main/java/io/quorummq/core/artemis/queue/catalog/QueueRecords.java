@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.catalog;
 
+import io.quorummq.core.artemis.extension.CmqResourceIds;
 import io.quorummq.core.artemis.extension.EnginePart;
-import io.quorummq.core.artemis.extension.Ids;
 import io.quorummq.core.artemis.extension.KeyValueRecords;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.queue.GateQueue;
-import io.quorummq.core.artemis.queue.GateQueues;
+import io.quorummq.core.artemis.queue.GateQueueRegistry;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueRecord;
 import java.time.Duration;
@@ -24,10 +24,10 @@ public final class QueueRecords implements EnginePart, ActiveMQServerQueuePlugin
     private static final Logger LOG = LoggerFactory.getLogger(QueueRecords.class);
 
     private final KeyValueRecords records;
-    private final GateQueues queues;
-    private final CreationTimes creationTimes;
+    private final GateQueueRegistry queues;
+    private final QueueCreationTimes creationTimes;
 
-    public QueueRecords(ActiveMQServer server, GateQueues queues, CreationTimes creationTimes) {
+    public QueueRecords(ActiveMQServer server, GateQueueRegistry queues, QueueCreationTimes creationTimes) {
         this.records = new KeyValueRecords("quorummq.queue", server::getStorageManager);
         this.queues = queues;
         this.creationTimes = creationTimes;
@@ -72,7 +72,7 @@ public final class QueueRecords implements EnginePart, ActiveMQServerQueuePlugin
 
     /** Returns the queue id that CMQ callers see. */
     public static String idOf(GateQueue queue) {
-        return Ids.of("queue-", queue.getID());
+        return CmqResourceIds.of("queue-", queue.getID());
     }
 
     /** Stores the record and returns when it is durable. */
@@ -103,7 +103,7 @@ public final class QueueRecords implements EnginePart, ActiveMQServerQueuePlugin
             boolean checkConsumerCount,
             boolean removeConsumers,
             boolean autoDeleteAddress) {
-        if (!QueueLookup.isShared(queue) || DeletionRules.isOfUnused(queue, checkConsumerCount, autoDeleteAddress)) {
+        if (!QueueLookup.isShared(queue) || DeletionRules.isAutoDelete(queue, checkConsumerCount, autoDeleteAddress)) {
             return;
         }
         try {

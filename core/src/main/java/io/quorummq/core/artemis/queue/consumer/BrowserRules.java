@@ -15,6 +15,6 @@ public final class BrowserRules implements ActiveMQServerMessagePlugin {
     public boolean canAccept(ServerConsumer consumer, MessageReference ref) {
         return !consumer.isBrowseOnly()
                 || !(consumer.getQueue() instanceof GateQueue queue)
-                || queue.gate().isOpenFor(ref);
+                || queue.gate().isVisible(ref);
     }
 }

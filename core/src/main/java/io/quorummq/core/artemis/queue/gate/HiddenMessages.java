@@ -2,7 +2,7 @@
 package io.quorummq.core.artemis.queue.gate;
 
 import io.quorummq.core.artemis.feature.delay.DelayEngine;
-import io.quorummq.core.artemis.feature.delay.Later;
+import io.quorummq.core.artemis.feature.delay.DistantDelays;
 import io.quorummq.core.visibility.VisibilityTable;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +16,7 @@ import org.apache.activemq.artemis.core.server.Queue;
  * The messages of one queue that are not in any of its lists, because they are hidden by its gate or are delayed in a
  * bucket.
  */
-public final class HiddenMessages implements Later {
+public final class HiddenMessages implements DistantDelays {
     /** The maximum number of delayed messages listed for an administrator. */
     private static final int LISTED_MAX = 1000;
 
@@ -62,7 +62,7 @@ public final class HiddenMessages implements Later {
         if (ref.getScheduledDeliveryTime() > delays.nearUntil()
                 && ref.isDurable()
                 && isAsked.compareAndSet(false, true)) {
-            delays.evacuate(queue, this);
+            delays.moveToBuckets(queue, this);
         }
     }
 
@@ -76,7 +76,7 @@ public final class HiddenMessages implements Later {
     @Override
     public void keep(MessageReference ref) {
         var due = ref.getScheduledDeliveryTime();
-        table.hide(ref, ref.getMessageID(), ref.isPaged(), Gate.bytes(ref), due, 0);
+        table.hide(ref, ref.getMessageID(), ref.isPaged(), VisibilityGate.bytes(ref), due, 0);
     }
 
     /** Deletes the message with the given current or original id if it is in a bucket. */

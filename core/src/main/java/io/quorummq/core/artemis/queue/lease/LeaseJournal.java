@@ -32,7 +32,7 @@ public final class LeaseJournal {
     /** Stores a lease. Set {@code sync} if a caller is waiting for this record to become durable. */
     @SuppressWarnings("try") // The lock is held but not otherwise referenced.
     void store(long queueId, Lease lease, boolean isNew, boolean sync, IOCompletion completion) throws Exception {
-        var stored = new Stored(queueId, lease);
+        var stored = new StoredLease(queueId, lease);
         if (isNew) {
             storage.storeMapRecord(lease.recordId(), RECORD_TYPE, Codec.INSTANCE, stored, sync, completion);
             return;
@@ -46,7 +46,7 @@ public final class LeaseJournal {
                             stored,
                             sync,
                             true,
-                            LeaseJournal::complainIfMissing,
+                            LeaseJournal::warnIfMissing,
                             completion);
         }
     }
@@ -57,7 +57,11 @@ public final class LeaseJournal {
         try (var lock = storage.closeableReadLock()) {
             storage.getMessageJournal()
                     .appendAddRecordTransactional(
-                            transaction, lease.recordId(), RECORD_TYPE, Codec.INSTANCE, new Stored(queueId, lease));
+                            transaction,
+                            lease.recordId(),
+                            RECORD_TYPE,
+                            Codec.INSTANCE,
+                            new StoredLease(queueId, lease));
         }
     }
 
@@ -72,10 +76,10 @@ public final class LeaseJournal {
     }
 
     /** Decodes the lease in a journal record. */
-    public static Stored decode(RecordInfo record) {
+    public static StoredLease decode(RecordInfo record) {
         var stored = Codec.read(record.wrapData());
         var lease = stored.lease;
-        return new Stored(
+        return new StoredLease(
                 stored.queueId,
                 new Lease(
                         record.id,
@@ -87,16 +91,16 @@ public final class LeaseJournal {
                         lease.firstReceived()));
     }
 
-    private static void complainIfMissing(long recordId, boolean found) {
+    private static void warnIfMissing(long recordId, boolean found) {
         if (!found) {
             LOG.warn("Failed to update lease record {}: it is not in the journal", recordId);
         }
     }
 
     /** A lease and the queue that it belongs to. */
-    public record Stored(long queueId, Lease lease) {}
+    public record StoredLease(long queueId, Lease lease) {}
 
-    private static final class Codec implements Persister<Stored> {
+    private static final class Codec implements Persister<StoredLease> {
         static final Codec INSTANCE = new Codec();
 
         @Override
@@ -105,12 +109,12 @@ public final class LeaseJournal {
         }
 
         @Override
-        public int getEncodeSize(Stored stored) {
+        public int getEncodeSize(StoredLease stored) {
             return SIZE;
         }
 
         @Override
-        public void encode(ActiveMQBuffer buffer, Stored stored) {
+        public void encode(ActiveMQBuffer buffer, StoredLease stored) {
             var lease = stored.lease;
             buffer.writeByte(VERSION);
             buffer.writeLong(stored.queueId);
@@ -123,17 +127,17 @@ public final class LeaseJournal {
         }
 
         @Override
-        public Stored decode(ActiveMQBuffer buffer, Stored unused, CoreMessageObjectPools pools) {
+        public StoredLease decode(ActiveMQBuffer buffer, StoredLease unused, CoreMessageObjectPools pools) {
             return read(buffer);
         }
 
-        static Stored read(ActiveMQBuffer buffer) {
+        static StoredLease read(ActiveMQBuffer buffer) {
             var version = buffer.readByte();
             if (version != VERSION) {
                 throw new IllegalStateException(
                         "unsupported lease record version " + version + "; this broker supports version " + VERSION);
             }
-            return new Stored(
+            return new StoredLease(
                     buffer.readLong(),
                     new Lease(
                             0,

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.lease;
 
-import io.quorummq.core.visibility.HiddenTotals;
+import io.quorummq.core.visibility.HiddenMessageTotals;
 import io.quorummq.core.visibility.VisibilityTable;
 import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
@@ -13,7 +13,8 @@ import java.util.stream.LongStream;
  * @param ofBroker the limit across all queues
  * @param hidden the current totals of leased and other hidden messages across all queues
  */
-public record LeaseLimits(Room ofQueue, Room ofBroker, HiddenTotals hidden, LongSupplier leftOfTenant) {
+public record LeaseLimits(
+        LeaseCapacity ofQueue, LeaseCapacity ofBroker, HiddenMessageTotals hidden, LongSupplier leftOfTenant) {
     /** Returns these limits for a queue whose tenant has the given number of leases left. */
     public LeaseLimits within(LongSupplier left) {
         return new LeaseLimits(ofQueue, ofBroker, hidden, left);
@@ -26,7 +27,7 @@ public record LeaseLimits(Room ofQueue, Room ofBroker, HiddenTotals hidden, Long
      * @param table the visibility table of the messages' queue
      * @param bytes the memory size of each message
      */
-    int fit(VisibilityTable<?> table, LongStream bytes) {
+    int leasableCount(VisibilityTable<?> table, LongStream bytes) {
         var inQueue = ofQueue.without(table.leased(), table.leasedBytes());
         var inBroker = ofBroker.without(hidden.leased(), hidden.leasedBytes());
         var fit = 0;
@@ -41,13 +42,13 @@ public record LeaseLimits(Room ofQueue, Room ofBroker, HiddenTotals hidden, Long
     }
 
     /** A capacity in messages and bytes of memory. The message that reaches the byte limit is the last one allowed. */
-    public record Room(long messages, long bytes) {
+    public record LeaseCapacity(long messages, long bytes) {
         private boolean isOpen() {
             return messages > 0 && bytes > 0;
         }
 
-        private Room without(long takenMessages, long takenBytes) {
-            return new Room(messages - takenMessages, bytes - takenBytes);
+        private LeaseCapacity without(long takenMessages, long takenBytes) {
+            return new LeaseCapacity(messages - takenMessages, bytes - takenBytes);
         }
     }
 }

@@ -36,8 +36,8 @@ final class DelayRules {
      *
      * @return whether the message was changed
      */
-    boolean settle(Message message) throws ActiveMQException {
-        return message instanceof ICoreMessage ? settleCore(message) : settleAmqp(message);
+    boolean apply(Message message) throws ActiveMQException {
+        return message instanceof ICoreMessage ? applyToCore(message) : applyToAmqp(message);
     }
 
     /**
@@ -57,7 +57,7 @@ final class DelayRules {
         return false;
     }
 
-    private boolean settleCore(Message message) throws ActiveMQException {
+    private boolean applyToCore(Message message) throws ActiveMQException {
         var name = Message.HDR_SCHEDULED_DELIVERY_TIME;
         if (message.containsProperty(name)) {
             checkTime(name, number(name, message.getObjectProperty(name)));
@@ -65,7 +65,7 @@ final class DelayRules {
         return false;
     }
 
-    private boolean settleAmqp(Message message) throws ActiveMQException {
+    private boolean applyToAmqp(Message message) throws ActiveMQException {
         var time = message.getAnnotation(TIME);
         if (time != null) {
             checkTime(TIME, number(TIME, time));
@@ -77,7 +77,7 @@ final class DelayRules {
         }
         var millis = number(DELAY, delay);
         if (millis < 0 || millis > longest.toMillis()) {
-            throw new BadDelay(DELAY, millis, "0 to " + longest.toMillis() + " milliseconds");
+            throw new InvalidDelayException(DELAY, millis, "0 to " + longest.toMillis() + " milliseconds");
         }
         message.setScheduledDeliveryTime(clock.millis() + millis);
         return true;
@@ -86,7 +86,7 @@ final class DelayRules {
     private void checkTime(SimpleString name, long time) throws ActiveMQException {
         var latest = clock.millis() + longest.toMillis();
         if (time > latest) {
-            throw new BadDelay(
+            throw new InvalidDelayException(
                     name,
                     time,
                     "up to " + longest.toSeconds() + " seconds after the current time, which is " + clock.millis());
@@ -103,14 +103,14 @@ final class DelayRules {
         if (value instanceof UnsignedInteger unsigned) {
             return unsigned.longValue();
         }
-        throw new BadDelay(name, String.valueOf(value), "a whole number of milliseconds");
+        throw new InvalidDelayException(name, String.valueOf(value), "a whole number of milliseconds");
     }
 
     /** Reports an invalid delay, with the requested value and the allowed values. */
-    static final class BadDelay extends ActiveMQException {
+    static final class InvalidDelayException extends ActiveMQException {
         private static final long serialVersionUID = 1L;
 
-        BadDelay(SimpleString name, Object value, String allowed) {
+        InvalidDelayException(SimpleString name, Object value, String allowed) {
             super(name + " is " + value + "; allowed: " + allowed, ActiveMQExceptionType.GENERIC_EXCEPTION);
         }
 

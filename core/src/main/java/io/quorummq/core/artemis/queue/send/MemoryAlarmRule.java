@@ -3,11 +3,11 @@ package io.quorummq.core.artemis.queue.send;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
-import io.quorummq.core.artemis.protocol.flow.IncomingFlow;
+import io.quorummq.core.artemis.protocol.flow.IncomingFlowControl;
 import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.tenant.Quota;
 import io.quorummq.core.tenant.RateLimiter;
-import io.quorummq.core.tenant.Traffic;
+import io.quorummq.core.tenant.TrafficClass;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.apache.activemq.artemis.api.core.Message;
@@ -33,14 +33,16 @@ public final class MemoryAlarmRule {
      * Throttles the connection of a producer, or rejects its message. A producer that would not be notified of a
      * rejection stays throttled, so that no message is lost silently.
      */
-    void check(ServerSession session, Message message, boolean isTransacted) throws Refusal {
+    void check(ServerSession session, Message message, boolean isTransacted) throws SendRejectedException {
         if (!alarm.isRaised()) {
             return;
         }
-        if (alarm.state() == MemoryAlarm.State.REJECTING && IncomingFlow.canReject(session, message, isTransacted)) {
-            throw new Refusal("Message to " + message.getAddress() + " rejected because " + alarm.reason());
+        if (alarm.state() == MemoryAlarm.State.REJECTING
+                && IncomingFlowControl.canReject(session, message, isTransacted)) {
+            throw new SendRejectedException(
+                    "Message to " + message.getAddress() + " rejected because " + alarm.reason());
         }
-        IncomingFlow.throttle(session);
+        IncomingFlowControl.throttle(session);
     }
 
     /** Admits a CMQ request that sends the given number of bytes, or rejects it with an error that callers retry. */
@@ -48,7 +50,7 @@ public final class MemoryAlarmRule {
         switch (alarm.state()) {
             case CLEAR -> {}
             case THROTTLING -> {
-                throttledRate.admit(Traffic.SEND, Duration.ZERO);
+                throttledRate.admit(TrafficClass.SEND, Duration.ZERO);
                 throttledRate.sent(bytes);
             }
             case REJECTING -> throw error(CmqError.SEND_FAILED);

@@ -28,14 +28,14 @@ final class DuplicateIdWindow implements DuplicateIDCache {
     private final SimpleString address;
     private final int idsMax;
     private final StorageManager storage;
-    private final DuplicateIdMemory memory;
+    private final DuplicateIdMemoryLimiter memory;
     /** The ids, oldest first. */
     private Map<Id, Id> ids = new LinkedHashMap<>();
 
     private int idsAtPeak;
     private long bytes;
 
-    DuplicateIdWindow(SimpleString address, int idsMax, StorageManager storage, DuplicateIdMemory memory) {
+    DuplicateIdWindow(SimpleString address, int idsMax, StorageManager storage, DuplicateIdMemoryLimiter memory) {
         this.address = address;
         this.idsMax = idsMax;
         this.storage = storage;
@@ -90,9 +90,9 @@ final class DuplicateIdWindow implements DuplicateIDCache {
         if (atOnce) {
             id.isUncommitted = true;
             add(id);
-            tx.addOperation(new AddedAtOnce(id));
+            tx.addOperation(new EagerAddOperation(id));
         } else {
-            tx.afterStore(new AddedAtCommit(id));
+            tx.afterStore(new AddOnCommitOperation(id));
         }
     }
 
@@ -112,7 +112,7 @@ final class DuplicateIdWindow implements DuplicateIDCache {
      */
     @Override
     public void load(Transaction tx, byte[] id) {
-        tx.addOperation(new AddedAtCommit(new Id(id, Id.UNKNOWN_RECORD)));
+        tx.addOperation(new AddOnCommitOperation(new Id(id, Id.UNKNOWN_RECORD)));
     }
 
     private synchronized void add(Id id) {
@@ -230,10 +230,10 @@ final class DuplicateIdWindow implements DuplicateIDCache {
     }
 
     /** Handles commit and rollback for an id that was added to the window before its transaction ended. */
-    private final class AddedAtOnce extends TransactionOperationAbstract {
+    private final class EagerAddOperation extends TransactionOperationAbstract {
         private final Id id;
 
-        AddedAtOnce(Id id) {
+        EagerAddOperation(Id id) {
             this.id = id;
         }
 
@@ -262,10 +262,10 @@ final class DuplicateIdWindow implements DuplicateIDCache {
         }
     }
 
-    private final class AddedAtCommit extends TransactionOperationAbstract {
+    private final class AddOnCommitOperation extends TransactionOperationAbstract {
         private final Id id;
 
-        AddedAtCommit(Id id) {
+        AddOnCommitOperation(Id id) {
             this.id = id;
         }
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage.message;
 
-import io.quorummq.core.OneLine;
+import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.message.DeadLetter;
 import io.quorummq.core.message.DeadLetterEvent;
 import java.util.ArrayList;
@@ -54,13 +54,13 @@ public final class DeadLetterHistory {
                 .collect(Collectors.toCollection(ArrayList::new));
         if (events.isEmpty() || message.getBrokerProperty(MessageMapper.DEAD_LETTER_REASON) == null) {
             MessageMapper.deadLetter(message)
-                    .ifPresent(cause -> events.add(new DeadLetterEvent(since(message), cause, 0)));
+                    .ifPresent(cause -> events.add(new DeadLetterEvent(deadLetteredMillis(message), cause, 0)));
         }
         return events;
     }
 
     /** Returns when the message was dead-lettered, in milliseconds. */
-    public static long since(Message letter) {
+    public static long deadLetteredMillis(Message letter) {
         return letter.getBrokerProperty(Message.HDR_ACTUAL_EXPIRY_TIME) instanceof Long expired
                 ? expired
                 : MessageMapper.enqueuedMillis(letter);
@@ -75,7 +75,7 @@ public final class DeadLetterHistory {
     }
 
     /** Removes the dead-letter markers from a copy while keeping its history. */
-    public static void revive(Message original, Message copy) {
+    public static void clearDeadLetterMarkers(Message original, Message copy) {
         var events = of(original);
         if (events.isEmpty()) {
             return;
@@ -95,8 +95,8 @@ public final class DeadLetterHistory {
         var lines = events.stream()
                 .skip(Math.max(0, events.size() - EVENTS_MAX))
                 .map(event -> event.time() + "\t" + event.attempts() + "\t"
-                        + OneLine.of(event.cause().sourceQueue(), TEXT_LENGTH_MAX) + "\t"
-                        + OneLine.of(event.cause().reason(), TEXT_LENGTH_MAX));
+                        + LineSanitizer.of(event.cause().sourceQueue(), TEXT_LENGTH_MAX) + "\t"
+                        + LineSanitizer.of(event.cause().reason(), TEXT_LENGTH_MAX));
         message.setBrokerProperty(PROPERTY, SimpleString.of(lines.collect(Collectors.joining("\n"))));
     }
 }

@@ -2,8 +2,8 @@
 package io.quorummq.core.artemis.storage.message;
 
 import io.quorummq.core.artemis.protocol.convert.BodySections;
-import io.quorummq.core.artemis.protocol.convert.JsonText;
-import io.quorummq.core.artemis.protocol.decode.CoreEncoding;
+import io.quorummq.core.artemis.protocol.convert.JsonValueRenderer;
+import io.quorummq.core.artemis.protocol.decode.CoreEncodingValidator;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -68,7 +68,9 @@ public record MessageBody(String text, boolean isBase64) {
                 items.addAll(values);
             }
         }
-        return sections.get(0) instanceof AmqpSequence ? new MessageBody(JsonText.of(items), false) : ofBytes(bytes);
+        return sections.get(0) instanceof AmqpSequence
+                ? new MessageBody(JsonValueRenderer.of(items), false)
+                : ofBytes(bytes);
     }
 
     private static MessageBody ofValue(@Nullable Object value) {
@@ -78,7 +80,7 @@ public record MessageBody(String text, boolean isBase64) {
         if (value instanceof Binary binary) {
             return ofBytes(List.of(binary));
         }
-        return new MessageBody(isPlain(value) ? value.toString() : JsonText.of(value), false);
+        return new MessageBody(isPlain(value) ? value.toString() : JsonValueRenderer.of(value), false);
     }
 
     /**
@@ -110,13 +112,14 @@ public record MessageBody(String text, boolean isBase64) {
         // The buffer is decompressed if the client compressed the body.
         var buffer = message.getDataBuffer();
         if (message.getType() != Message.OBJECT_TYPE) {
-            CoreEncoding.checkBody(message.getType(), buffer);
+            CoreEncodingValidator.checkBody(message.getType(), buffer);
         }
         return switch (message.getType()) {
             case Message.TEXT_TYPE -> ofCoreText(buffer);
             case Message.MAP_TYPE ->
-                new MessageBody(JsonText.of(MapMessageUtil.readBodyMap(buffer).getMap()), false);
-            case Message.STREAM_TYPE -> new MessageBody(JsonText.of(items(buffer)), false);
+                new MessageBody(
+                        JsonValueRenderer.of(MapMessageUtil.readBodyMap(buffer).getMap()), false);
+            case Message.STREAM_TYPE -> new MessageBody(JsonValueRenderer.of(items(buffer)), false);
             case Message.OBJECT_TYPE -> ofCoreObject(buffer);
             default -> ofBytes(remaining(buffer));
         };

@@ -66,7 +66,7 @@ public final class MessageMapper {
         stored.setAddress(address);
         stored.setRoutingType(RoutingType.ANYCAST);
         if (shown.value() != id) {
-            show(stored, id, shown);
+            setVisibleId(stored, id, shown);
         }
         return stored;
     }
@@ -111,7 +111,7 @@ public final class MessageMapper {
     }
 
     /** Sets the id that CMQ callers see for a message that is stored under a different internal id. */
-    public static void show(Message message, long id, MessageId shown) {
+    public static void setVisibleId(Message message, long id, MessageId shown) {
         var ids = ByteBuffer.allocate(2 * Long.BYTES).putLong(id).putLong(shown.value());
         message.putExtraBytesProperty(MESSAGE_ID, ids.array());
     }
@@ -120,7 +120,7 @@ public final class MessageMapper {
      * Returns the id that CMQ callers see. A copy is identified by its own internal id, regardless of any id that it
      * inherited.
      */
-    public static MessageId shownId(Message message, long id) {
+    public static MessageId visibleId(Message message, long id) {
         byte[] noted;
         try {
             noted = message.getExtraBytesProperty(MESSAGE_ID);
@@ -194,7 +194,7 @@ public final class MessageMapper {
     }
 
     /** Records why the message was dead-lettered. */
-    public static void noteDeadLetter(Message message, String reason) {
+    public static void setDeadLetterReason(Message message, String reason) {
         message.setBrokerProperty(DEAD_LETTER_REASON, SimpleString.of(reason));
     }
 
@@ -206,7 +206,7 @@ public final class MessageMapper {
         }
         var reason = message.getBrokerProperty(DEAD_LETTER_REASON);
         var isExpired = message.getBrokerProperty(Message.HDR_ACTUAL_EXPIRY_TIME) != null;
-        if (reason == null && !isExpired && !isOfAddress(message, queue)) {
+        if (reason == null && !isExpired && !isOriginalAddress(message, queue)) {
             return Optional.empty(); // This is a divert's copy, whose original queue property names the divert.
         }
         return Optional.of(
@@ -214,7 +214,7 @@ public final class MessageMapper {
     }
 
     /** Returns whether the queue name equals the message's original address. */
-    private static boolean isOfAddress(Message message, Object queue) {
+    private static boolean isOriginalAddress(Message message, Object queue) {
         return queue.toString().equals(String.valueOf(message.getBrokerProperty(Message.HDR_ORIGINAL_ADDRESS)));
     }
 
@@ -224,7 +224,7 @@ public final class MessageMapper {
         var body = MessageBody.of(message);
         var enqueued = enqueuedMillis(message);
         return new Delivery(
-                shownId(message, ref.getMessageID()),
+                visibleId(message, ref.getMessageID()),
                 new ReceiptHandle(lease.handle()),
                 body.text(),
                 body.isBase64(),

@@ -117,7 +117,7 @@ public final class PagingMemory {
      * @param addressBytes the memory of the address's unpaged messages
      * @param totalBytes the memory of the unpaged messages of all addresses
      */
-    public boolean hasRoomForUnpaged(long addressBytes, long totalBytes, BooleanSupplier isConsumed) {
+    public boolean hasCapacityForUnpaged(long addressBytes, long totalBytes, BooleanSupplier isConsumed) {
         var share = budget.bytes(Share.UNPAGED_MESSAGES);
         var needed = addressBytes + totalBytes;
         return needed < share / 2 || (needed < share && isConsumed.getAsBoolean());

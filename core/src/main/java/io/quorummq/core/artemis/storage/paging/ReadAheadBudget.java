@@ -3,7 +3,7 @@ package io.quorummq.core.artemis.storage.paging;
 
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.memory.MemoryBudget.Share;
-import io.quorummq.core.thread.Unattended;
+import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -89,7 +89,7 @@ final class ReadAheadBudget {
             return false;
         }
         account(window);
-        if (hasRoom(window)) {
+        if (hasCapacity(window)) {
             return true;
         }
         if (window.hasConsumers() && blocked.add(window)) {
@@ -106,7 +106,7 @@ final class ReadAheadBudget {
         account(window);
     }
 
-    private boolean hasRoom(ReadAheadWindow window) {
+    private boolean hasCapacity(ReadAheadWindow window) {
         var held = window.held();
         var hasConsumers = window.hasConsumers();
         var free = (hasConsumers ? references : references / 2) - charged;
@@ -143,7 +143,7 @@ final class ReadAheadBudget {
     private void scheduleCheck() {
         if (!isCheckScheduled) {
             try {
-                Unattended.after(timer.get(), CHECK_PERIOD, this::check);
+                BackgroundTasks.after(timer.get(), CHECK_PERIOD, this::check);
                 isCheckScheduled = true;
             } catch (RejectedExecutionException e) {
                 LOG.debug("Not checking blocked queues, because the engine is stopping", e);
@@ -184,10 +184,10 @@ final class ReadAheadBudget {
         var isStalled = acknowledged == window.acknowledgedAtLastCheck
                 && (isSelective || window.waiting().getElements() == 0);
         window.acknowledgedAtLastCheck = acknowledged;
-        if (isStalled && !hasRoom(window)) {
+        if (isStalled && !hasCapacity(window)) {
             extend(window);
         }
-        return hasRoom(window) && blocked.remove(window);
+        return hasCapacity(window) && blocked.remove(window);
     }
 
     /**

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads a queue's pages in the order in which each producer sent its messages.
  *
- * <p>It stops at a message that {@link PagedSends} holds. It also corrects a race in Artemis' iterator, which skips the messages of
+ * <p>It stops at a message that {@link HeldPagedMessages} holds. It also corrects a race in Artemis' iterator, which skips the messages of
  * open transactions and returns to them after their commit: a message that it is reading during that commit would overtake them.
  */
 public final class SendOrderIterator implements PageIterator {
@@ -41,10 +41,10 @@ public final class SendOrderIterator implements PageIterator {
 
     private final PageIterator cursor;
     private final List<PagedReference> skipped;
-    private final PagedSends sends;
+    private final HeldPagedMessages sends;
 
     @SuppressWarnings("unchecked") // The cast matches the field's declaration in Artemis.
-    private SendOrderIterator(PageIterator cursor, PagedSends sends) {
+    private SendOrderIterator(PageIterator cursor, HeldPagedMessages sends) {
         this.cursor = cursor;
         this.skipped = (List<PagedReference>) (Queue<PagedReference>) SKIPPED.get(cursor);
         this.sends = sends;
@@ -56,7 +56,7 @@ public final class SendOrderIterator implements PageIterator {
      */
     public static PageIterator open(PageSubscription pages) {
         var cursor = pages.iterator();
-        return CURSOR.isInstance(cursor) && pages.getPagingStore() instanceof PagedSends.Source store
+        return CURSOR.isInstance(cursor) && pages.getPagingStore() instanceof HeldPagedMessages.Source store
                 ? new SendOrderIterator(cursor, store.pagedSends())
                 : cursor;
     }

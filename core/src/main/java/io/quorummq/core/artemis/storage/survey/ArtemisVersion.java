@@ -16,9 +16,9 @@ record ArtemisVersion(int major, int minor) implements Comparable<ArtemisVersion
     private static final Pattern NUMBERS = Pattern.compile("(?:artemis-server-)?([0-9]{1,4})\\.([0-9]{1,4})\\..*");
 
     /** Returns the version of the embedded Artemis. */
-    static ArtemisVersion ours() {
+    static ArtemisVersion embedded() {
         // The name is parsed because the numeric fields hold the protocol version.
-        return in(VersionLoader.getVersion().getVersionName()).orElseThrow();
+        return parse(VersionLoader.getVersion().getVersionName()).orElseThrow();
     }
 
     /**
@@ -37,12 +37,12 @@ record ArtemisVersion(int major, int minor) implements Comparable<ArtemisVersion
         try (var jars = Files.list(lib)) {
             return jars.map(jar -> String.valueOf(jar.getFileName()))
                     .filter(name -> name.startsWith("artemis-server-"))
-                    .flatMap(name -> in(name).stream())
+                    .flatMap(name -> parse(name).stream())
                     .findFirst();
         }
     }
 
-    private static Optional<ArtemisVersion> in(String name) {
+    private static Optional<ArtemisVersion> parse(String name) {
         var numbers = NUMBERS.matcher(name);
         return numbers.matches()
                 ? Optional.of(

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.artemis.engine.TestEngine;
-import io.quorummq.core.visibility.HiddenTotals;
+import io.quorummq.core.visibility.HiddenMessageTotals;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,7 +28,7 @@ final class BucketReaderTest {
 
     @Test
     void consumedMessagesAreNotRereadWhenPageIsDeletedUnderReader(@TempDir Path home) throws Exception {
-        try (var engine = TestEngine.by(InstantSource.fixed(Instant.EPOCH.plusSeconds(1)), home)) {
+        try (var engine = TestEngine.withClock(InstantSource.fixed(Instant.EPOCH.plusSeconds(1)), home)) {
             engine.create();
             for (var i = 0; i < 6; i++) {
                 engine.sendTo("orders", "message " + i, Duration.ofHours(3));
@@ -38,22 +38,22 @@ final class BucketReaderTest {
                     var other = new BucketReader(bucket, planner(Duration.ZERO))) {
                 assertThat(busy.next()).hasSize(1);
 
-                var consumed = rest(other);
+                var consumed = readRemaining(other);
                 assertThat(consumed).hasSize(6);
                 for (var waiting : consumed) {
                     bucket.acknowledge(waiting.ref());
-                    busy.gone(waiting.position());
+                    busy.markAcknowledged(waiting.position());
                 }
                 var page = consumed.get(0).ref().getPagedMessage().getPageNumber();
                 await().atMost(PATIENCE).until(() -> !bucket.getPagingStore().checkPageFileExists(page));
 
-                assertThat(rest(busy)).isEmpty();
+                assertThat(readRemaining(busy)).isEmpty();
             }
         }
     }
 
-    private static List<Waiting> rest(BucketReader reader) {
-        var rest = new ArrayList<Waiting>();
+    private static List<BucketEntry> readRemaining(BucketReader reader) {
+        var rest = new ArrayList<BucketEntry>();
         do {
             rest.addAll(reader.next());
         } while (!reader.isAtEnd());
@@ -62,7 +62,7 @@ final class BucketReaderTest {
 
     /** Returns a planner that takes the given time for each message. */
     private static DeliveryPlanner planner(Duration time) {
-        return new DeliveryPlanner(new Destinations() {
+        return new DeliveryPlanner(new DelayDestinations() {
             @Override
             public void postponed(Transaction tx, Queue queue, MessageReference ref) {
                 throw new UnsupportedOperationException();
@@ -75,17 +75,17 @@ final class BucketReaderTest {
             }
 
             @Override
-            public HiddenTotals hidden() {
+            public HiddenMessageTotals hidden() {
                 throw new UnsupportedOperationException();
             }
 
             @Override
-            public long shownId(Message message, long id) {
+            public long visibleId(Message message, long id) {
                 throw new UnsupportedOperationException();
             }
 
             @Override
-            public void show(Message message, long id, long shownId) {
+            public void setVisibleId(Message message, long id, long shownId) {
                 throw new UnsupportedOperationException();
             }
         });

@@ -4,12 +4,12 @@ package io.quorummq.core.artemis.feature.trace;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorummq.core.trace.Destination;
-import io.quorummq.core.trace.Stage;
 import io.quorummq.core.trace.TraceCursor;
+import io.quorummq.core.trace.TraceDestination;
 import io.quorummq.core.trace.TraceEvent;
 import io.quorummq.core.trace.TracePage;
 import io.quorummq.core.trace.TraceQuery;
+import io.quorummq.core.trace.TraceStage;
 import io.quorummq.core.trace.TracedMessage;
 import java.io.File;
 import java.nio.channels.FileChannel;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a trace uses limited memory and disk space and reports the events that it has dropped. */
 final class TraceLogTest {
-    private static final Destination ORDERS = Destination.queue("orders");
+    private static final TraceDestination ORDERS = TraceDestination.queue("orders");
     private static final long DISK_MAX = 4L * TraceSegments.BYTES;
 
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
@@ -122,7 +122,7 @@ final class TraceLogTest {
         for (var id = first; id <= last; id++) {
             var sentId =
                     UUID.nameUUIDFromBytes(Integer.toString(id).getBytes(UTF_8)).toString();
-            log.add(new TraceEvent(now, Stage.STORED, ORDERS, "", new TracedMessage(id, sentId, now, ""), "", ""));
+            log.add(new TraceEvent(now, TraceStage.STORED, ORDERS, "", new TracedMessage(id, sentId, now, ""), "", ""));
         }
     }
 

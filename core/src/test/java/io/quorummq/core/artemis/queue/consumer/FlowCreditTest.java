@@ -18,8 +18,8 @@ final class FlowCreditTest {
         var created = new SessionCreateConsumerMessage(1, SimpleString.of("orders"), null, 0, false, false);
         var sent = new ArrayList<Packet>(List.of(created));
         for (var i = 0; i < 1000; i++) {
-            ReturningConsumers.add(new SessionConsumerFlowCreditMessage(1, 1), sent);
-            ReturningConsumers.add(new SessionConsumerFlowCreditMessage(1, 0), sent);
+            SuspendedConsumers.add(new SessionConsumerFlowCreditMessage(1, 1), sent);
+            SuspendedConsumers.add(new SessionConsumerFlowCreditMessage(1, 0), sent);
         }
         assertThat(sent).hasSize(2).startsWith(created);
     }

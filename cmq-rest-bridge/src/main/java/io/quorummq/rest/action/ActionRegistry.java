@@ -1,0 +1,154 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.action;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.rest.action.management.BrowseMessages;
+import io.quorummq.rest.action.management.CancelMove;
+import io.quorummq.rest.action.management.DeclareQueue;
+import io.quorummq.rest.action.management.DeclareTopic;
+import io.quorummq.rest.action.management.DescribeConnections;
+import io.quorummq.rest.action.management.DescribeConsumers;
+import io.quorummq.rest.action.management.DescribeDeadLetters;
+import io.quorummq.rest.action.management.DescribeMoves;
+import io.quorummq.rest.action.management.DescribeOverview;
+import io.quorummq.rest.action.management.DescribeQueues;
+import io.quorummq.rest.action.management.DescribeTenants;
+import io.quorummq.rest.action.management.DescribeTopics;
+import io.quorummq.rest.action.management.DiscardMessages;
+import io.quorummq.rest.action.management.MoveMessages;
+import io.quorummq.rest.action.management.PurgeQueue;
+import io.quorummq.rest.action.management.PutMessage;
+import io.quorummq.rest.action.management.RemoveQueue;
+import io.quorummq.rest.action.message.BatchDeleteMessage;
+import io.quorummq.rest.action.message.BatchReceiveMessage;
+import io.quorummq.rest.action.message.BatchSendMessage;
+import io.quorummq.rest.action.message.ConfirmTransaction;
+import io.quorummq.rest.action.message.DeleteMessage;
+import io.quorummq.rest.action.message.QueryMessageTrace;
+import io.quorummq.rest.action.message.ReceiveMessage;
+import io.quorummq.rest.action.message.ReceiveTransactionQuery;
+import io.quorummq.rest.action.message.SendMessage;
+import io.quorummq.rest.action.queue.ClearQueue;
+import io.quorummq.rest.action.queue.CreateQueue;
+import io.quorummq.rest.action.queue.DeleteQueue;
+import io.quorummq.rest.action.queue.GetQueueAttributes;
+import io.quorummq.rest.action.queue.ListDeadLetterSourceQueues;
+import io.quorummq.rest.action.queue.ListQueue;
+import io.quorummq.rest.action.queue.PreviewQueueAttributes;
+import io.quorummq.rest.action.queue.QueryQueueRoute;
+import io.quorummq.rest.action.queue.RewindQueue;
+import io.quorummq.rest.action.queue.SetQueueAttributes;
+import io.quorummq.rest.action.queue.UnbindDeadLetterQueue;
+import io.quorummq.rest.action.subscription.ClearSubscriptionFilterTags;
+import io.quorummq.rest.action.subscription.GetSubscriptionAttributes;
+import io.quorummq.rest.action.subscription.ListSubscriptionByTopic;
+import io.quorummq.rest.action.subscription.SetSubscriptionAttributes;
+import io.quorummq.rest.action.subscription.Subscribe;
+import io.quorummq.rest.action.subscription.Unsubscribe;
+import io.quorummq.rest.action.tenant.CreateTenant;
+import io.quorummq.rest.action.tenant.DeleteTenant;
+import io.quorummq.rest.action.tenant.SetTenantAttributes;
+import io.quorummq.rest.action.topic.BatchPublishMessage;
+import io.quorummq.rest.action.topic.CreateTopic;
+import io.quorummq.rest.action.topic.DeleteTopic;
+import io.quorummq.rest.action.topic.GetTopicAttributes;
+import io.quorummq.rest.action.topic.ListTopic;
+import io.quorummq.rest.action.topic.PublishMessage;
+import io.quorummq.rest.action.topic.QueryTopicRoute;
+import io.quorummq.rest.action.topic.SetTopicAttributes;
+import io.quorummq.rest.action.v3.V3Actions;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The registry of all CMQ actions that this server supports. */
+public final class ActionRegistry {
+    private final Map<String, Action> byName;
+
+    /**
+     * Creates the registry.
+     *
+     * @param advertisedAddresses the endpoints that QueryQueueRoute and QueryTopicRoute return; if empty, they
+     *     return the host that the caller used
+     */
+    public ActionRegistry(List<String> advertisedAddresses) {
+        var all = List.of(
+                new CreateQueue(),
+                new ListQueue(),
+                new GetQueueAttributes(),
+                new SetQueueAttributes(),
+                new PreviewQueueAttributes(),
+                new DeleteQueue(),
+                new ClearQueue(),
+                new RewindQueue(),
+                new QueryQueueRoute(advertisedAddresses),
+                new UnbindDeadLetterQueue(),
+                new ListDeadLetterSourceQueues(),
+                new SendMessage(),
+                new BatchSendMessage(),
+                new ReceiveMessage(),
+                new BatchReceiveMessage(),
+                new DeleteMessage(),
+                new BatchDeleteMessage(),
+                new ConfirmTransaction(),
+                new ReceiveTransactionQuery(),
+                new QueryMessageTrace(),
+                new CreateTopic(),
+                new ListTopic(),
+                new GetTopicAttributes(),
+                new SetTopicAttributes(),
+                new DeleteTopic(),
+                new QueryTopicRoute(advertisedAddresses),
+                new PublishMessage(),
+                new BatchPublishMessage(),
+                new Subscribe(),
+                new ListSubscriptionByTopic(),
+                new GetSubscriptionAttributes(),
+                new SetSubscriptionAttributes(),
+                new ClearSubscriptionFilterTags(),
+                new Unsubscribe(),
+                new DescribeOverview(),
+                new DescribeQueues(),
+                new DescribeTopics(),
+                new DescribeConsumers(),
+                new DescribeConnections(),
+                new DescribeDeadLetters(),
+                new BrowseMessages(),
+                new MoveMessages(),
+                new DiscardMessages(),
+                new DescribeMoves(),
+                new CancelMove(),
+                new PurgeQueue(),
+                new PutMessage(),
+                new DeclareQueue(),
+                new DeclareTopic(),
+                new RemoveQueue(),
+                new CreateTenant(),
+                new SetTenantAttributes(),
+                new DeleteTenant(),
+                new DescribeTenants());
+        byName = Stream.concat(all.stream(), new V3Actions().all().stream())
+                .collect(Collectors.toUnmodifiableMap(action -> lower(action.name()), Function.identity()));
+    }
+
+    /** Returns the action with this name, ignoring case. Fails with 4000/10430 if there is none. */
+    public Action named(String name) {
+        var action = byName.get(lower(name));
+        if (action == null) {
+            throw CmqError.UNKNOWN_ACTION.naming(name);
+        }
+        return action;
+    }
+
+    /** Returns the names of all actions. */
+    public List<String> names() {
+        return byName.values().stream().map(Action::name).sorted().toList();
+    }
+
+    private static String lower(String name) {
+        return name.toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.action;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.Page;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Function;
+
+/**
+ * Implements CMQ's pagination, with searchWord, offset and limit in the request, and totalCount and the list in the
+ * response.
+ */
+public final class Pagination {
+    private Pagination() {}
+
+    /** Returns the page that the caller requests. An offset requires a limit. */
+    public static Page.Query query(RequestParams params) {
+        var offset = params.integer("offset");
+        var limit = params.integer("limit");
+        if (offset.isPresent() && limit.isEmpty()) {
+            throw CmqError.MISSING_PARAMETER.naming("limit");
+        }
+        return Page.Query.of(params.text("searchWord").orElse(""), offset, limit);
+    }
+
+    /** Builds a response that contains the page as a list with the given name, converting each item to its members. */
+    public static <T> Reply reply(Page<T> page, String list, Function<T, Map<String, Object>> members) {
+        var reply = new LinkedHashMap<String, Object>();
+        reply.put("totalCount", page.total());
+        reply.put(list, page.items().stream().map(members).toList());
+        return Reply.of(reply);
+    }
+}

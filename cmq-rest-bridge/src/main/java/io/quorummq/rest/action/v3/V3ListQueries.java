@@ -1,0 +1,113 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.action.v3;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.Page;
+import io.quorummq.core.topic.SubscriptionTarget;
+import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Builds the paginated list responses of API 3.0. */
+record V3ListQueries(V3ModelMapper models, RequestParams params) {
+    private static final int FILTERS_MAX = 10;
+
+    Reply queues(String list) {
+        return listByName(
+                "queueName",
+                models.queues().visibleQueues().stream()
+                        .map(queue -> queue.name().value()),
+                list,
+                models::queue);
+    }
+
+    Reply topics(String list) {
+        return listByName(
+                "topicName",
+                models.queues().topics().visibleTopics().stream()
+                        .map(topic -> topic.name().value()),
+                list,
+                models::topic);
+    }
+
+    Reply deadLetterSources() {
+        return reply(
+                models.queues().deadLetterSources(params.queueName("deadLetterQueueName"), query("sourceQueueName")),
+                "QueueSet",
+                V3ModelMapper::source);
+    }
+
+    /** Lists the subscriptions of a topic, or the subscriptions that deliver to a queue. */
+    Reply subscriptions() {
+        var topics = models.queues().topics();
+        var isOfQueue = params.oneOf("queryType", "topic", "queue").equals("queue");
+        var queue = isOfQueue
+                ? models.queues()
+                        .getToShow(params.queueName("queueName"))
+                        .queue()
+                        .name()
+                : null;
+        var isWanted = filters("subscriptionName");
+        var all = (isOfQueue ? topics.visibleTopics() : List.of(topics.get(params.topicName())))
+                .stream()
+                        .flatMap(topic -> topics.subscriptions(topic).stream())
+                        .filter(one -> (queue == null
+                                        || (one.target() instanceof SubscriptionTarget.QueueTarget target
+                                                && target.queue().equals(queue)))
+                                && isWanted.test(one.name().value()))
+                        .toList();
+        return reply(
+                query("subscriptionName").of(all, one -> one.name().value()), "SubscriptionSet", models::subscription);
+    }
+
+    /**
+     * Lists queues or topics by name. The older API version matches the name parameter exactly, whereas the newer one
+     * matches a substring.
+     */
+    private Reply listByName(
+            String parameter, Stream<String> names, String list, Function<String, Map<String, Object>> model) {
+        var exact = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        exact.addAll(params.texts(models.version() == V3ApiVersion.CMQ ? parameter : parameter + "List"));
+        var all = names.filter(name -> exact.isEmpty() || exact.contains(name))
+                .filter(filters(parameter))
+                .toList();
+        return reply(query(parameter).of(all, Function.identity()), list, model);
+    }
+
+    /**
+     * Returns a predicate on names for the request's filters. QuorumMQ has no resource tags, so a filter on anything
+     * other than the name matches nothing.
+     */
+    private Predicate<String> filters(String parameter) {
+        Predicate<String> all = name -> params.text("tagKey").isEmpty();
+        for (var i = 0; params.text("filters." + i + ".Name").isPresent(); i++) {
+            if (i == FILTERS_MAX) {
+                throw CmqError.BATCH_SIZE.because("Filters", "more than " + i, "at most " + FILTERS_MAX);
+            }
+            var words = params.required("filters." + i + ".Name").equalsIgnoreCase(parameter)
+                    ? params.array("filters." + i + ".Values", FILTERS_MAX)
+                    : List.<String>of();
+            all = all.and(name -> words.stream()
+                    .anyMatch(word -> name.toLowerCase(Locale.ROOT).contains(word.toLowerCase(Locale.ROOT))));
+        }
+        return all;
+    }
+
+    private Page.Query query(String searched) {
+        return Page.Query.of(params.text(searched).orElse(""), params.integer("offset"), params.integer("limit"));
+    }
+
+    private static <T> Reply reply(Page<T> page, String list, Function<T, Map<String, Object>> model) {
+        return Reply.of(Map.of(
+                "TotalCount",
+                page.total(),
+                list,
+                page.items().stream().map(model).toList()));
+    }
+}

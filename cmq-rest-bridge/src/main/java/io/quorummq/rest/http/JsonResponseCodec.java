@@ -1,0 +1,94 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.http;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
+import io.quorummq.core.CmqError;
+import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.json.JsonValues;
+import io.quorummq.rest.request.PeerResponseCodec;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Serializes replies as JSON, with the fields that every response has and the value types that the published SDKs
+ * require. Nodes use the same format for responses to forwarded requests.
+ */
+public final class JsonResponseCodec implements PeerResponseCodec {
+    private static final JsonFactory JSON = new JsonFactory();
+    private static final int CODE_BEGINS = "{\"code\":".length();
+    private static final Pattern REFUSAL = Pattern.compile("(?:\\((\\d{4})\\) )?(\\((\\d{5})\\).*)", Pattern.DOTALL);
+    private static final int API_ERRORS_FROM = 4400;
+    private static final int API_ERRORS_TO = 4999;
+
+    private final boolean gatewayErrors;
+
+    /**
+     * Creates a serializer.
+     *
+     * @param gatewayErrors whether to format errors as Tencent's API gateway does, with code 4000 and the actual
+     *     code in the message
+     */
+    public JsonResponseCodec(boolean gatewayErrors) {
+        this.gatewayErrors = gatewayErrors;
+    }
+
+    @Override
+    public int code(byte[] written) {
+        var code = 0;
+        for (var i = CODE_BEGINS; i < written.length && written[i] >= '0' && written[i] <= '9'; i++) {
+            code = Math.addExact(Math.multiplyExact(code, 10), written[i] - '0');
+        }
+        return code;
+    }
+
+    @Override
+    public byte[] write(Reply reply, long requestId, long clientRequestId) {
+        var code = reply.outcome().code();
+        try (var bytes = new ByteArrayBuilder(256);
+                var json = JSON.createGenerator(bytes)) {
+            json.writeStartObject();
+            if (gatewayErrors && code >= API_ERRORS_FROM && code <= API_ERRORS_TO) {
+                json.writeNumberField("code", CmqError.INVALID_PARAMETERS.code());
+                json.writeStringField("message", JsonValues.wellFormed("(" + code + ") " + reply.message()));
+            } else {
+                json.writeNumberField("code", code);
+                json.writeStringField("message", JsonValues.wellFormed(reply.message()));
+            }
+            if (reply.outcome() == CmqError.SUCCESS) {
+                json.writeStringField("codeDesc", "Success");
+            }
+            json.writeStringField("requestId", Long.toString(requestId));
+            json.writeFieldName("clientRequestId");
+            json.writeNumber(Long.toUnsignedString(clientRequestId));
+            JsonValues.writeMembers(reply.members(), json);
+            json.writeEndObject();
+            json.flush();
+            return bytes.toByteArray();
+        } catch (IOException e) {
+            throw new UncheckedIOException("failed to serialize the response to request " + requestId + " as JSON", e);
+        }
+    }
+
+    @Override
+    public Reply read(byte[] written) {
+        var members = JsonValues.parse(written);
+        var refusal = REFUSAL.matcher(String.valueOf(members.get("message")));
+        members.keySet().removeAll(Set.of("code", "message", "codeDesc", "requestId", "clientRequestId"));
+        if (code(written) == 0) {
+            return Reply.of(members);
+        }
+        if (!refusal.matches()) {
+            return Reply.error(CmqError.INTERNAL_ERROR.naming("the response from the leader cannot be parsed"));
+        }
+        var code = refusal.group(1) == null ? code(written) : Integer.parseInt(refusal.group(1));
+        var outcome = Stream.of(CmqError.values())
+                .filter(error -> error.code() == code && error.moduleCode() == Integer.parseInt(refusal.group(3)))
+                .findFirst()
+                .orElse(CmqError.INTERNAL_ERROR);
+        return new Reply(outcome, refusal.group(2), members);
+    }
+}

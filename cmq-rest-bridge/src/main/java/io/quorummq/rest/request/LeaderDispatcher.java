@@ -1,0 +1,209 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.request;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.CmqException;
+import io.quorummq.core.queue.NotForwardedException;
+import io.quorummq.core.queue.ShardLeader;
+import io.quorummq.rest.action.Action;
+import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.request.RequestMeters.Outcome;
+import java.time.Duration;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Routes an authenticated request to the broker: the local one if it is active, or otherwise the one on the leader.
+ * While there is no leader, the request waits. A request is retried only if it is certain to have had no effect.
+ */
+final class LeaderDispatcher {
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
+    private static final int PAUSE_DOUBLINGS_MAX = 4;
+    private static final Duration FORWARDED_MAX = Duration.ofSeconds(30);
+
+    /** The time that a forwarded receive may take in addition to its polling time. */
+    private static final Duration FORWARDED_MARGIN = Duration.ofSeconds(5);
+
+    private final ShardLeader leader;
+    private final ActionExecutor executor;
+    private final LeaderWaitList waits;
+    private final LongPolls longPolls;
+    private final PeerResponseCodec peerAnswers;
+    private final RequestMeters meters;
+    private final ScheduledExecutorService threads;
+    private final Duration leaderWait;
+
+    LeaderDispatcher(
+            ShardLeader leader,
+            ActionExecutor executor,
+            LeaderWaitList waits,
+            LongPolls longPolls,
+            PeerResponseCodec peerAnswers,
+            RequestMeters meters,
+            ScheduledExecutorService threads,
+            Duration leaderWait) {
+        this.leader = leader;
+        this.executor = executor;
+        this.waits = waits;
+        this.longPolls = longPolls;
+        this.peerAnswers = peerAnswers;
+        this.meters = meters;
+        this.threads = threads;
+        this.leaderWait = leaderWait;
+    }
+
+    /**
+     * Dispatches a request and completes with its response. Fails with {@link CancellationException} if the client of a
+     * receive has disconnected.
+     */
+    CompletableFuture<ApiResponse> dispatch(Action action, AuthenticatedRequest request, ClientConnection connection) {
+        var pending = new PendingRequest(action, request, connection);
+        pending.attempt();
+        return pending.answer;
+    }
+
+    private final class PendingRequest {
+        private final long begun = System.nanoTime();
+        private final CompletableFuture<ApiResponse> answer = new CompletableFuture<>();
+        private final boolean isReceive;
+        private final ClientConnection connection;
+        private AuthenticatedRequest request;
+        private Duration patience;
+        private int timesNotTaken;
+
+        PendingRequest(Action action, AuthenticatedRequest request, ClientConnection connection) {
+            var polling = action.pollingTime(new RequestParams(request.parameters()));
+            this.isReceive = polling.isPresent();
+            this.patience = polling.orElse(leaderWait);
+            this.request = request;
+            this.connection = connection;
+        }
+
+        void attempt() {
+            try {
+                if (leader.broker().isPresent()) {
+                    executeLocally();
+                    return;
+                }
+                var change = waits.nextLeaderChange();
+                var forwarded = leader.forward(request.encode());
+                if (forwarded.isPresent()) {
+                    awaitForwarded(forwarded.get());
+                } else if (leader.broker().isPresent()) {
+                    executeLocally();
+                } else {
+                    tryAgainAfter(change, patience);
+                }
+            } catch (CmqException refusal) {
+                reject(refusal);
+            } catch (RuntimeException | Error bug) {
+                answer.completeExceptionally(bug);
+            }
+        }
+
+        private void executeLocally() {
+            CompletionStage<Reply> performed = executor.execute(request, this::waitsFor);
+            performed.whenComplete((reply, failure) -> {
+                var cause = ActionExecutor.unwrapped(failure);
+                if (cause == null) {
+                    answer.complete(new ApiResponse.Local(reply));
+                } else if (cause instanceof NotForwardedException) {
+                    pause();
+                } else {
+                    answer.completeExceptionally(cause);
+                }
+            });
+        }
+
+        private void awaitForwarded(CompletableFuture<byte[]> forwarded) {
+            if (isReceive) {
+                longPolls.add(forwarded, connection);
+            }
+            var isLate = new AtomicBoolean();
+            var limit = isReceive ? patience.minus(request.waited()).plus(FORWARDED_MARGIN) : FORWARDED_MAX;
+            var timer = threads.schedule(
+                    () -> {
+                        isLate.set(true);
+                        forwarded.cancel(false);
+                    },
+                    limit.toMillis(),
+                    TimeUnit.MILLISECONDS);
+            CompletionStage<byte[]> stage = forwarded;
+            stage.whenComplete((written, failure) -> {
+                timer.cancel(false);
+                end(written, ActionExecutor.unwrapped(failure), isLate.get());
+            });
+        }
+
+        private void end(byte @Nullable [] written, @Nullable Throwable failure, boolean isLate) {
+            if (written != null) {
+                meters.countForwarded(Outcome.ANSWERED);
+                answer.complete(new ApiResponse.Forwarded(peerAnswers.code(written), written));
+            } else if (failure instanceof NotForwardedException) {
+                meters.countForwarded(Outcome.NOT_TAKEN);
+                pause();
+            } else if (failure instanceof CancellationException gone && !isLate) {
+                meters.countForwarded(Outcome.CANCELLED);
+                answer.completeExceptionally(gone);
+            } else {
+                meters.countForwarded(Outcome.UNKNOWN);
+                reject(ActionExecutor.unknownOutcome());
+            }
+        }
+
+        /**
+         * Backs off after the presumed leader did not accept the request. Retries after a short delay, or immediately
+         * when the leader changes.
+         */
+        private void pause() {
+            var pause = FIRST_PAUSE.multipliedBy(1L << Math.min(timesNotTaken++, PAUSE_DOUBLINGS_MAX));
+            try {
+                tryAgainAfter(waits.nextLeaderChange(), pause);
+            } catch (CmqException refusal) {
+                reject(refusal);
+            } catch (RuntimeException | Error bug) {
+                answer.completeExceptionally(bug);
+            }
+        }
+
+        private void tryAgainAfter(CompletableFuture<Void> change, Duration atMost) {
+            var left = patience.minus(elapsed());
+            if (left.isNegative() || left.isZero()) {
+                reject(noLeader());
+                return;
+            }
+            var sleep = waits.awaitLeaderChange(change, left.compareTo(atMost) < 0 ? left : atMost, connection);
+            sleep.whenComplete((woken, gone) -> {
+                if (gone == null) {
+                    request = request.afterWaiting(elapsed());
+                    attempt();
+                } else {
+                    reject(noLeader());
+                }
+            });
+        }
+
+        private Duration elapsed() {
+            return Duration.ofNanos(System.nanoTime() - begun);
+        }
+
+        private CmqException noLeader() {
+            return CmqError.INTERNAL_ERROR.naming("there is no leader at the moment, nothing was done");
+        }
+
+        private void reject(CmqException refusal) {
+            answer.complete(new ApiResponse.Local(Reply.error(refusal)));
+        }
+
+        private void waitsFor(CompletableFuture<?> work, Duration atMost) {
+            patience = request.waited().plus(atMost);
+            longPolls.add(work, connection);
+        }
+    }
+}

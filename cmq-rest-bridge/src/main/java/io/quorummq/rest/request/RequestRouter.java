@@ -1,0 +1,187 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.request;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.quorummq.core.CmqError;
+import io.quorummq.core.CmqException;
+import io.quorummq.core.queue.CmqQueueService;
+import io.quorummq.core.queue.ShardLeader;
+import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.rest.action.ActionRegistry;
+import io.quorummq.rest.action.Reply;
+import java.time.Duration;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor.DiscardPolicy;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Routes requests from all CMQ protocols to the leader, whether that is this node or another one. No thread blocks
+ * while waiting for a response.
+ */
+public final class RequestRouter implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RequestRouter.class);
+    private static final long DRAIN_SECONDS_MAX = 10;
+    private static final int THREADS = 4;
+
+    private final ActionRegistry actions;
+    private final PeerResponseCodec peerAnswers;
+    private final AtomicLong lastId;
+    private final InFlightRequests inFlight = new InFlightRequests();
+    private final ThrottleDelays throttled = new ThrottleDelays(System::nanoTime);
+    private final ScheduledThreadPoolExecutor threads;
+    private final LongPolls longPolls;
+    private final LeaderWaitList leaderWaits;
+    private final RequestMeters meters;
+    private final LeaderDispatcher dispatcher;
+    private final ForwardedRequestHandler forwarded;
+
+    /**
+     * Creates a router.
+     *
+     * @param queues the queues of the broker that is active on this node, according to the same {@code leader}
+     * @param leader determines which node executes the requests
+     * @param peerAnswers the format of responses between nodes
+     * @param random chooses the first request id
+     * @param registry receives the meters, whose names begin with {@code quorummq.cmq}
+     */
+    public RequestRouter(
+            RequestSettings settings,
+            CmqQueueService queues,
+            ShardLeader leader,
+            PeerResponseCodec peerAnswers,
+            RandomGenerator random,
+            MeterRegistry registry) {
+        this.actions = new ActionRegistry(settings.advertisedAddresses());
+        this.peerAnswers = peerAnswers;
+        this.lastId = new AtomicLong(random.nextLong(1_000_000_000_000_000L, 4_000_000_000_000_000_000L));
+        this.threads =
+                new ScheduledThreadPoolExecutor(THREADS, new DaemonThreadFactory("cmq-requests"), new DiscardPolicy());
+        threads.setRemoveOnCancelPolicy(true);
+        this.longPolls = new LongPolls(settings.maxLongPolls(), "receives");
+        this.leaderWaits = new LeaderWaitList(leader, settings.maxWaitingRequests(), threads);
+        this.meters = new RequestMeters(registry, actions, longPolls::waiting, leaderWaits::waiting);
+        var executor = new ActionExecutor(leader, actions, queues);
+        this.dispatcher = new LeaderDispatcher(
+                leader, executor, leaderWaits, longPolls, peerAnswers, meters, threads, settings.leaderWait());
+        this.forwarded = new ForwardedRequestHandler(executor, longPolls, inFlight, peerAnswers);
+    }
+
+    /** Returns a request id that is unique on this node. The sequence starts at a random value. */
+    public long nextId() {
+        return lastId.incrementAndGet();
+    }
+
+    /**
+     * Returns the counter of requests in progress. The protocols count a request from its first byte to the last byte
+     * of its response.
+     */
+    public InFlightRequests inFlight() {
+        return inFlight;
+    }
+
+    /**
+     * Handles a request. The future completes with the response, which may be an error response, and never completes
+     * exceptionally.
+     *
+     * @param check parses and authenticates the request; rejects it by throwing {@link CmqException}
+     */
+    public CompletableFuture<ApiResponse> handle(
+            long id, ClientConnection connection, Supplier<AuthenticatedRequest> check) {
+        var begun = meters.now();
+        try {
+            var request = check.get();
+            var action = actions.named(request.action());
+            return dispatcher
+                    .dispatch(action, request, connection)
+                    .handle((answer, failure) -> {
+                        var answered = answer != null ? answer : errorResponse(id, failure, action.failure());
+                        meters.count(action.name(), answered.code(), begun);
+                        return answered;
+                    })
+                    .thenCompose(answer -> delayIfThrottled(answer, request.account()));
+        } catch (RuntimeException | Error failure) {
+            var refusal = errorResponse(id, failure, CmqError.INTERNAL_ERROR);
+            meters.count(RequestMeters.NO_ACTION, refusal.code(), begun);
+            return CompletableFuture.completedFuture(refusal);
+        }
+    }
+
+    /** Handles a request and returns the response in decoded form, regardless of which node produced it. */
+    public CompletableFuture<Reply> handleDecoded(
+            long id, ClientConnection connection, Supplier<AuthenticatedRequest> check) {
+        return handle(id, connection, check)
+                .thenApply(answer -> answer instanceof ApiResponse.Local own
+                        ? own.reply()
+                        : peerAnswers.read(((ApiResponse.Forwarded) answer).written()));
+    }
+
+    /** Runs a short task after a delay, unless this router is closed first. */
+    public void schedule(Duration pause, Runnable task) {
+        BackgroundTasks.after(threads, pause, task);
+    }
+
+    private CompletableFuture<ApiResponse> delayIfThrottled(ApiResponse answer, String account) {
+        if (!CmqError.isThrottling(answer.code())) {
+            return CompletableFuture.completedFuture(answer);
+        }
+        var late = new CompletableFuture<ApiResponse>();
+        schedule(throttled.next(account), () -> {
+            throttled.ended(account);
+            late.complete(answer);
+        });
+        return late;
+    }
+
+    private static ApiResponse errorResponse(long id, @Nullable Throwable failure, CmqError ofBugs) {
+        var cause = ActionExecutor.unwrapped(failure);
+        if (cause instanceof CmqException refusal) {
+            return new ApiResponse.Local(Reply.error(refusal));
+        }
+        if (cause instanceof CancellationException) {
+            // The client has disconnected, or this node is stopping.
+            return new ApiResponse.Local(Reply.error(CmqError.NO_MESSAGE.exception()));
+        }
+        LOG.error("Request {} failed", id, cause);
+        return new ApiResponse.Local(Reply.error(ofBugs.exception()));
+    }
+
+    /**
+     * Executes a request that another node has validated and forwarded to this node as the leader. The future completes
+     * with the response in the format of {@link PeerResponseCodec}. It fails with
+     * {@link io.quorummq.core.queue.NotForwardedException} if no part of the request was executed here, for example
+     * because this node is not the leader; the request is never forwarded again. Canceling the future signals that the
+     * client has disconnected, which ends a waiting receive.
+     */
+    public CompletableFuture<byte[]> handleForwarded(byte[] request) {
+        return forwarded.perform(request);
+    }
+
+    /** Responds to waiting receives with "no message", and waits up to ten seconds for other requests to finish. */
+    @Override
+    public void close() {
+        var drained = inFlight.drain();
+        longPolls.cancelAll();
+        leaderWaits.cancelAll();
+        try {
+            drained.get(DRAIN_SECONDS_MAX, TimeUnit.SECONDS);
+        } catch (TimeoutException unfinished) {
+            LOG.warn("Stopping although some requests are still unfinished after {} s", DRAIN_SECONDS_MAX);
+        } catch (ExecutionException impossible) {
+            throw new IllegalStateException("Unexpected failure while draining requests", impossible);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        threads.shutdownNow();
+    }
+}

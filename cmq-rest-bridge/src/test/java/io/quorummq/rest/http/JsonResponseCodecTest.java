@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.rest.action.Reply;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Pins the exact bytes of responses, because clients and nodes of other releases parse them. */
+final class JsonResponseCodecTest {
+    private final JsonResponseCodec answers = new JsonResponseCodec(false);
+
+    @Test
+    void successResponseHasCodeIdsAndFieldsInOrder() {
+        var members = new LinkedHashMap<String, Object>();
+        members.put("msgBody", "\"grüße\"\n");
+        members.put("enqueueTime", 1_795_521_600L);
+        members.put("msgList", List.of(Map.of("msgId", "1"), Map.of("msgId", "2")));
+        members.put("tags", List.of());
+
+        assertThat(written(answers, Reply.of(members)))
+                .isEqualTo("{\"code\":0,\"message\":\"\",\"codeDesc\":\"Success\",\"requestId\":\"4711\","
+                        + "\"clientRequestId\":18446744073709551615,\"msgBody\":\"\\\"grüße\\\"\\n\","
+                        + "\"enqueueTime\":1795521600,\"msgList\":[{\"msgId\":\"1\"},{\"msgId\":\"2\"}],\"tags\":[]}");
+    }
+
+    @Test
+    void gatewayModeMovesErrorCodeIntoMessage() {
+        var refusal = Reply.error(CmqError.QUEUE_NOT_FOUND.exception());
+
+        assertThat(written(answers, refusal)).startsWith("{\"code\":4440,\"message\":\"(10100)");
+        assertThat(written(new JsonResponseCodec(true), refusal))
+                .startsWith("{\"code\":4000,\"message\":\"(4440) (10100)");
+    }
+
+    @Test
+    void codeIsReadFromSerializedResponse() {
+        var refusal = answers.write(Reply.error(CmqError.QUEUE_NOT_FOUND.exception()), 1, 0);
+
+        assertThat(answers.code(refusal)).isEqualTo(4440);
+        assertThat(answers.code(answers.write(Reply.done(), 1, 0))).isZero();
+    }
+
+    @Test
+    void unpairedSurrogateIsWrittenAsReplacementCharacter() {
+        assertThat(written(answers, Reply.of("msgBody", "a\uD83Db"))).endsWith("\"msgBody\":\"a\uFFFDb\"}");
+    }
+
+    private static String written(JsonResponseCodec answers, Reply reply) {
+        return new String(answers.write(reply, 4711, -1), UTF_8);
+    }
+}

@@ -1,0 +1,72 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorummq.core.credential.SignatureMethod;
+import java.net.http.HttpRequest;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests API 3.0 requests that no published SDK sends. {@code PublishedSdksIT} covers the rest. */
+final class V3ErrorResponsesTest {
+    @AutoClose
+    private final CmqFixture fixture = new CmqFixture();
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "DescribeCmqQueues | 2020-02-17 | 300 | {} | TotalCount",
+                "DescribeCmqQueues | 2020-02-17 | 301 | {} | AuthFailure.SignatureExpire",
+                "DescribeCmqQueues | 2017-03-12 | 0 | {} | NoSuchVersion",
+                "ListQueue | 2020-02-17 | 0 | {} | InvalidAction",
+                "DescribeCmqQueues | 2020-02-17 | 0 | [1] | InvalidParameter",
+                "DescribeCmqQueues | 2020-02-17 | 0 | {\"A\":[ | InvalidParameter",
+                "DescribeCmqQueues | 2020-02-17 | 0 | {\"\":1} | InvalidParameter",
+                "DescribeCmqQueues | 2020-02-17 | 0 | {\"Limit\":1.5} | InvalidParameter",
+                "DescribeCmqQueues | 2020-02-17 | 0 | {\"Limit\":51} | InvalidParameterValue"
+            })
+    void respondsWithExpectedResultOrErrorCode(String action, String version, int age, String body, String word)
+            throws Exception {
+        var endpoint = fixture.server.endpoints().get(0);
+        var time = Long.toString(CmqFixture.NOON.getEpochSecond() - age);
+        var scope = "2026-11-24/tdmq/tc3_request";
+        var canonical = "POST\n/\n\nhost:" + endpoint.getAuthority() + "\n\nhost\n" + sha256(body);
+        var mac = ("TC3" + CmqFixture.CREDENTIAL.secretKey()).getBytes(UTF_8);
+        for (var step : List.of(
+                "2026-11-24",
+                "tdmq",
+                "tc3_request",
+                String.join("\n", "TC3-HMAC-SHA256", time, scope, sha256(canonical)))) {
+            mac = SignatureMethod.HMAC_SHA256.mac(mac, step);
+        }
+        var request = HttpRequest.newBuilder(endpoint.resolve("/"))
+                .headers("X-TC-Action", action, "X-TC-Version", version, "X-TC-Timestamp", time)
+                .header(
+                        "Authorization",
+                        "TC3-HMAC-SHA256 Credential=" + CmqFixture.CREDENTIAL.secretId() + "/" + scope
+                                + ", SignedHeaders=host, Signature="
+                                + HexFormat.of().formatHex(mac));
+
+        assertThat(fixture.caller()
+                        .send(request.POST(HttpRequest.BodyPublishers.ofString(body))
+                                .build())
+                        .body())
+                .contains('"' + word + '"');
+        assertThat(fixture.caller()
+                        .send(request.POST(HttpRequest.BodyPublishers.ofString(body + " "))
+                                .build())
+                        .body())
+                .contains("AuthFailure");
+    }
+
+    private static String sha256(String text) throws Exception {
+        return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)));
+    }
+}

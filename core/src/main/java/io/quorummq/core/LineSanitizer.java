@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core;
+
+import java.util.regex.Pattern;
+
+/**
+ * Sanitizes untrusted text for use in a single line of an error message or log. The result cannot forge another line or
+ * hide the text that follows it.
+ */
+public final class LineSanitizer {
+    private static final Pattern INVISIBLE = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}]");
+
+    private LineSanitizer() {}
+
+    /** Replaces each non-printable character with a question mark and truncates the text to the given length. */
+    public static String of(String text, int charactersMax) {
+        var visible = INVISIBLE.matcher(text).replaceAll("?");
+        return visible.length() <= charactersMax ? visible : visible.substring(0, charactersMax) + "…";
+    }
+}

@@ -1,0 +1,62 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.configuration;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.w3c.dom.Element;
+
+/** Finds the elements of a configuration file that match an {@link UnsupportedSetting} and have a value that must be reported. */
+final class UnsupportedElements {
+    private UnsupportedElements() {}
+
+    static List<ConfigFault> rejected(Element core) {
+        return find(core, true);
+    }
+
+    /**
+     * Removes all ignored elements, including those with harmless values, so that Artemis uses QuorumMQ's settings.
+     * Returns the ones that must be reported.
+     */
+    static List<ConfigFault> removeIgnored(Element core) {
+        var found = find(core, false);
+        for (var answer : UnsupportedSetting.ALL) {
+            if (!answer.isRefused()) {
+                answer.elements().forEach(name -> all(core, name).forEach(core::removeChild));
+            }
+        }
+        return found;
+    }
+
+    private static List<ConfigFault> find(Element core, boolean isRefused) {
+        var found = new ArrayList<ConfigFault>();
+        for (var answer : UnsupportedSetting.ALL) {
+            if (answer.isRefused() == isRefused) {
+                for (var name : answer.elements()) {
+                    all(core, name).stream()
+                            .filter(element -> !answer.harmless()
+                                    .matcher(element.getTextContent().strip())
+                                    .matches())
+                            .map(element -> new ConfigFault(element, "<" + element.getTagName() + ">: " + answer.way()))
+                            .forEach(found::add);
+                }
+            }
+        }
+        return found;
+    }
+
+    private static List<Element> all(Element parent, String path) {
+        var slash = path.indexOf('/');
+        var name = slash < 0 ? path : path.substring(0, slash);
+        var found = new ArrayList<Element>();
+        for (var child = parent.getFirstChild(); child != null; child = child.getNextSibling()) {
+            if (child instanceof Element element && element.getTagName().equals(name)) {
+                if (slash < 0) {
+                    found.add(element);
+                } else {
+                    found.addAll(all(element, path.substring(slash + 1)));
+                }
+            }
+        }
+        return found;
+    }
+}

@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.engine;
+
+import io.quorummq.core.artemis.feature.delay.DelayEngine;
+import io.quorummq.core.artemis.queue.EngineContext;
+import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.thread.FutureExecutor;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Immediately processes everything that became due when the clock was advanced. The regular timers would notice up to a
+ * second later.
+ */
+record ClockAdvanceHandler(EngineContext context) {
+    private static final long STEP_SECONDS_MAX = 60;
+
+    /**
+     * Releases due messages and removes expired ones. Delayed messages in memory are released first, because they were
+     * due before those in buckets.
+     */
+    void catchUp() {
+        var now = context.now();
+        var queues = context.queues().all();
+        queues.forEach(queue -> repeatOn(queue, () -> queue.due().releaseUntil(now)));
+        repeat(() -> context.part(DelayEngine.class).moveUntil(now));
+        for (var queue : queues) {
+            if (queue.rules().limitsAge()) {
+                repeatOn(queue, queue.removals()::removeFromHead);
+            }
+        }
+    }
+
+    private static void repeatOn(GateQueue queue, Callable<Boolean> step) {
+        repeat(() -> new FutureExecutor(queue.getExecutor()).call(step));
+    }
+
+    private static void repeat(Supplier<CompletableFuture<Boolean>> step) {
+        var hasMore = true;
+        while (hasMore) {
+            hasMore = step.get().orTimeout(STEP_SECONDS_MAX, TimeUnit.SECONDS).join();
+        }
+    }
+}

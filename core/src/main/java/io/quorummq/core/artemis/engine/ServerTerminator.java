@@ -1,0 +1,81 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.engine;
+
+import io.quorummq.core.artemis.storage.message.OpenWire;
+import java.time.Duration;
+import java.util.function.Predicate;
+import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Disconnects clients and stops a server without sending any further responses. Used when those responses could not be
+ * trusted.
+ */
+final class ServerTerminator {
+    private static final Logger LOG = LoggerFactory.getLogger(ServerTerminator.class);
+
+    private final EngineServer server;
+
+    ServerTerminator(EngineServer server) {
+        this.server = server;
+    }
+
+    /**
+     * Stops accepting connections and closes all existing ones without sending anything, because a client could mistake
+     * anything sent now for a valid response.
+     */
+    void closeAllConnections() {
+        forceCloseConnections(any -> true);
+    }
+
+    /**
+     * Closes OpenWire connections before an orderly stop, and stops accepting connections for all protocols. Artemis
+     * closes OpenWire sessions but keeps responding on their behalf: it ignores acknowledgements of messages that it
+     * has already released, yet confirms the commit.
+     */
+    void closeOpenWireConnections() {
+        forceCloseConnections(connection -> OpenWire.PROTOCOL.equals(connection.getProtocolName()));
+    }
+
+    private void forceCloseConnections(Predicate<RemotingConnection> chosen) {
+        var remoting = server.getRemotingService();
+        if (remoting == null) {
+            return;
+        }
+        remoting.pauseAcceptors();
+        for (var connection : remoting.getConnections().stream().filter(chosen).toList()) {
+            try {
+                connection.getTransportConnection().forceClose();
+            } catch (RuntimeException e) {
+                LOG.warn("Failed to close the connection from {}", connection.getRemoteAddress(), e);
+            }
+        }
+    }
+
+    /**
+     * Stops the server as Artemis does after an I/O error, without storing counters and ids. Waits no longer than the
+     * given limit.
+     */
+    void stop(Duration limit) {
+        var stopping = new Thread(this::stopWithoutWriting, "abandon-" + server.getNodeID());
+        stopping.setDaemon(true);
+        stopping.start();
+        try {
+            stopping.join(limit.toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        if (stopping.isAlive()) {
+            LOG.warn("The abandoned engine did not stop within {}; it will continue stopping in the background", limit);
+        }
+    }
+
+    private void stopWithoutWriting() {
+        try {
+            server.stop(false, true, false);
+        } finally {
+            server.threads().close();
+        }
+    }
+}

@@ -1,0 +1,168 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.engine;
+
+import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.artemis.protocol.session.ClientAdmission;
+import io.quorummq.core.artemis.protocol.session.TenantSession;
+import io.quorummq.core.artemis.queue.EngineContext;
+import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import io.quorummq.core.artemis.security.SessionSecurityStore;
+import io.quorummq.core.artemis.storage.message.OpenWire;
+import java.lang.invoke.VarHandle;
+import java.util.Map;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.config.Configuration;
+import org.apache.activemq.artemis.core.persistence.OperationContext;
+import org.apache.activemq.artemis.core.security.SecurityStore;
+import org.apache.activemq.artemis.core.server.ServerSession;
+import org.apache.activemq.artemis.core.server.impl.ActiveMQServerImpl;
+import org.apache.activemq.artemis.core.server.impl.ServerSessionImpl;
+import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+import org.apache.activemq.artemis.spi.core.protocol.SessionCallback;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The base class of the engine's server, responsible for authenticating clients and creating their sessions. It creates
+ * {@link TenantSession}s instead of Artemis' own sessions.
+ */
+abstract class TenantSessionServer extends ActiveMQServerImpl {
+    private static final VarHandle SESSIONS =
+            PrivateField.of(ActiveMQServerImpl.class, "sessions", ConcurrentMap.class);
+    private static final VarHandle SESSIONS_EVER =
+            PrivateField.of(ActiveMQServerImpl.class, "totalSessionCount", AtomicLong.class);
+
+    private final CredentialSecurityManager security;
+    private final ClientAdmission admission;
+
+    /**
+     * The user whose session is being created on this thread. Artemis does not pass the user when the new session looks
+     * up its dependencies.
+     */
+    private final ThreadLocal<@Nullable String> newcomer = new ThreadLocal<>();
+
+    TenantSessionServer(Configuration configuration, CredentialSecurityManager security, EngineContext context) {
+        super(configuration, null, security);
+        this.security = security;
+        this.admission = new ClientAdmission(this, context, security);
+    }
+
+    /** Wraps a protocol's session callback. The session delivers messages through the returned callback. */
+    abstract SessionCallback wrapCallback(SessionCallback callback);
+
+    ClientAdmission admission() {
+        return admission;
+    }
+
+    @Nullable
+    String creatingSessionUser() {
+        return newcomer.get();
+    }
+
+    @Override
+    public String validateUser(
+            String username, String password, @Nullable RemotingConnection connection, String securityDomain)
+            throws Exception {
+        var user = super.validateUser(username, password, connection, securityDomain);
+        if (connection != null) {
+            admission.connect(username, connection);
+            admission.limits().logIn(connection);
+        }
+        return user;
+    }
+
+    /** Creates a session. Called for every client session, regardless of protocol. */
+    @Override
+    protected ServerSessionImpl internalCreateSession(
+            String name,
+            String username,
+            String password,
+            String validatedUser,
+            int minLargeMessageSize,
+            RemotingConnection connection,
+            boolean autoCommitSends,
+            boolean autoCommitAcks,
+            boolean preAcknowledge,
+            boolean xa,
+            String defaultAddress,
+            @Nullable SessionCallback callback,
+            OperationContext operationContext,
+            boolean autoCreateQueues,
+            Map<SimpleString, RoutingType> prefixes,
+            String securityDomain,
+            boolean isLegacyProducer)
+            throws Exception {
+        if (OpenWire.PROTOCOL.equals(connection.getProtocolName())) {
+            // Check the client id here, because the connection does not have one yet when its user logs in.
+            security.checkClientId(username, connection.getClientID(), connection);
+        }
+        var converting = callback == null ? null : wrapCallback(callback);
+        callBrokerSessionPlugins(plugin -> plugin.beforeCreateSession(
+                name,
+                username,
+                minLargeMessageSize,
+                connection,
+                autoCommitSends,
+                autoCommitAcks,
+                preAcknowledge,
+                xa,
+                defaultAddress,
+                converting,
+                autoCreateQueues,
+                operationContext,
+                prefixes));
+        var usage = admission.limits().openSession(connection, callback != null);
+        newcomer.set(username);
+        try {
+            return registerNewSession(new TenantSession(
+                    name,
+                    username,
+                    password,
+                    validatedUser,
+                    minLargeMessageSize,
+                    autoCommitSends,
+                    autoCommitAcks,
+                    preAcknowledge,
+                    xa,
+                    connection,
+                    this,
+                    defaultAddress,
+                    converting,
+                    operationContext,
+                    prefixes,
+                    securityDomain,
+                    isLegacyProducer,
+                    admission,
+                    usage));
+        } catch (Exception e) {
+            usage.close();
+            throw e;
+        } finally {
+            newcomer.remove();
+        }
+    }
+
+    @SuppressWarnings("unchecked") // The cast matches the field's declaration in Artemis.
+    private TenantSession registerNewSession(TenantSession session) throws Exception {
+        ((Map<String, ServerSession>) SESSIONS.get(this)).put(session.getName(), session);
+        ((AtomicLong) SESSIONS_EVER.get(this)).incrementAndGet();
+        session.getRemotingConnection().addFailureListener(session);
+        if (session.getRemotingConnection().isDestroyed()) {
+            session.close(true);
+        }
+        callBrokerSessionPlugins(plugin -> plugin.afterCreateSession(session));
+        return session;
+    }
+
+    /**
+     * Returns QuorumMQ's security store while a session is being created, and Artemis' own otherwise. Other code in
+     * Artemis casts the store to its own class.
+     */
+    @Override
+    public SecurityStore getSecurityStore() {
+        var artemis = super.getSecurityStore();
+        return newcomer.get() == null ? artemis : new SessionSecurityStore(artemis, security);
+    }
+}

@@ -1,0 +1,145 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.deadletter;
+
+import io.quorummq.core.artemis.storage.EnginePagingStore;
+import io.quorummq.core.artemis.storage.message.DeadLetterHistory;
+import io.quorummq.core.artemis.storage.message.MessageMapper;
+import io.quorummq.core.message.DeadLetter;
+import io.quorummq.core.message.DeadLetterEvent;
+import java.time.InstantSource;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.persistence.StorageManager;
+import org.apache.activemq.artemis.core.persistence.impl.journal.LargeServerMessageImpl;
+import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.impl.AckReason;
+import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
+import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
+import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Moves messages to dead-letter queues. The copy, the acknowledgement and the removal of the lease happen in one
+ * transaction.
+ */
+public final class DeadLetterMover {
+    private static final Logger LOG = LoggerFactory.getLogger(DeadLetterMover.class);
+
+    private final ActiveMQServer server;
+    private final StorageManager storage;
+    private final InstantSource clock;
+
+    public DeadLetterMover(ActiveMQServer server, InstantSource clock) {
+        this.server = server;
+        this.storage = server.getStorageManager();
+        this.clock = clock;
+    }
+
+    /**
+     * Moves a message to the target queue as a new message, with a new id, a new retention period and a receive count
+     * of zero.
+     *
+     * @param reason a short description of why the message is dead-lettered
+     * @param delivering whether the message was being delivered to a JMS or AMQP consumer
+     * @return false if nothing is bound to the target or the target would drop the message, in which case the
+     *     message must stay in its queue
+     */
+    public boolean move(Queue from, MessageReference ref, SimpleString target, String reason, boolean delivering)
+            throws Exception {
+        return move(from, ref, target, RoutingType.ANYCAST, reason, delivering);
+    }
+
+    /** Moves a message to the dead-letter address configured in {@code broker.xml}, which can also be a topic. */
+    public boolean moveAsConfigured(Queue from, MessageReference ref, SimpleString target, String reason)
+            throws Exception {
+        return move(from, ref, target, null, reason, true);
+    }
+
+    private boolean move(
+            Queue from,
+            MessageReference ref,
+            SimpleString target,
+            @Nullable RoutingType routing,
+            String reason,
+            boolean delivering)
+            throws Exception {
+        if (server.getPostOffice().lookupBindingsForAddress(target) == null) {
+            LOG.warn(
+                    "Queue {}: message {} was not dead-lettered because dead-letter queue {} does not"
+                            + " exist; it stays in the queue",
+                    from.getName(),
+                    ref.getMessageID(),
+                    target);
+            return false;
+        }
+        if (server.getPagingManager().getPageStore(target) instanceof EnginePagingStore pages
+                && pages.dropsMessages()) {
+            LOG.warn(
+                    "Queue {}: message {} was not dead-lettered because {} is full and would drop it;"
+                            + " it stays in the queue",
+                    from.getName(),
+                    ref.getMessageID(),
+                    target);
+            return false;
+        }
+        var copy = ref.getMessage().copy(storage.generateID(), true);
+        DeadLetterHistory.add(
+                ref.getMessage(),
+                copy,
+                new DeadLetterEvent(
+                        clock.millis(), new DeadLetter(from.getName().toString(), reason), ref.getDeliveryCount()));
+        copy.setAddress(target);
+        copy.referenceOriginalMessage(ref.getMessage(), from.getName());
+        copy.setExpiration(0);
+        copy.setScheduledDeliveryTime(0L);
+        copy.setRoutingType(routing);
+        MessageMapper.setDeadLetterReason(copy, reason);
+        MessageMapper.stamp(copy, clock.millis());
+        copy.reencode();
+        copy = LargeServerMessageImpl.checkLargeMessage(copy, storage);
+        var tx = new TransactionImpl(storage);
+        RoutingStatus status;
+        try {
+            status = server.getPostOffice()
+                    .route(copy, new RoutingContextImpl(tx).setRoutingType(routing), false, false, null);
+        } catch (Exception e) {
+            tx.rollback();
+            throw e;
+        }
+        if (status != RoutingStatus.OK) {
+            tx.rollback();
+            LOG.warn(
+                    "Queue {}: message {} was not dead-lettered because {} did not accept it ({}); it"
+                            + " stays in the queue",
+                    from.getName(),
+                    ref.getMessageID(),
+                    target,
+                    status);
+            return false;
+        }
+        if (from instanceof DeadLetterSource source) {
+            source.beforeDeadLetter(ref, "to " + target + ": " + reason);
+        }
+        from.acknowledge(tx, ref, AckReason.KILLED, null, delivering);
+        tx.commit();
+        return true;
+    }
+
+    /** Returns whether the settings name an Artemis dead-letter address that would retain a message. */
+    public boolean hasDeadLetterDestination(AddressSettings settings) throws Exception {
+        var address = settings.getDeadLetterAddress();
+        if (address == null || address.isEmpty()) {
+            return false;
+        }
+        if (settings.isAutoCreateDeadLetterResources()) {
+            return true;
+        }
+        var bindings = server.getPostOffice().lookupBindingsForAddress(address);
+        return bindings != null && !bindings.getBindings().isEmpty();
+    }
+}

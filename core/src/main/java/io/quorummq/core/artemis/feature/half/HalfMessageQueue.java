@@ -1,0 +1,424 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.half;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.CmqException;
+import io.quorummq.core.artemis.feature.half.CheckBackPolls.Poll;
+import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.send.DeletedQueueSendGuard;
+import io.quorummq.core.artemis.queue.send.SendCapacity;
+import io.quorummq.core.artemis.storage.EnginePagingStore;
+import io.quorummq.core.artemis.storage.StorageOperation;
+import io.quorummq.core.artemis.storage.message.MessageMapper;
+import io.quorummq.core.message.MessageId;
+import io.quorummq.core.message.NewMessage;
+import io.quorummq.core.queue.HalfMessages;
+import io.quorummq.core.queue.QueueAttribute;
+import io.quorummq.core.queue.QueueAttributes;
+import io.quorummq.core.queue.QueueRecord;
+import io.quorummq.core.queue.SendRules;
+import io.quorummq.core.thread.BackgroundTasks;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
+import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.core.persistence.impl.journal.LargeServerMessageImpl;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Consumer;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
+import org.apache.activemq.artemis.core.settings.impl.AddressFullMessagePolicy;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The half messages of one queue. A commit enqueues the message and deletes its record in one transaction, so that it
+ * takes effect exactly once.
+ */
+final class HalfMessageQueue implements HalfMessages {
+    private static final Logger LOG = LoggerFactory.getLogger(HalfMessageQueue.class);
+    private static final int AT_A_LOOK_MAX = 1000;
+
+    private final ActiveMQServer server;
+    private final GateQueue queue;
+    private final SendCapacity room;
+    private final HalfMessageMemory memory;
+    private final InstantSource clock;
+    private final Predicate<String> managers;
+    private final HalfMessageJournal journal;
+    private final CheckBackSchedule checkBacks = new CheckBackSchedule(() -> attribute(QueueAttribute.MAX_QUERY_COUNT));
+
+    /** The half messages by id, including those whose decision is not durable yet. */
+    private final Map<Long, HalfMessage> byId = new ConcurrentHashMap<>();
+
+    private final Map<HalfMessage.Sender, HalfMessage> byName = new ConcurrentHashMap<>();
+    private final CheckBackPolls polls = new CheckBackPolls();
+
+    private interface TransactionalWrite {
+        void in(Transaction tx) throws Exception;
+    }
+
+    HalfMessageQueue(
+            ActiveMQServer server,
+            GateQueue queue,
+            SendCapacity room,
+            HalfMessageMemory memory,
+            InstantSource clock,
+            Predicate<String> managers) {
+        this.server = server;
+        this.queue = queue;
+        this.room = room;
+        this.memory = memory;
+        this.clock = clock;
+        this.managers = managers;
+        this.journal = new HalfMessageJournal(server.getStorageManager());
+    }
+
+    long attribute(QueueAttribute attribute) {
+        return attribute.of(queue.rules().record().map(QueueRecord::attributes).orElse(QueueAttributes.UNSET));
+    }
+
+    @Override
+    public CompletionStage<List<MessageId>> prepare(List<NewMessage> messages, String account, Duration firstQuery) {
+        requireCapacity(messages.size(), false);
+        room.admit(queue, messages);
+        var halves = new ArrayList<HalfMessage>();
+        for (var message : messages) {
+            var id = server.getStorageManager().generateID();
+            var stored = MessageMapper.stored(
+                    new NewMessage(message.body(), Duration.ZERO),
+                    id,
+                    new MessageId(id),
+                    queue.getAddress(),
+                    clock.millis());
+            halves.add(new HalfMessage(
+                    id,
+                    queue.getID(),
+                    HalfMessage.Sender.ofCmq(account),
+                    firstQuery.toMillis(),
+                    message.delay().toMillis(),
+                    HalfMessageJournal.encode(stored)));
+        }
+        return store(halves);
+    }
+
+    /**
+     * Stores a half message that is identified by a key from its producer. A retry while the first is undecided does
+     * not store it again.
+     */
+    synchronized CompletableFuture<?> prepare(Message message, HalfMessage.Sender sender) {
+        var first = byName.get(sender.name());
+        if (first != null && first.decision == null) {
+            return write(first, tx -> journal.storeCheckBack(tx, first));
+        }
+        var interval = Duration.ofSeconds(attribute(QueueAttribute.FIRST_QUERY_INTERVAL));
+        return store(List.of(new HalfMessage(
+                server.getStorageManager().generateID(),
+                queue.getID(),
+                sender,
+                interval.toMillis(),
+                0,
+                HalfMessageJournal.encode(message))));
+    }
+
+    private synchronized CompletableFuture<List<MessageId>> store(List<HalfMessage> halves) {
+        memory.requireCapacity(queue.rules().tenant().name());
+        var stored = write(halves.stream().map(half -> new MessageId(half.id)).toList(), tx -> {
+            DeletedQueueSendGuard.requireOpen(queue);
+            for (var half : halves) {
+                half.nextQuery = clock.millis() + half.intervalMillis;
+                journal.add(tx, half);
+            }
+        });
+        halves.forEach(this::add);
+        return stored;
+    }
+
+    /** Tracks a half message that has been written to the journal. */
+    synchronized void add(HalfMessage half) {
+        byId.put(half.id, half);
+        if (!half.sender.key().isEmpty()) {
+            byName.put(half.sender.name(), half);
+        }
+        checkBacks.add(half);
+        memory.add(queue.rules().tenant().name(), half.bytes());
+    }
+
+    @Override
+    public synchronized CompletionStage<Void> confirm(MessageId id, String account, boolean commits) {
+        var half = byId.get(id.value());
+        if (half != null && !half.sender.is(account) && !managers.test(account)) {
+            throw CmqError.NO_PERMISSION.because(
+                    "msgId",
+                    id,
+                    "a half message sent by this SecretId, or any half message if it has the manage" + " permission");
+        }
+        if (half != null && half.decision == null) {
+            return decide(half, commits).thenAccept(committed -> {});
+        }
+        var earlier = half == null || half.decision == null ? CompletableFuture.completedFuture(false) : half.decision;
+        return earlier.thenAccept(decided -> {
+            throw undecidable("msgId", id);
+        });
+    }
+
+    /**
+     * Commits or rolls back a half message by its key. Errors are always thrown, because a JMS producer would not see a
+     * failed future.
+     */
+    synchronized CompletableFuture<?> confirm(HalfMessage.Sender name, boolean commits) {
+        var half = byName.get(name);
+        if (half == null) {
+            throw undecidable(JmsHalfMessageHandler.ID, name.key());
+        }
+        if (half.decision != null) {
+            throw CmqError.OPERATION_NOT_ALLOWED.because(
+                    JmsHalfMessageHandler.ID,
+                    name.key(),
+                    "a half message that is not already being committed or rolled back");
+        }
+        return decide(half, commits);
+    }
+
+    private static CmqException undecidable(String parameter, Object value) {
+        return CmqError.MESSAGE_ID_INVALID.because(
+                parameter, value, "a half message that has not been committed or rolled back yet");
+    }
+
+    private CompletableFuture<Boolean> decide(HalfMessage half, boolean commits) {
+        try {
+            return storeDecision(half, commits);
+        } catch (CmqException refused) {
+            // The producer did respond, and a TCP producer never sees the error, so the message must not be rolled back
+            // for lack of a response.
+            checkBacks.resetAttempts(half);
+            BackgroundTasks.logFailure(
+                    write(half, tx -> journal.storeCheckBack(tx, half)),
+                    "check-back reset for half message " + half.id);
+            throw refused;
+        }
+    }
+
+    private CompletableFuture<Boolean> storeDecision(HalfMessage half, boolean commits) {
+        var decision = write(commits, tx -> {
+                    if (commits) {
+                        enqueue(half, tx);
+                    }
+                    journal.delete(tx, half);
+                })
+                .thenApply(committed -> {
+                    byId.remove(half.id);
+                    byName.remove(half.sender.name(), half);
+                    memory.add(queue.rules().tenant().name(), -half.bytes());
+                    return committed;
+                });
+        half.decision = decision;
+        checkBacks.remove(half);
+        return decision;
+    }
+
+    private void enqueue(HalfMessage half, Transaction tx) throws Exception {
+        var message = journal.decode(half);
+        var id = server.getStorageManager().generateID();
+        message.setMessageID(id);
+        message.setAddress(queue.getAddress());
+        MessageMapper.setVisibleId(message, id, new MessageId(half.id));
+        MessageMapper.stamp(message, clock.millis());
+        if (half.delayMillis > 0) {
+            message.setScheduledDeliveryTime(clock.millis() + half.delayMillis);
+        }
+        message.reencode();
+        try {
+            requireCapacity(1, MessageMapper.dueMillis(message) > clock.millis());
+            var toQueue = new RoutingContextImpl(tx)
+                    .setRoutingType(RoutingType.ANYCAST)
+                    .setDuplicateDetection(false);
+            server.getPostOffice()
+                    .route(
+                            LargeServerMessageImpl.checkLargeMessage(message, server.getStorageManager()),
+                            toQueue,
+                            false);
+        } catch (CmqException | ActiveMQAddressFullException full) {
+            throw CmqError.CONFIRMATION_FAILED.naming(String.valueOf(full.getMessage()));
+        }
+        DeletedQueueSendGuard.requireOpen(queue);
+    }
+
+    private void requireCapacity(int messages, boolean areDelayed) {
+        room.check(queue, SendRules.of(queue.rules().record().orElseThrow()), messages, areDelayed);
+        if (queue.getPagingStore() instanceof EnginePagingStore pages && pages.dropsMessages()) {
+            throw CmqError.TOO_MANY_MESSAGES.because("queueName", queue.getName());
+        }
+    }
+
+    @Override
+    public CompletableFuture<List<Query>> queries(String account, int max, Duration wait) {
+        return queue.rules().tenant().countWhileWaiting(wait, () -> {
+            var poll = polls.begin(HalfMessage.Sender.ofCmq(account), max, wait);
+            serve(poll);
+            return poll.answer;
+        });
+    }
+
+    private synchronized void serve(Poll poll) {
+        if (poll.isServed || poll.answer.isDone()) {
+            return;
+        }
+        var due = checkBacks.takeDue(poll.listener, poll.max, clock.millis());
+        if (due.isEmpty()) {
+            // Messages without an owner belong to every credential.
+            due = checkBacks.takeDue(HalfMessage.Sender.ofCmq(""), poll.max, clock.millis());
+        }
+        if (due.isEmpty() && poll.mayWait()) {
+            return;
+        }
+        poll.isServed = true;
+        // Complete the poll outside this lock, because the caller may go on to use another queue.
+        var counted = CompletableFuture.completedFuture(due)
+                .thenCompose(this::recordCheckBacks)
+                .whenCompleteAsync((asked, failure) -> {}, queue.getExecutor());
+        BackgroundTasks.whenDone(counted, (asked, failure) -> {
+            if (failure == null) {
+                poll.answer.complete(asked);
+            } else {
+                poll.answer.completeExceptionally(failure);
+            }
+        });
+    }
+
+    private CompletableFuture<List<Query>> recordCheckBacks(List<HalfMessage> due) {
+        var queries = due.stream()
+                .map(half -> new Query(new MessageId(half.id), half.queries))
+                .toList();
+        return write(queries, tx -> {
+            for (var half : due) {
+                journal.storeCheckBack(tx, half);
+            }
+        });
+    }
+
+    /** Sends the check-backs that are due, and rolls back the messages whose producers never responded. */
+    synchronized void runCheckBacks() {
+        polls.all().forEach(this::serve);
+        for (var listener : checkBacks.listeners()) {
+            var replies = listener.replyTo().isEmpty() ? null : server.locateQueue(listener.replyTo());
+            if (replies != null && reachesProducer(replies, listener)) {
+                sendCheckBacks(replies, checkBacks.takeDue(listener, AT_A_LOOK_MAX, clock.millis()));
+            }
+        }
+        var givenUp = checkBacks.abandoned(AT_A_LOOK_MAX, clock.millis());
+        if (!givenUp.isEmpty()) {
+            LOG.warn(
+                    "Queue {}: rolling back {} half messages because their producers did not respond"
+                            + " to check-backs; the first is message {} from {}",
+                    queue.getName(),
+                    givenUp.size(),
+                    givenUp.get(0).id,
+                    givenUp.get(0).sender.account());
+            givenUp.forEach(this::rollBack);
+        }
+    }
+
+    /**
+     * Returns whether a check-back sent to this queue would reach the producer. One that would not must not be counted.
+     */
+    private boolean reachesProducer(Queue replies, HalfMessage.Sender sender) {
+        var pages = replies.getPagingStore();
+        var isFull = pages != null
+                && (pages.getAddressFullMessagePolicy() == AddressFullMessagePolicy.PAGE
+                        ? pages.isPageFull()
+                        : pages.isFull());
+        return replies.getName().equals(replies.getAddress())
+                && replies.getConsumers().stream().anyMatch(consumer -> deliversTo(consumer, sender))
+                && replies.getFilter() == null
+                && replies.isEnabled()
+                && !isFull
+                && !server.getPagingManager().isDiskFull();
+    }
+
+    /**
+     * Returns whether the consumer belongs to the producer. A consumer without a session, such as a bridge, is assumed
+     * to have been set up by the operator to forward check-backs.
+     */
+    private boolean deliversTo(Consumer consumer, HalfMessage.Sender sender) {
+        if (!(consumer instanceof ServerConsumer ofClient)) {
+            return true;
+        }
+        var session = server.getSessionByID(ofClient.getSessionID());
+        return session != null && sender.is(Objects.toString(session.getUsername(), ""));
+    }
+
+    private void sendCheckBacks(Queue replies, List<HalfMessage> due) {
+        if (due.isEmpty()) {
+            return;
+        }
+        var asked = write(due, tx -> {
+            for (var half : due) {
+                journal.storeCheckBack(tx, half);
+                server.getPostOffice()
+                        .route(
+                                JmsHalfMessageHandler.query(
+                                                half,
+                                                queue,
+                                                server.getStorageManager().generateID())
+                                        .setAddress(replies.getAddress()),
+                                new RoutingContextImpl(tx).setRoutingType(RoutingType.ANYCAST),
+                                false);
+            }
+        });
+        BackgroundTasks.logFailure(asked, "check-backs to " + replies.getName());
+    }
+
+    private void rollBack(HalfMessage half) {
+        BackgroundTasks.logFailure(decide(half, false), "rollback of half message " + half.id);
+    }
+
+    /** Rolls back all undecided messages because the queue was deleted. */
+    synchronized void delete() {
+        byId.values().stream().filter(half -> half.decision == null).toList().forEach(this::rollBack);
+    }
+
+    /** Fails all pending and future polls for check-backs. */
+    void endPolls(RuntimeException reason) {
+        polls.end(reason);
+    }
+
+    @Override
+    public long count() {
+        return byId.size();
+    }
+
+    /** Performs the writes in one transaction. The future completes with the result when they are durable. */
+    private <T> CompletableFuture<T> write(T result, TransactionalWrite write) {
+        try (var operation = new StorageOperation(server)) {
+            var tx = new TransactionImpl(server.getStorageManager());
+            try {
+                write.in(tx);
+            } catch (Exception e) {
+                tx.rollback();
+                throw e;
+            }
+            tx.commit();
+            return operation.whenDurable(result);
+        } catch (ActiveMQNonExistentQueueException deleted) {
+            throw CmqError.QUEUE_NOT_FOUND.because("queueName", queue.getName());
+        } catch (RuntimeException e) {
+            throw e;
+        } catch (Exception e) {
+            throw new IllegalStateException("failed to write half messages of queue " + queue.getName(), e);
+        }
+    }
+}

@@ -1,0 +1,107 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.half;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.send.DurabilityUpgrade;
+import io.quorummq.core.artemis.queue.send.ProducerRulesPlugin;
+import io.quorummq.core.artemis.storage.commit.DeferredResponses;
+import io.quorummq.core.queue.QueueAttribute;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.message.impl.CoreMessage;
+import org.apache.activemq.artemis.core.security.CheckType;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.ServerSession;
+
+/**
+ * Implements half messages for JMS and AMQP producers through two message properties. Check-backs are sent to the
+ * message's reply-to queue.
+ */
+public final class JmsHalfMessageHandler {
+    static final String ID = "CMQ_TRANSACTION_ID";
+    private static final String STEP = "CMQ_TRANSACTION";
+    private static final String QUEUE = "CMQ_QUEUE";
+    private static final int ID_LENGTH_MAX = 256;
+
+    /** Matches the prefix with which core and OpenWire clients mark a destination as a queue. */
+    private static final Pattern SCHEME = Pattern.compile("^(temp-)?queue://");
+
+    private final ActiveMQServer server;
+    private final ProducerRulesPlugin rules;
+    private final DeferredResponses answers;
+    private final Function<GateQueue, HalfMessageQueue> queues;
+
+    JmsHalfMessageHandler(
+            ActiveMQServer server,
+            ProducerRulesPlugin rules,
+            DeferredResponses answers,
+            Function<GateQueue, HalfMessageQueue> queues) {
+        this.server = server;
+        this.rules = rules;
+        this.answers = answers;
+        this.queues = queues;
+    }
+
+    /**
+     * Returns whether the message is a prepare, commit or rollback request. The queue's attribute is checked first, to
+     * avoid decoding the properties of every AMQP message.
+     */
+    public static boolean isTransactionRequest(GateQueue queue, Message message) {
+        var record = queue.rules().record();
+        return record.isPresent()
+                && QueueAttribute.TRANSACTION.of(record.get().attributes()) == 1
+                && message.containsProperty(STEP);
+    }
+
+    /** Prepares, commits or rolls back a half message. The session's response is held until the result is durable. */
+    public void perform(ServerSession session, GateQueue queue, Message message, boolean isInTransaction)
+            throws Exception {
+        server.getSecurityStore().check(queue.getAddress(), CheckType.SEND, session);
+        var step = String.valueOf(message.getObjectProperty(STEP));
+        if (isInTransaction || message.isLargeMessage()) {
+            throw CmqError.OPERATION_NOT_ALLOWED.because(
+                    STEP, step, "only in a non-transacted session, and not for a large (streamed) message");
+        }
+        var key = Objects.toString(message.getObjectProperty(ID), "");
+        if (key.isEmpty() || key.length() > ID_LENGTH_MAX) {
+            throw CmqError.OUT_OF_RANGE.because(ID, key, "1 to " + ID_LENGTH_MAX + " characters");
+        }
+        var name = new HalfMessage.Sender(Objects.toString(session.getUsername(), ""), "", key);
+        var durable = switch (step) {
+            case "prepare" -> prepare(session, queue, message, name);
+            case "commit", "rollback" -> queues.apply(queue).confirm(name, step.equals("commit"));
+            default -> throw CmqError.OUT_OF_RANGE.because(STEP, step, "prepare, commit, rollback");
+        };
+        answers.holdUntil(durable.thenAccept(done -> {}));
+    }
+
+    private CompletableFuture<?> prepare(
+            ServerSession session, GateQueue queue, Message message, HalfMessage.Sender name) throws Exception {
+        var replyTo = SCHEME.matcher(Objects.toString(message.getReplyTo(), "")).replaceFirst("");
+        if (replyTo.isEmpty()) {
+            throw CmqError.MISSING_PARAMETER.naming("JMSReplyTo");
+        }
+        server.getSecurityStore().check(SimpleString.of(replyTo), CheckType.SEND, session);
+        message.setAddress(queue.getAddress());
+        rules.check(session, message, queue.getAddress());
+        if (!message.isDurable()) {
+            DurabilityUpgrade.makeDurable(message);
+        }
+        // Remove the property, so that a consumer that forwards the message does not prepare it again.
+        message.removeProperty(STEP);
+        message.reencode();
+        return queues.apply(queue).prepare(message, new HalfMessage.Sender(name.account(), replyTo, name.key()));
+    }
+
+    static Message query(HalfMessage half, GateQueue queue, long id) {
+        return new CoreMessage(id, 256)
+                .putStringProperty(STEP, "query")
+                .putStringProperty(ID, half.sender.key())
+                .putStringProperty(QUEUE, queue.getName().toString());
+    }
+}

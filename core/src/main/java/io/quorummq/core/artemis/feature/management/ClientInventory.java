@@ -1,0 +1,79 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.management;
+
+import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import io.quorummq.core.management.Inventory.ClientInfo;
+import io.quorummq.core.management.Inventory.ConnectionSummary;
+import io.quorummq.core.management.Inventory.ConsumerSummary;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.core.server.ServerSession;
+import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+
+/** Lists the client connections and consumers of an engine. */
+record ClientInventory(ActiveMQServer server, OperatorAccess operator) {
+    List<ConnectionSummary> connections() {
+        var sessions = server.getSessions().stream().collect(Collectors.groupingBy(ServerSession::getConnectionID));
+        var isManager = operator.isManager();
+        return server.getRemotingService().getConnections().stream()
+                .map(connection -> figuresOf(connection, sessions.getOrDefault(connection.getID(), List.of())))
+                .filter(connection -> operator.isTenantUser(connection.peer().user()))
+                .filter(connection -> isManager || connection.peer().user().equals(operator.account()))
+                .sorted(Comparator.comparingLong(connection -> connection.peer().since()))
+                .toList();
+    }
+
+    private static ConnectionSummary figuresOf(RemotingConnection connection, List<ServerSession> sessions) {
+        return new ConnectionSummary(
+                String.valueOf(connection.getID()),
+                peerOf(connection, connection.getCreationTime()),
+                sessions.size(),
+                sessions.stream().mapToInt(ServerSession::getConsumerCount).sum());
+    }
+
+    /**
+     * Lists the consumers of a queue. All CMQ callers appear as a single consumer while any of them is waiting or holds
+     * a lease.
+     */
+    List<ConsumerSummary> consumers(Queue queue) {
+        var consumers = new ArrayList<ConsumerSummary>();
+        var all = queue.getConsumers();
+        for (var consumer : all) {
+            if (consumer instanceof ServerConsumer client) {
+                figuresOf(client).ifPresent(consumers::add);
+            }
+        }
+        if (queue instanceof GateQueue gate
+                && (all.contains(gate.receiver()) || gate.table().leased() > 0)) {
+            consumers.add(new ConsumerSummary(
+                    new ClientInfo("", "CMQ", "", "", 0), "", gate.table().leased()));
+        }
+        consumers.sort(Comparator.comparingLong(consumer -> consumer.peer().since()));
+        return consumers;
+    }
+
+    private Optional<ConsumerSummary> figuresOf(ServerConsumer consumer) {
+        return Optional.ofNullable(server.getSessionByID(consumer.getSessionID()))
+                .map(session -> new ConsumerSummary(
+                        peerOf(session.getRemotingConnection(), consumer.getCreationTime()),
+                        Objects.toString(consumer.getFilterString(), ""),
+                        consumer.getMessagesInTransit()));
+    }
+
+    private static ClientInfo peerOf(RemotingConnection connection, long since) {
+        return new ClientInfo(
+                CredentialSecurityManager.userOf(connection).orElse(""),
+                connection.getProtocolName(),
+                Objects.toString(connection.getRemoteAddress(), ""),
+                Objects.toString(connection.getClientID(), ""),
+                since);
+    }
+}

@@ -1,0 +1,179 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.management;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.CmqException;
+import io.quorummq.core.artemis.feature.trace.TraceableQueue;
+import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.send.BodySizeRule;
+import io.quorummq.core.artemis.queue.send.SendCapacity;
+import io.quorummq.core.artemis.storage.EnginePagingStore;
+import io.quorummq.core.artemis.storage.StorageOperation;
+import io.quorummq.core.artemis.storage.message.DeadLetterHistory;
+import io.quorummq.core.artemis.storage.message.MessageMapper;
+import io.quorummq.core.message.MessageId;
+import io.quorummq.core.message.NewMessage;
+import io.quorummq.core.queue.SendRules;
+import io.quorummq.core.trace.TraceStage;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.persistence.impl.journal.LargeServerMessageImpl;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.impl.AckReason;
+import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
+
+/**
+ * Stores messages directly in a target queue, bypassing the diverts, filters and other queues of its address, and
+ * removes them from a source queue.
+ */
+record MessageTransferService(ActiveMQServer server, SendCapacity room, InstantSource clock) {
+    /** Stores a new message in the queue. The result completes when the message is durable. */
+    CompletionStage<MessageId> put(Queue target, String body) throws Exception {
+        var id = new MessageId(server.getStorageManager().generateID());
+        var message = MessageMapper.stored(
+                new NewMessage(body, Duration.ZERO), id.value(), id, target.getAddress(), clock.millis());
+        requireSize(target, message);
+        if (target instanceof GateQueue gate) {
+            room.admit(gate, List.of(new NewMessage(body, Duration.ZERO)));
+        }
+        try (var operation = new StorageOperation(server)) {
+            var tx = new TransactionImpl(server.getStorageManager());
+            try {
+                requireCapacity(target, 1);
+                route(message, target, tx);
+            } catch (Exception e) {
+                tx.rollback();
+                throw e;
+            }
+            tx.commit();
+            return operation.whenDurable(id);
+        }
+    }
+
+    /**
+     * Moves the messages in one transaction. The result completes with their number when the move is durable. If the
+     * move is rejected, the messages stay where they were.
+     *
+     * @param targets the target queues by message id; a message without a target is deleted
+     * @param areUnread whether the messages are on a page that the queue has not read yet; otherwise they were
+     *     taken from its memory
+     */
+    CompletionStage<Integer> move(
+            Queue source, List<MessageReference> refs, Map<Long, Queue> targets, boolean areUnread, String user)
+            throws Exception {
+        try (var operation = new StorageOperation(server)) {
+            var tx = new TransactionImpl(server.getStorageManager());
+            try {
+                copy(refs, targets, tx);
+            } catch (Exception e) {
+                tx.rollback();
+                if (!areUnread) {
+                    source.addSorted(refs, true);
+                }
+                throw e;
+            }
+            for (var ref : refs) {
+                var target = targets.get(ref.getMessageID());
+                if (source instanceof TraceableQueue traced) {
+                    traced.trace()
+                            .announceRemoval(
+                                    ref,
+                                    TraceStage.DELETED,
+                                    (target == null ? "discarded" : "moved to " + target.getName()) + " by " + user);
+                }
+                source.acknowledge(tx, ref, AckReason.KILLED, null, false);
+            }
+            if (areUnread && source instanceof GateQueue gate) {
+                gate.gate()
+                        .takeUnread(
+                                tx,
+                                refs.stream()
+                                        .map(MessageReference::getMessageID)
+                                        .toList());
+            }
+            tx.commit();
+            return operation.whenDurable(refs.size());
+        }
+    }
+
+    private void copy(List<MessageReference> refs, Map<Long, Queue> targets, Transaction tx) throws Exception {
+        var added = new HashMap<Long, Integer>();
+        for (var ref : refs) {
+            var target = targets.get(ref.getMessageID());
+            if (target != null) {
+                requireCapacity(target, added.merge(target.getID(), 1, Integer::sum));
+                var copy = ref.getMessage().copy(server.getStorageManager().generateID(), true);
+                DeadLetterHistory.clearDeadLetterMarkers(ref.getMessage(), copy);
+                MessageMapper.stamp(copy, clock.millis());
+                route(copy, target, tx);
+            }
+        }
+    }
+
+    /** Rejects a message that is larger than the queue allows with error 4400/10230. */
+    static void requireSize(Queue target, Message message) {
+        rulesOf(target).ifPresent(rules -> BodySizeRule.check(rules, message));
+    }
+
+    private static Optional<SendRules> rulesOf(Queue queue) {
+        return queue instanceof GateQueue gate ? gate.rules().record().map(SendRules::of) : Optional.empty();
+    }
+
+    private void requireCapacity(Queue target, int messages) {
+        room.rejectIfDiskFull();
+        rulesOf(target).ifPresent(rules -> rules.checkCapacity(target.getMessageCount(), messages));
+        if (target.getPagingStore() instanceof EnginePagingStore pages) {
+            SendCapacity.rejectIfAddressBlocked(pages);
+            if (pages.dropsMessages()) {
+                throw queueFullError(target);
+            }
+        }
+    }
+
+    private void route(Message message, Queue target, Transaction tx) throws Exception {
+        var binding = server.getPostOffice().getBinding(target.getName());
+        if (binding == null
+                || !target.getID().equals(binding.getID())
+                || (target instanceof GateQueue gate && gate.isClosed())) {
+            throw CmqError.QUEUE_NOT_FOUND.because("queueName", target.getName());
+        }
+        message.setAddress(target.getAddress());
+        message.setRoutingType(target.getRoutingType());
+        message.reencode();
+        // Disable duplicate detection, because the target already knows the message's duplicate id from the original
+        // send.
+        var context = new RoutingContextImpl(tx)
+                .setRoutingType(target.getRoutingType())
+                .setDuplicateDetection(false);
+        try {
+            server.getPostOffice()
+                    .route(
+                            LargeServerMessageImpl.checkLargeMessage(message, server.getStorageManager()),
+                            context,
+                            false,
+                            false,
+                            binding);
+        } catch (ActiveMQAddressFullException refused) {
+            throw queueFullError(target);
+        }
+        if (context.getQueueCount() == 0) {
+            throw CmqError.PARAMETERS_ERROR.because(
+                    "queueName", target.getName(), "an enabled queue; this one is disabled");
+        }
+    }
+
+    private static CmqException queueFullError(Queue target) {
+        return CmqError.TOO_MANY_MESSAGES.because("queueName", target.getName());
+    }
+}

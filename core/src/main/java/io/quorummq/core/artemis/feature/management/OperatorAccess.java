@@ -1,0 +1,91 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.management;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.Permission;
+import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.feature.tenant.TenantEngine;
+import io.quorummq.core.artemis.security.CallerPermissions;
+import io.quorummq.core.tenant.TenantName;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.postoffice.Binding;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Queue;
+
+/**
+ * Determines which queues one credential may manage.
+ *
+ * @param account the credential's id, or empty for this process itself
+ * @param tenant the tenant that access is restricted to, or empty for all tenants
+ */
+record OperatorAccess(
+        ActiveMQServer server,
+        CallerPermissions permissions,
+        String account,
+        TenantEngine tenants,
+        Optional<TenantName> tenant) {
+    Stream<Queue> queues() {
+        var isManager = isManager();
+        return server.getPostOffice()
+                .getAllBindings()
+                .map(Binding::getBindable)
+                .filter(Queue.class::isInstance)
+                .map(Queue.class::cast)
+                // Only managers see temporary queues, because anyone who knows the name of one can use it.
+                .filter(queue -> isClientQueue(queue)
+                        && (queue.isTemporary()
+                                ? isManager && isInTenant(queue.getAddress())
+                                : canSee(queue.getAddress())));
+    }
+
+    private static boolean isClientQueue(Queue queue) {
+        return !queue.isInternalQueue() && InternalQueues.of(queue.getName()).isEmpty();
+    }
+
+    /** Returns the queue named by a request parameter, after checking the given permission on it. */
+    Queue queue(String parameter, String name, Permission permission) {
+        // A tenant's temporary queues have no tenant prefix, and queues declared in broker.xml may not have one either.
+        var queue = find(name)
+                .or(() -> tenant.flatMap(own -> find(own.nameOf(name))))
+                .orElseThrow(() -> CmqError.QUEUE_NOT_FOUND.because(parameter, name));
+        require(parameter, name, permission, queue.getAddress());
+        return queue;
+    }
+
+    private Optional<Queue> find(String name) {
+        return Optional.ofNullable(server.locateQueue(name))
+                .filter(queue -> isClientQueue(queue)
+                        && isInTenant(queue.getAddress())
+                        && queue.getName().toString().equals(name));
+    }
+
+    void require(String parameter, String value, Permission permission, SimpleString address) {
+        missingPermission(permission, address).ifPresent(missing -> {
+            throw CmqError.NO_PERMISSION.because(
+                    parameter, value, "names on which a role of this SecretId has the permission " + missing);
+        });
+    }
+
+    boolean canSee(SimpleString address) {
+        return isInTenant(address) && missingPermission(Permission.SEE, address).isEmpty();
+    }
+
+    boolean isInTenant(SimpleString address) {
+        return tenant.isEmpty() || tenant.get().equals(tenants.owners().of(address.toString()));
+    }
+
+    /** Returns whether the user belongs to the tenant. */
+    boolean isTenantUser(String user) {
+        return tenant.isEmpty() || tenant.get().equals(permissions.tenantOf(user));
+    }
+
+    boolean isManager() {
+        return account.isEmpty() || permissions.mayManageItsTenant(account);
+    }
+
+    private Optional<String> missingPermission(Permission permission, SimpleString address) {
+        return account.isEmpty() ? Optional.empty() : permissions.missingPermission(account, permission, address);
+    }
+}

@@ -1,0 +1,122 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.push;
+
+import io.quorummq.core.artemis.extension.QueueAddress;
+import io.quorummq.core.artemis.feature.deadletter.DeadLetterMover;
+import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.message.QueueName;
+import io.quorummq.core.trace.TraceStage;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import org.apache.activemq.artemis.api.core.ActiveMQQueueExistsException;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.impl.AckReason;
+import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Dead-letters or discards the messages of a subscription that could not be pushed to its endpoint. */
+final class FailedPushHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(FailedPushHandler.class);
+    private static final Duration WARNING_PAUSE = Duration.ofMinutes(1);
+
+    private final ActiveMQServer server;
+    private final DeadLetterMover deadLetters;
+    private final InstantSource clock;
+    private long lost;
+    private Instant nextWarning = Instant.MIN;
+
+    enum Outcome {
+        /** The message was moved to a dead-letter queue. */
+        KEPT,
+        /** The message was discarded because there is no dead-letter queue. */
+        LOST,
+        /** The message stays in its queue because the dead-letter queue cannot accept it now. */
+        STAYS
+    }
+
+    FailedPushHandler(ActiveMQServer server, InstantSource clock) {
+        this.server = server;
+        this.deadLetters = new DeadLetterMover(server, clock);
+        this.clock = clock;
+    }
+
+    /**
+     * Moves a message to a dead-letter queue, or discards it if there is none.
+     *
+     * @param own the subscription's dead-letter queue, which is ignored if it has been deleted
+     */
+    Outcome deadLetterOrDiscard(GateQueue queue, MessageReference ref, Optional<QueueName> own, String reason)
+            throws Exception {
+        var target = own.map(QueueAddress::of).filter(name -> server.locateQueue(name) != null);
+        if (target.isPresent()) {
+            return deadLetters.move(queue, ref, target.get(), reason, false) ? Outcome.KEPT : Outcome.STAYS;
+        }
+        var settings = server.getAddressSettingsRepository()
+                .getMatch(queue.getAddress().toString());
+        if (deadLetters.hasDeadLetterDestination(settings)) {
+            return moveToConfiguredAddress(queue, ref, settings, reason) ? Outcome.KEPT : Outcome.STAYS;
+        }
+        queue.trace().announceRemoval(ref, TraceStage.DELETED, reason);
+        queue.acknowledge(null, ref, AckReason.KILLED, null, false);
+        warn(queue, reason);
+        return Outcome.LOST;
+    }
+
+    /** Logs a rate-limited warning, because an unreachable endpoint can cause thousands of discards per second. */
+    private synchronized void warn(GateQueue queue, String reason) {
+        lost++;
+        if (clock.instant().isBefore(nextWarning)) {
+            return;
+        }
+        LOG.warn(
+                "Topic {}, queue {}: discarded {} messages that could not be pushed to the endpoint"
+                        + " (last reason: {}). Configure a dead-letter queue for the subscription to keep such"
+                        + " messages",
+                queue.getAddress(),
+                queue.getName(),
+                lost,
+                reason);
+        lost = 0;
+        nextWarning = clock.instant().plus(WARNING_PAUSE);
+    }
+
+    private boolean moveToConfiguredAddress(
+            GateQueue queue, MessageReference ref, AddressSettings settings, String reason) throws Exception {
+        if (settings.isAutoCreateDeadLetterResources()) {
+            createDeadLetterQueue(queue.getAddress(), settings);
+        }
+        // Count the message as being in delivery, like those that other consumers dead-letter.
+        queue.incDelivering(ref);
+        if (deadLetters.moveAsConfigured(queue, ref, settings.getDeadLetterAddress(), reason)) {
+            return true;
+        }
+        queue.decDelivering(ref);
+        return false;
+    }
+
+    /** Creates the per-address dead-letter queue, as Artemis does when {@code broker.xml} enables this. */
+    private void createDeadLetterQueue(SimpleString address, AddressSettings settings) throws Exception {
+        var name = settings.getDeadLetterQueuePrefix().concat(address).concat(settings.getDeadLetterQueueSuffix());
+        if (server.locateQueue(name) != null) {
+            return;
+        }
+        try {
+            server.createQueue(
+                    QueueConfiguration.of(name)
+                            .setAddress(settings.getDeadLetterAddress())
+                            .setFilterString(Message.HDR_ORIGINAL_ADDRESS + " = '" + address + "'")
+                            .setAutoCreated(true)
+                            .setAutoCreateAddress(true),
+                    true);
+        } catch (ActiveMQQueueExistsException madeMeanwhile) {
+            // The queue was created concurrently, which is fine.
+        }
+    }
+}

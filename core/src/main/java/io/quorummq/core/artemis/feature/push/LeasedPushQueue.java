@@ -1,0 +1,385 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.push;
+
+import io.quorummq.core.artemis.feature.delay.DelayEngine;
+import io.quorummq.core.artemis.feature.topic.MessageLabels;
+import io.quorummq.core.artemis.feature.topic.TopicEngine;
+import io.quorummq.core.artemis.queue.EngineContext;
+import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.ReceivedMessageReader;
+import io.quorummq.core.artemis.storage.StorageOperation;
+import io.quorummq.core.artemis.storage.message.BodySizeLimit;
+import io.quorummq.core.artemis.storage.message.MessageBody;
+import io.quorummq.core.artemis.storage.message.MessageMapper;
+import io.quorummq.core.message.QueueName;
+import io.quorummq.core.message.ReceiptHandle;
+import io.quorummq.core.push.PushListener;
+import io.quorummq.core.push.PushMessage;
+import io.quorummq.core.push.PushQueue;
+import io.quorummq.core.queue.BrokerClosedException;
+import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.core.topic.Subscription;
+import io.quorummq.core.topic.SubscriptionTarget;
+import io.quorummq.core.trace.TraceStage;
+import io.quorummq.core.visibility.Lease;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.impl.AckReason;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The queue of one HTTP subscription. The pusher leases its messages in the same way as a CMQ caller. */
+final class LeasedPushQueue implements PushQueue {
+    private static final Logger LOG = LoggerFactory.getLogger(LeasedPushQueue.class);
+    private static final Duration FOREVER = Duration.ofDays(36_500);
+    /** How long a topic retains a message for an endpoint, as in CMQ. */
+    private static final Duration RETENTION = Duration.ofDays(1);
+    /** The delay before retrying a dead-letter queue that did not accept a message. */
+    private static final Duration DEAD_LETTERS_PAUSE = Duration.ofMinutes(10);
+
+    private static final int SETTLING_SECONDS_MAX = 60;
+    private static final Duration SCAN_LEASE = Duration.ofMinutes(1);
+    private static final int SCANNED_MAX = 100;
+
+    private final ActiveMQServer server;
+    private final EngineContext context;
+    private final GateQueue gate;
+    private final TopicEngine topics;
+    private final PushListener pusher;
+    private final FailedPushHandler dead;
+    private final long bytesMax;
+    private volatile Subscription subscription;
+
+    /**
+     * The number of messages that are being settled. An ordered subscription must not deliver the next message until
+     * the settlement is stored.
+     */
+    private final AtomicInteger unsettled = new AtomicInteger();
+
+    /** Leases every message, including one that is too large to be read. */
+    private final ReceivedMessageReader<LeasedPushMessage> reading = new ReceivedMessageReader<>() {
+        @Override
+        public boolean canRead(MessageReference ref, BodySizeLimit sizes) {
+            return true;
+        }
+
+        /**
+         * For an ordered subscription, allows only one message at a time, and none while another is leased or waiting
+         * for a retry.
+         */
+        @Override
+        public boolean isReady(int taken) {
+            return !isOrdered()
+                    || (taken == 0
+                            && unsettled.get() == 0
+                            && gate.table().leased() == 0
+                            && gate.table().delayed() == 0);
+        }
+
+        @Override
+        public LeasedPushMessage read(MessageReference ref, Lease lease) {
+            return new LeasedPushMessage(ref, lease);
+        }
+    };
+
+    /** A message and its lease. */
+    private record LeasedPushMessage(MessageReference ref, Lease lease) {
+        ReceiptHandle handle() {
+            return new ReceiptHandle(lease.handle());
+        }
+    }
+
+    /** The action applied to a message after it has been taken off its lease. */
+    private interface Settlement {
+        void of(MessageReference ref) throws Exception;
+    }
+
+    /**
+     * Creates the push queue of a subscription.
+     *
+     * @param bytesMax the maximum size of the queue's backlog
+     */
+    LeasedPushQueue(
+            ActiveMQServer server,
+            EngineContext context,
+            GateQueue gate,
+            TopicEngine topics,
+            Subscription subscription,
+            PushListener pusher,
+            long bytesMax) {
+        this.server = server;
+        this.context = context;
+        this.gate = gate;
+        this.topics = topics;
+        this.subscription = subscription;
+        this.pusher = pusher;
+        this.bytesMax = bytesMax;
+        this.dead = new FailedPushHandler(server, context.clock());
+    }
+
+    @Override
+    public Subscription subscription() {
+        topics.find(subscription.id()).ifPresent(now -> subscription = now);
+        return subscription;
+    }
+
+    @Override
+    public String topicOwner() {
+        return topics.ownerOf(subscription.topic());
+    }
+
+    @Override
+    public CompletionStage<List<PushMessage>> take(int most, Duration lease) {
+        return gate.receiver()
+                .receive(most, FOREVER, lease, reading)
+                .exceptionally(LeasedPushQueue::noneWhenClosed)
+                .thenCompose(taken -> {
+                    var messages = new ArrayList<PushMessage>();
+                    for (var leased : taken) {
+                        addOrDeadLetter(leased, messages);
+                    }
+                    return messages.isEmpty() && !taken.isEmpty()
+                            ? take(most, lease)
+                            : CompletableFuture.completedStage(messages);
+                });
+    }
+
+    /**
+     * Adds a message to the batch, or dead-letters it if it cannot be pushed. An unreadable message does not hold back
+     * the rest of its batch.
+     */
+    private void addOrDeadLetter(LeasedPushMessage leased, List<PushMessage> messages) {
+        try {
+            unpushableReason(leased.ref())
+                    .ifPresentOrElse(
+                            reason -> deadLetter(leased.handle(), reason), () -> messages.add(message(leased)));
+        } catch (Throwable e) {
+            LOG.error(
+                    "Failed to read message {} of subscription {}. It will be retried when its lease ends.",
+                    leased.lease().messageId(),
+                    subscription.id(),
+                    e);
+        }
+    }
+
+    private static List<LeasedPushMessage> noneWhenClosed(Throwable failure) {
+        if (FutureFailure.cause(failure) instanceof BrokerClosedException) {
+            return List.of();
+        }
+        throw failure instanceof RuntimeException e ? e : new IllegalStateException(failure);
+    }
+
+    /** Returns the reason why a message cannot be pushed, if there is one. */
+    private Optional<String> unpushableReason(MessageReference ref) {
+        if (!new BodySizeLimit(context.budget()).fitsCmq(ref)) {
+            return Optional.of("too large to be pushed");
+        }
+        return isTooOld(ref) ? Optional.of("too old") : Optional.empty();
+    }
+
+    private boolean isTooOld(MessageReference ref) {
+        var published = MessageMapper.enqueuedMillis(ref.getMessage());
+        return published > 0 && published + RETENTION.toMillis() <= context.now();
+    }
+
+    private PushMessage message(LeasedPushMessage leased) {
+        var message = leased.ref().getMessage();
+        var labels = MessageLabels.of(message);
+        var published = MessageMapper.enqueuedMillis(message);
+        var lease = leased.lease();
+        return new PushMessage(
+                MessageMapper.visibleId(message, leased.ref().getMessageID()),
+                leased.handle(),
+                BodySizeLimit.of(message) + message.getMemoryEstimate(),
+                () -> {
+                    var body = MessageBody.of(message);
+                    return new PushMessage.Body(body.text(), body.isBase64());
+                },
+                labels.tags(),
+                labels.routingKey(),
+                Instant.ofEpochMilli(published > 0 ? published : lease.firstReceived()),
+                Instant.ofEpochMilli(lease.visibleAt()),
+                lease.receiveCount());
+    }
+
+    @Override
+    public CompletionStage<Void> delete(PushMessage message) {
+        return settle(message.handle(), ref -> {
+            gate.trace().announceRemoval(ref, TraceStage.PUSHED, "");
+            gate.acknowledge(null, ref, AckReason.NORMAL, null, false);
+        });
+    }
+
+    @Override
+    public CompletionStage<Void> postpone(PushMessage message, Duration delay) {
+        return settle(message.handle(), ref -> {
+            gate.trace().returned(ref, "not taken by the endpoint");
+            hide(ref, delay);
+        });
+    }
+
+    @Override
+    public CompletionStage<Void> releaseUnattempted(PushMessage message) {
+        return releaseUnattempted(message.handle());
+    }
+
+    private CompletionStage<Void> releaseUnattempted(ReceiptHandle handle) {
+        return release(handle, "not posted");
+    }
+
+    @Override
+    public CompletionStage<Void> releaseThrottled(PushMessage message) {
+        return release(message.handle(), "the endpoint asked for a pause");
+    }
+
+    private CompletionStage<Void> release(ReceiptHandle handle, String reason) {
+        return settle(handle, ref -> {
+            gate.trace().returned(ref, reason);
+            ref.decrementDeliveryCount();
+            gate.leases().remember(ref, 0);
+            gate.addSorted(ref, true);
+            gate.deliverAsync();
+        });
+    }
+
+    @Override
+    public CompletionStage<Void> deadLetter(PushMessage message) {
+        return deadLetter(message.handle(), "not taken in " + message.attempt() + " attempts");
+    }
+
+    private CompletionStage<Void> deadLetter(ReceiptHandle handle, String reason) {
+        return settle(handle, ref -> {
+            var outcome = dead.deadLetterOrDiscard(gate, ref, deadLetterQueue(), reason);
+            if (outcome == FailedPushHandler.Outcome.STAYS) {
+                hide(ref, DEAD_LETTERS_PAUSE);
+                return;
+            }
+            pusher.deliveryAbandoned(outcome == FailedPushHandler.Outcome.KEPT);
+            LOG.debug("Subscription {}: message {} is {}: {}", subscription.id(), ref.getMessageID(), outcome, reason);
+        });
+    }
+
+    private boolean isOrdered() {
+        return subscription().target() instanceof SubscriptionTarget.HttpTarget target && target.ordered();
+    }
+
+    private Optional<QueueName> deadLetterQueue() {
+        return subscription().target() instanceof SubscriptionTarget.HttpTarget target
+                ? target.deadLetterQueue()
+                : Optional.empty();
+    }
+
+    /**
+     * Hides a message until its next attempt. A long delay is spent in a bucket, so that an unreachable endpoint cannot
+     * fill the memory. An ordered subscription is the exception: only one of its messages waits, and that message must
+     * keep its position.
+     */
+    private void hide(MessageReference ref, Duration delay) throws Exception {
+        var due = context.now() + delay.toMillis();
+        var delays = context.part(DelayEngine.class);
+        if (ref.isDurable() && !delays.isNear(due) && !isOrdered()) {
+            var id = ref.getMessageID();
+            var firstReceived = gate.table().lease(id).map(Lease::firstReceived).orElse(0L);
+            delays.postpone(
+                    gate,
+                    ref,
+                    due,
+                    ref.getDeliveryCount(),
+                    firstReceived,
+                    MessageMapper.visibleId(ref.getMessage(), id).value());
+            return;
+        }
+        gate.leases().remember(ref, delay.toMillis());
+        gate.addSorted(ref, false);
+    }
+
+    /** Settles a message on the queue's executor. A message whose lease has expired is left to its next receiver. */
+    private CompletionStage<Void> settle(ReceiptHandle handle, Settlement settlement) {
+        var settled = new CompletableFuture<Void>();
+        unsettled.incrementAndGet();
+        try {
+            gate.getExecutor().execute(() -> settle(handle, settlement, settled));
+        } catch (RejectedExecutionException stopping) {
+            settled.completeExceptionally(stopping);
+        }
+        // Use a timeout, because a stopping engine may drop submitted tasks.
+        return settled.orTimeout(SETTLING_SECONDS_MAX, TimeUnit.SECONDS).whenComplete((done, failure) -> {
+            unsettled.decrementAndGet();
+            if (isOrdered()) {
+                gate.deliverAsync();
+            }
+        });
+    }
+
+    private void settle(ReceiptHandle handle, Settlement settlement, CompletableFuture<Void> settled) {
+        try (var operation = new StorageOperation(server)) {
+            var taken = gate.leases().take(handle.value());
+            if (taken.isPresent()) {
+                settle(taken.get(), settlement);
+            }
+            operation.whenDurable(() -> settled.complete(null), settled::completeExceptionally);
+        } catch (Throwable e) {
+            settled.completeExceptionally(e);
+        }
+    }
+
+    private void settle(MessageReference ref, Settlement settlement) throws Exception {
+        try {
+            settlement.of(ref);
+        } catch (Throwable e) {
+            gate.addSorted(ref, true); // Otherwise the message would be in no queue until the next engine loads it.
+            gate.deliverAsync();
+            throw e;
+        }
+    }
+
+    // Background enforcement of the retention and backlog limits.
+
+    /**
+     * Dead-letters or discards messages that exceed the topic retention, and the oldest messages of a backlog that
+     * exceeds its limit.
+     */
+    CompletionStage<Void> evictOldest() {
+        var first = gate.peekFirstMessage();
+        var excess = gate.getPersistentSize() - bytesMax;
+        if (first == null || (excess <= 0 && !isTooOld(first))) {
+            return CompletableFuture.completedStage(null);
+        }
+        var before = gate.getMessageCount();
+        return gate.receiver()
+                .receive(SCANNED_MAX, Duration.ZERO, SCAN_LEASE, reading)
+                .exceptionally(LeasedPushQueue::noneWhenClosed)
+                .thenCompose(taken -> evictOldest(taken, excess))
+                .thenCompose(done ->
+                        gate.getMessageCount() < before ? evictOldest() : CompletableFuture.completedStage(null));
+    }
+
+    private CompletableFuture<Void> evictOldest(List<LeasedPushMessage> taken, long excess) {
+        var settled = new ArrayList<CompletableFuture<Void>>();
+        var left = excess;
+        for (var leased : taken) {
+            var isTooOld = isTooOld(leased.ref());
+            settled.add((isTooOld || left > 0
+                            ? deadLetter(leased.handle(), isTooOld ? "too old" : "too much waits for the endpoint")
+                            : releaseUnattempted(leased.handle()))
+                    .toCompletableFuture());
+            left -= leased.ref().getMessageMemoryEstimate();
+        }
+        return CompletableFuture.allOf(settled.toArray(CompletableFuture<?>[]::new));
+    }
+
+    @Override
+    public boolean isClosed() {
+        return gate.isClosed();
+    }
+}

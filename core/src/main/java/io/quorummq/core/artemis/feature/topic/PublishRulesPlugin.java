@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.topic;
+
+import io.quorummq.core.CmqException;
+import io.quorummq.core.artemis.protocol.amqp.LinkRoutingHandler;
+import io.quorummq.core.artemis.queue.send.DurabilityUpgrade;
+import io.quorummq.core.artemis.queue.send.SendLimits;
+import io.quorummq.core.artemis.queue.send.SendRejectedException;
+import io.quorummq.core.artemis.queue.send.SendTransaction;
+import io.quorummq.core.artemis.storage.message.MessageMapper;
+import java.time.InstantSource;
+import java.util.List;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.server.ServerSession;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Enforces the rules for JMS and AMQP publishers on a topic that has CMQ subscriptions. Other topics are not affected.
+ */
+final class PublishRulesPlugin implements ActiveMQServerMessagePlugin {
+    private final SubscriberValidator subscribers;
+    private final SendLimits limits;
+    private final InstantSource clock;
+
+    PublishRulesPlugin(SubscriberValidator subscribers, SendLimits limits, InstantSource clock) {
+        this.subscribers = subscribers;
+        this.limits = limits;
+        this.clock = clock;
+    }
+
+    /** Rejects a message for which a subscribed queue has no capacity, before any copy is made. */
+    @Override
+    public void beforeSend(
+            ServerSession session, @Nullable Transaction tx, Message message, boolean direct, boolean noAutoCreateQueue)
+            throws ActiveMQException {
+        var topic = message.getAddressSimpleString();
+        if (topic == null || !subscribers.hasSubscriptions(topic, LinkRoutingHandler.of(message))) {
+            return;
+        }
+        try {
+            subscribers.requireCapacity(topic, List.of(message));
+        } catch (CmqException full) {
+            var refusal = new SendRejectedException(full.message());
+            SendTransaction.fail(session, tx, refusal);
+            throw refusal;
+        }
+        // The publisher's clock may be days behind, and subscriptions retain a message for only one day.
+        MessageMapper.stamp(message, clock.millis());
+        if (!message.isDurable() && !limits.storesAsSent(topic.toString())) {
+            DurabilityUpgrade.makeDurable(message);
+            message.reencode();
+        }
+    }
+}

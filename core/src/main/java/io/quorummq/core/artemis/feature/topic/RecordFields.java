@@ -1,0 +1,100 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.topic;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A stored record that maps field names to lists of strings. Readers ignore unknown fields, and treat a missing field
+ * as the behavior from before that field was introduced.
+ */
+final class RecordFields {
+    private static final JsonFactory JSON = new JsonFactory();
+
+    private final Map<String, List<String>> texts = new LinkedHashMap<>();
+
+    static RecordFields parse(String record) {
+        var fields = new RecordFields();
+        try (var json = JSON.createParser(record)) {
+            json.nextToken();
+            while (json.nextToken() == JsonToken.FIELD_NAME) {
+                var name = json.currentName();
+                var values = new ArrayList<String>();
+                if (json.nextToken() == JsonToken.START_ARRAY) {
+                    while (json.nextToken() != JsonToken.END_ARRAY) {
+                        values.add(json.getText());
+                        json.skipChildren();
+                    }
+                } else {
+                    values.add(json.getText());
+                    json.skipChildren();
+                }
+                fields.texts.put(name, values);
+            }
+            return fields;
+        } catch (IOException e) {
+            throw new IllegalStateException("failed to parse stored record: " + record, e);
+        }
+    }
+
+    RecordFields put(String name, String value) {
+        return put(name, List.of(value));
+    }
+
+    /** Adds a field, unless there are no values. */
+    RecordFields put(String name, List<String> values) {
+        if (!values.isEmpty()) {
+            texts.put(name, values);
+        }
+        return this;
+    }
+
+    RecordFields put(String name, Instant time) {
+        return put(name, Long.toString(time.toEpochMilli()));
+    }
+
+    List<String> all(String name) {
+        return texts.getOrDefault(name, List.of());
+    }
+
+    Optional<String> find(String name) {
+        return all(name).stream().findFirst();
+    }
+
+    String get(String name) {
+        return find(name)
+                .orElseThrow(() -> new IllegalStateException("a stored record lacks '" + name + "': " + texts));
+    }
+
+    Instant time(String name) {
+        return Instant.ofEpochMilli(Long.parseLong(get(name)));
+    }
+
+    /** Returns the record in its stored JSON form. */
+    @Override
+    public String toString() {
+        var text = new StringWriter();
+        try (var json = JSON.createGenerator(text)) {
+            json.writeStartObject();
+            for (var field : texts.entrySet()) {
+                json.writeArrayFieldStart(field.getKey());
+                for (var value : field.getValue()) {
+                    json.writeString(value);
+                }
+                json.writeEndArray();
+            }
+            json.writeEndObject();
+        } catch (IOException e) {
+            throw new IllegalStateException(e); // Cannot happen, because the output is in memory.
+        }
+        return text.toString();
+    }
+}

@@ -1,0 +1,108 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.topic;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.catalog.QueueLookup;
+import io.quorummq.core.artemis.queue.send.BodySizeRule;
+import io.quorummq.core.artemis.queue.send.SendCapacity;
+import io.quorummq.core.artemis.storage.message.MessageMapper;
+import io.quorummq.core.queue.SendRules;
+import java.time.InstantSource;
+import java.util.List;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.postoffice.Binding;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.jspecify.annotations.Nullable;
+
+/** Checks the subscribers of a topic before anything is published, so that no copy is lost silently. */
+final class SubscriberValidator {
+    private final ActiveMQServer server;
+    private final QueueLookup lookup;
+    private final SendCapacity room;
+    private final InstantSource clock;
+
+    SubscriberValidator(ActiveMQServer server, QueueLookup lookup, SendCapacity room, InstantSource clock) {
+        this.server = server;
+        this.lookup = lookup;
+        this.room = room;
+        this.clock = clock;
+    }
+
+    /**
+     * Returns whether a message with this routing type would reach CMQ subscriptions if it matched their filters. A
+     * message without a routing type goes to the queue of the same name, if there is one.
+     */
+    boolean hasSubscriptions(SimpleString address, @Nullable RoutingType kind) throws ActiveMQException {
+        if (kind == RoutingType.ANYCAST) {
+            return false;
+        }
+        var bindings = lookup.bindings(address);
+        return bindings.stream().anyMatch(SubscriberValidator::isSubscription)
+                && (kind == RoutingType.MULTICAST || bindings.stream().noneMatch(SubscriberValidator::isQueue));
+    }
+
+    private static boolean isSubscription(Binding binding) {
+        return binding.getBindable() instanceof QueueForwarder || InternalQueues.PUSH.include(binding.getUniqueName());
+    }
+
+    /** Rejects the messages if any of them matches no subscriber. JMS subscribers count too. */
+    void requireSubscribers(SimpleString topic, List<Message> messages) throws ActiveMQException {
+        var subscribers = of(topic);
+        if (subscribers.isEmpty()) {
+            throw CmqError.NO_SUBSCRIPTION.because("topicName", topic);
+        }
+        if (!messages.stream()
+                .allMatch(message -> subscribers.stream().anyMatch(subscriber -> accepts(subscriber, message)))) {
+            throw CmqError.NOBODY_MATCHES.because("topicName", topic);
+        }
+    }
+
+    /** Rejects the messages if any queue that would get copies has no capacity for them. */
+    void requireCapacity(SimpleString topic, List<Message> messages) throws ActiveMQException {
+        for (var subscriber : of(topic)) {
+            if (subscriber.getBindable() instanceof QueueForwarder forwarder
+                    && server.locateQueue(forwarder.getForwardAddress()) instanceof GateQueue queue) {
+                requireCapacity(
+                        queue,
+                        messages.stream()
+                                .filter(message -> accepts(subscriber, message))
+                                .toList());
+            }
+        }
+    }
+
+    private void requireCapacity(GateQueue queue, List<Message> messages) {
+        var record = queue.rules().record();
+        if (messages.isEmpty() || record.isEmpty()) {
+            return;
+        }
+        var rules = SendRules.of(record.get());
+        messages.forEach(message -> BodySizeRule.check(rules, message));
+        var areDelayed = MessageMapper.dueMillis(messages.get(0)) > clock.millis();
+        room.check(queue, rules, messages.size(), areDelayed);
+    }
+
+    private List<Binding> of(SimpleString topic) throws ActiveMQException {
+        return lookup.bindings(topic).stream()
+                .filter(binding -> !isQueue(binding))
+                .toList();
+    }
+
+    private static boolean accepts(Binding subscriber, Message message) {
+        return subscriber.getFilter() == null || subscriber.getFilter().match(message);
+    }
+
+    /**
+     * Returns whether the binding is an anycast queue, which shares its address with the topic but receives no
+     * published messages.
+     */
+    static boolean isQueue(Binding binding) {
+        return binding.getBindable() instanceof Queue queue && queue.getRoutingType() == RoutingType.ANYCAST;
+    }
+}

@@ -1,0 +1,213 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.topic;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.extension.QueueAddress;
+import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.message.QueueName;
+import io.quorummq.core.topic.Subscription;
+import io.quorummq.core.topic.SubscriptionTarget;
+import io.quorummq.core.topic.TopicName;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.filter.Filter;
+import org.apache.activemq.artemis.core.postoffice.impl.DivertBinding;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Divert;
+import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Manages CMQ subscriptions. Each is a binding on its topic's address: either a forwarder to a queue or a queue of
+ * messages to push. A subscription's record is stored after its push queue is created and deleted before that queue, so
+ * a push queue without a record is a leftover.
+ */
+final class SubscriptionManager {
+    private static final Logger LOG = LoggerFactory.getLogger(SubscriptionManager.class);
+    private static final String FORWARDER = "quorummq.forward.";
+
+    private final ActiveMQServer server;
+    private final TopicRecords records;
+    private final InstantSource clock;
+    private final Map<String, BoundSubscription> bound = new ConcurrentHashMap<>();
+
+    private record BoundSubscription(Subscription subscription, SubscriptionFilterAdapter filter) {}
+
+    SubscriptionManager(ActiveMQServer server, TopicRecords records, InstantSource clock) {
+        this.server = server;
+        this.records = records;
+        this.clock = clock;
+    }
+
+    /**
+     * Reads the stored subscriptions. Must be called before the queues are created, because they look up their filters.
+     */
+    void read() {
+        records.subscriptions().forEach(this::put);
+    }
+
+    private BoundSubscription put(Subscription subscription) {
+        var made = new BoundSubscription(subscription, new SubscriptionFilterAdapter(subscription.filter()));
+        bound.put(subscription.id(), made);
+        return made;
+    }
+
+    void load() throws Exception {
+        for (var each : bound.values()) {
+            if (each.subscription.target() instanceof SubscriptionTarget.QueueTarget ofQueue) {
+                forward(each, ofQueue.queue());
+            }
+        }
+    }
+
+    /** Returns the filter for the queue if it is the push queue of a subscription. */
+    Optional<Filter> filterOf(SimpleString queue) {
+        return InternalQueues.PUSH.id(queue).map(bound::get).map(BoundSubscription::filter);
+    }
+
+    /** Returns the subscription with the given ID. */
+    Optional<Subscription> find(String id) {
+        return Optional.ofNullable(bound.get(id)).map(BoundSubscription::subscription);
+    }
+
+    /** Returns all subscriptions in no particular order. */
+    Stream<Subscription> all() {
+        return bound.values().stream().map(BoundSubscription::subscription);
+    }
+
+    /** Returns the subscriptions of a topic, ordered by name. */
+    List<Subscription> of(TopicName topic) {
+        return all().filter(subscription -> subscription.topic().equals(topic))
+                .sorted(Comparator.comparing(
+                        subscription -> subscription.name().value(), String.CASE_INSENSITIVE_ORDER))
+                .toList();
+    }
+
+    /**
+     * Binds and stores a subscription. It receives messages before it is stored, which is harmless because its creation
+     * has not been confirmed yet.
+     */
+    void add(Subscription subscription) throws Exception {
+        bind(put(subscription));
+        records.store(subscription);
+    }
+
+    private void bind(BoundSubscription made) throws Exception {
+        if (made.subscription.target() instanceof SubscriptionTarget.QueueTarget ofQueue) {
+            forward(made, ofQueue.queue());
+        } else {
+            server.createQueue(
+                    QueueConfiguration.of(InternalQueues.PUSH.name(made.subscription.id()))
+                            .setAddress(TopicCatalog.addressOf(made.subscription.topic()))
+                            .setRoutingType(RoutingType.MULTICAST)
+                            .setDurable(true)
+                            .setAutoDelete(false)
+                            .setLastValue(false)
+                            .setNonDestructive(false)
+                            .setPurgeOnNoConsumers(false)
+                            .setAutoCreateAddress(true),
+                    true);
+        }
+    }
+
+    private void forward(BoundSubscription made, QueueName queue) throws Exception {
+        var topic = TopicCatalog.addressOf(made.subscription.topic());
+        var forwarder = new QueueForwarder(server, clock, forwarderOf(made.subscription), topic, queue, made.filter);
+        disableDeadLetterOnNoRoute(topic.toString());
+        server.getPostOffice()
+                .addBinding(new DivertBinding(server.getStorageManager().generateID(), topic, forwarder));
+    }
+
+    /**
+     * Turns off dead-lettering of unrouted messages for the topic if {@code broker.xml} enables it, because Artemis
+     * treats a message that only forwarders accepted as unrouted.
+     */
+    private void disableDeadLetterOnNoRoute(String topic) {
+        var settings = server.getAddressSettingsRepository();
+        var known = settings.getMatch(topic);
+        if (known.isSendToDLAOnNoRoute()) {
+            settings.addMatch(topic, new AddressSettings(known).setSendToDLAOnNoRoute(false));
+        }
+    }
+
+    private static SimpleString forwarderOf(Subscription subscription) {
+        return SimpleString.of(FORWARDER + subscription.id());
+    }
+
+    /** Replaces the subscription with the same ID. The target must be of the same kind as before. */
+    void change(Subscription changed) throws Exception {
+        var now = bound.get(changed.id());
+        if (now == null) {
+            throw CmqError.SUBSCRIPTION_NOT_FOUND.because("subscriptionName", changed.name());
+        }
+        records.store(changed);
+        now.filter.change(changed.filter());
+        bound.put(changed.id(), new BoundSubscription(changed, now.filter));
+        if (changed.target() instanceof SubscriptionTarget.QueueTarget ofQueue
+                && server.getPostOffice().getBinding(forwarderOf(changed)).getBindable() instanceof Divert forwarder) {
+            forwarder.setForwardAddress(QueueAddress.of(ofQueue.queue()));
+        }
+    }
+
+    void remove(Subscription subscription) throws Exception {
+        if (bound.remove(subscription.id()) != null) {
+            records.delete(subscription);
+            unbind(subscription);
+        }
+    }
+
+    private void unbind(Subscription subscription) throws Exception {
+        if (subscription.target() instanceof SubscriptionTarget.QueueTarget) {
+            server.getPostOffice().removeBinding(forwarderOf(subscription), null, false);
+        } else if (queueOf(subscription).isPresent()) {
+            server.destroyQueue(InternalQueues.PUSH.name(subscription.id()), null, false, true, false);
+        }
+    }
+
+    /** Deletes the subscriptions that forward to the given queue. */
+    void deleteForwardingTo(SimpleString queue) {
+        all().filter(subscription -> subscription.target() instanceof SubscriptionTarget.QueueTarget ofQueue
+                        && QueueAddress.of(ofQueue.queue()).equals(queue))
+                .forEach(this::tryRemove);
+    }
+
+    /** Deletes the subscriptions of the topic at the given address. */
+    void deleteForTopic(SimpleString address) {
+        all().filter(subscription ->
+                        TopicCatalog.addressOf(subscription.topic()).equals(address))
+                .forEach(this::tryRemove);
+    }
+
+    private void tryRemove(Subscription subscription) {
+        try {
+            remove(subscription);
+            LOG.info(
+                    "Deleted subscription {} of topic {} because its topic or target queue was deleted",
+                    subscription.name(),
+                    subscription.topic());
+        } catch (Exception e) {
+            LOG.warn(
+                    "Failed to delete subscription {} of topic {} after its topic or target queue was deleted",
+                    subscription.name(),
+                    subscription.topic(),
+                    e);
+        }
+    }
+
+    /** Returns the queue of messages waiting to be pushed, if the subscription is a push subscription. */
+    Optional<GateQueue> queueOf(Subscription subscription) {
+        return Optional.ofNullable(server.locateQueue(InternalQueues.PUSH.name(subscription.id())))
+                .filter(GateQueue.class::isInstance)
+                .map(GateQueue.class::cast);
+    }
+}

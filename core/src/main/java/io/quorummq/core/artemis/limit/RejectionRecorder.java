@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.limit;
+
+import io.quorummq.core.limit.ResourceLimit;
+import io.quorummq.core.limit.ResourceLimits;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.EnumMap;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Counts how often each limit is enforced, and logs a warning at most once a minute for each. */
+final class RejectionRecorder {
+    private static final Logger LOG = LoggerFactory.getLogger(RejectionRecorder.class);
+    private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
+
+    private final ResourceLimits limits;
+    private final InstantSource clock;
+    private final Map<ResourceLimit, Long> counts = new EnumMap<>(ResourceLimit.class);
+    private final Map<ResourceLimit, Long> nextWarningMillis = new EnumMap<>(ResourceLimit.class);
+
+    RejectionRecorder(ResourceLimits limits, InstantSource clock) {
+        this.limits = limits;
+        this.clock = clock;
+    }
+
+    /**
+     * Records a rejection and returns the error for the client.
+     *
+     * @param client the remote address of the client, or another description of it
+     */
+    synchronized LimitExceededException reject(ResourceLimit limit, String client) {
+        var message = ResourceLimit.ERROR_PREFIX + ": " + limit.describe(limits.max(limit));
+        var count = counts.merge(limit, 1L, Long::sum);
+        if (clock.millis() >= nextWarningMillis.getOrDefault(limit, Long.MIN_VALUE)) {
+            nextWarningMillis.put(limit, clock.millis() + WARNING_INTERVAL.toMillis());
+            LOG.warn("{}. Rejected {}; rejections so far: {}", message, client, count);
+        }
+        return new LimitExceededException(message);
+    }
+
+    synchronized long count(ResourceLimit limit) {
+        return counts.getOrDefault(limit, 0L);
+    }
+}

@@ -1,0 +1,133 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.limit;
+
+import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.limit.LimitUsage;
+import io.quorummq.core.limit.ResourceLimit;
+import io.quorummq.core.limit.ResourceLimits;
+import io.quorummq.core.memory.MemoryAlarm;
+import io.quorummq.core.thread.BackgroundTasks;
+import java.time.InstantSource;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.core.remoting.impl.netty.NettyAcceptor;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
+import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+
+/** Holds the counts of all limited resources while this node is the leader. */
+public final class ResourceLimitEngine implements EnginePart {
+    private final ActiveMQServer server;
+    private final ResourceLimits limits;
+    private final RejectionRecorder rejections;
+    private final LimitCounters counts;
+    private final QueueLimit queues;
+    private final UnauthenticatedConnections unauthenticated;
+    private final TransactionLimiter transactions;
+    private final Map<Object, ConnectionUsage> connections = new ConcurrentHashMap<>();
+
+    public ResourceLimitEngine(ActiveMQServer server, ResourceLimits limits, MemoryAlarm alarm, InstantSource clock) {
+        this.server = server;
+        this.limits = limits;
+        this.rejections = new RejectionRecorder(limits, clock);
+        this.counts = new LimitCounters(limits);
+        this.queues = new QueueLimit(server, limits.max(ResourceLimit.QUEUES), alarm, rejections);
+        this.unauthenticated = new UnauthenticatedConnections(server, limits, rejections, counts, clock);
+        this.transactions = new TransactionLimiter(server, limits, counts);
+    }
+
+    @Override
+    public List<ActiveMQServerBasePlugin> plugins() {
+        return List.of(queues, transactions);
+    }
+
+    /**
+     * Starts tracking the acceptors' unauthenticated connections. Must be called after the acceptors are created and
+     * before they open.
+     */
+    public void watchAcceptors() {
+        for (var acceptor : server.getRemotingService().getAcceptors().values()) {
+            if (acceptor instanceof NettyAcceptor netty) {
+                unauthenticated.watch(netty);
+            }
+        }
+    }
+
+    @Override
+    public void start() {
+        BackgroundTasks.every(
+                server.getScheduledPool(), UnauthenticatedConnections.CHECK_INTERVAL, unauthenticated::check);
+    }
+
+    public QueueLimit queues() {
+        return queues;
+    }
+
+    public TransactionLimiter transactions() {
+        return transactions;
+    }
+
+    /** Returns the resource usage of a connection. */
+    public ConnectionUsage of(RemotingConnection connection) {
+        var id = connection.getID();
+        var created = new ConnectionUsage(server, connection, limits, rejections, counts);
+        var known = connections.putIfAbsent(id, created);
+        if (known != null) {
+            return known;
+        }
+        created.whenClosed(() -> connections.remove(id));
+        return created;
+    }
+
+    /** Counts a connection whose client has logged in. */
+    public void logIn(RemotingConnection connection) throws ActiveMQException {
+        var usage = of(connection);
+        usage.logIn();
+        usage.channel().ifPresent(unauthenticated::loggedIn);
+    }
+
+    /** Counts a connection that takes over the sessions of a lost one, and closes it if that exceeds a limit. */
+    public void reattach(RemotingConnection connection) {
+        try {
+            logIn(connection);
+        } catch (ActiveMQException e) {
+            connection.getTransportConnection().forceClose();
+        }
+    }
+
+    /**
+     * Counts a session that is about to be created.
+     *
+     * @param isOfClient false for the session that Artemis creates for each OpenWire connection
+     */
+    public SessionUsage openSession(RemotingConnection connection, boolean isOfClient) throws LimitExceededException {
+        var session = new SessionUsage(server, of(connection));
+        session.open(isOfClient);
+        return session;
+    }
+
+    /** Returns the current usage of every limit. */
+    public List<LimitUsage> usage() {
+        return Arrays.stream(ResourceLimit.values())
+                .map(limit -> new LimitUsage(limit, used(limit), limits.max(limit), rejections.count(limit)))
+                .toList();
+    }
+
+    private long used(ResourceLimit limit) {
+        return switch (limit) {
+            case QUEUES -> queues.used();
+            case UNAUTHENTICATED_CONNECTIONS -> unauthenticated.size();
+            case TRANSACTION_BYTES -> transactions.largestBytes();
+            case BROKER_TRANSACTION_BYTES -> transactions.bytes();
+            case CONNECTIONS, SESSIONS, LINKS, TRANSACTIONS -> counts.get(limit);
+            case CONNECTION_QUEUES, CONNECTION_SESSIONS, CONNECTION_LINKS, CONNECTION_TRANSACTIONS ->
+                connections.values().stream()
+                        .mapToLong(usage -> usage.used(limit))
+                        .max()
+                        .orElse(0);
+        };
+    }
+}

@@ -1,0 +1,52 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.amqp;
+
+import static org.apache.activemq.artemis.protocol.amqp.connect.federation.AMQPFederationConstants.FEDERATION_ADDRESS_RECEIVER;
+import static org.apache.activemq.artemis.protocol.amqp.connect.federation.AMQPFederationConstants.FEDERATION_EVENT_LINK;
+import static org.apache.activemq.artemis.protocol.amqp.connect.federation.AMQPFederationConstants.FEDERATION_QUEUE_RECEIVER;
+
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.protocol.amqp.proton.AMQPConnectionContext;
+import org.apache.activemq.artemis.protocol.amqp.proton.AmqpSupport;
+import org.apache.activemq.artemis.protocol.amqp.proton.handler.EventHandler;
+import org.apache.qpid.proton.engine.Link;
+import org.apache.qpid.proton.engine.Sender;
+
+/** Opens the consumer links of an AMQP connection with {@link DrainingSender}s. */
+final class DrainingSenderInstaller implements EventHandler {
+    private final AMQPConnectionContext connection;
+    private final BiConsumer<ServerConsumer, MessageReference> refusals;
+
+    DrainingSenderInstaller(AMQPConnectionContext connection, BiConsumer<ServerConsumer, MessageReference> refusals) {
+        this.connection = connection;
+        this.refusals = refusals;
+    }
+
+    /** Attaches a link initializer, which Artemis runs instead of opening the link itself. */
+    @Override
+    public void onInit(Link link) {
+        if (link instanceof Sender sender && !isBrokerLink(link)) {
+            link.attachments().set(AmqpSupport.AMQP_LINK_INITIALIZER_KEY, Runnable.class, () -> open(sender));
+        }
+    }
+
+    private static boolean isBrokerLink(Link link) {
+        return Stream.of(FEDERATION_ADDRESS_RECEIVER, FEDERATION_QUEUE_RECEIVER, FEDERATION_EVENT_LINK)
+                .anyMatch(capability -> AmqpSupport.verifyDesiredCapability(link, capability));
+    }
+
+    private void open(Sender sender) {
+        sender.setSource(sender.getRemoteSource());
+        sender.setTarget(sender.getRemoteTarget());
+        try {
+            var opened = connection.getSessionExtension(sender.getSession());
+            LinkRoutingHandler.addRequestedRoutingType(sender, opened.getSessionSPI());
+            opened.addSender(sender, (session, link) -> new DrainingSender(connection, link, session, refusals));
+        } catch (Exception e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}

@@ -1,0 +1,110 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.amqp;
+
+import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.artemis.protocol.decode.AmqpEncodingValidator;
+import io.quorummq.core.artemis.protocol.decode.SymbolCache;
+import io.quorummq.core.artemis.protocol.decode.UnsafeEncodingException;
+import io.quorummq.core.artemis.protocol.decode.UnsafeMessageInterceptor;
+import java.lang.invoke.VarHandle;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.protocol.amqp.proton.AMQPLargeMessageReader;
+import org.apache.activemq.artemis.protocol.amqp.proton.AMQPMessageReader;
+import org.apache.activemq.artemis.protocol.amqp.proton.MessageReader;
+import org.apache.activemq.artemis.protocol.amqp.proton.ProtonAbstractReceiver;
+import org.apache.qpid.proton.amqp.messaging.DeliveryAnnotations;
+import org.apache.qpid.proton.amqp.transaction.TransactionalState;
+import org.apache.qpid.proton.codec.CompositeReadableBuffer;
+import org.apache.qpid.proton.codec.ReadableBuffer;
+import org.apache.qpid.proton.engine.Delivery;
+import org.apache.qpid.proton.engine.Receiver;
+import org.apache.qpid.proton.engine.impl.DeliveryImpl;
+import org.jspecify.annotations.Nullable;
+
+/** Validates a message from an AMQP client before Artemis decodes it. */
+final class IncomingTransferValidator {
+    /**
+     * The maximum size of the sections before the body. This is more than a journal record can hold with the default
+     * buffer size.
+     */
+    private static final int HEAD_BYTES_MAX = 1 << 20;
+
+    private static final VarHandle RECEIVED =
+            PrivateField.of(DeliveryImpl.class, "_dataBuffer", CompositeReadableBuffer.class);
+
+    private IncomingTransferValidator() {}
+
+    /**
+     * Returns the selected reader if the message is safe, or otherwise a reader that rejects it.
+     *
+     * @return the reader, or null if the sections before the body have not fully arrived
+     */
+    static @Nullable MessageReader reader(
+            ProtonAbstractReceiver link, Delivery delivery, @Nullable MessageReader selected, Runnable closeReader) {
+        if (!(selected instanceof AMQPMessageReader || selected instanceof AMQPLargeMessageReader)) {
+            return selected;
+        }
+        SymbolCache.limit();
+        try {
+            if (AmqpEncodingValidator.checkHead(received(delivery)) || !delivery.isPartial()) {
+                return selected;
+            }
+        } catch (UnsafeEncodingException e) {
+            return new RejectingReader(
+                    link, UnsafeMessageInterceptor.rejection(String.valueOf(e.getMessage())), closeReader);
+        }
+        if (delivery.available() <= HEAD_BYTES_MAX) {
+            return null;
+        }
+        var reason = "the annotations and properties are too large; allowed: up to " + HEAD_BYTES_MAX + " bytes";
+        return new RejectingReader(link, UnsafeMessageInterceptor.rejection(reason), closeReader);
+    }
+
+    /** Validates a message whose body Artemis also decodes. Throws {@link UnsafeEncodingException} if it is unsafe. */
+    static void checkWhole(Delivery delivery) {
+        AmqpEncodingValidator.checkBody(received(delivery));
+    }
+
+    /** Returns a view of the bytes received so far. Proton has no method that reads them without consuming them. */
+    private static ReadableBuffer received(Delivery delivery) {
+        var received = (CompositeReadableBuffer) RECEIVED.get((DeliveryImpl) delivery);
+        return received == null ? ReadableBuffer.ByteBufferReader.allocate(0) : received.duplicate();
+    }
+
+    /** A reader that discards a message and rejects it after its last frame. The link stays open. */
+    private record RejectingReader(ProtonAbstractReceiver link, ActiveMQException error, Runnable closeReader)
+            implements MessageReader {
+        @Override
+        public @Nullable Message readBytes(Delivery delivery) throws Exception {
+            var receiver = (Receiver) delivery.getLink();
+            receiver.recv();
+            if (!delivery.isPartial()) {
+                receiver.advance();
+                closeReader.run();
+                if (delivery.getRemoteState() instanceof TransactionalState state) {
+                    link.getSessionContext()
+                            .getSessionSPI()
+                            .getTransaction(state.getTxnId(), false)
+                            .markAsRollbackOnly(error);
+                }
+                link.incrementSettle();
+                link.deliveryFailed(delivery, receiver, error);
+            }
+            return null;
+        }
+
+        @Override
+        public MessageReader open() {
+            return this;
+        }
+
+        @Override
+        public void close() {}
+
+        @Override
+        public @Nullable DeliveryAnnotations getDeliveryAnnotations() {
+            return null;
+        }
+    }
+}

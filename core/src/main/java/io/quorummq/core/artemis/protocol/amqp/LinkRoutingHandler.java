@@ -1,0 +1,108 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.amqp;
+
+import static org.apache.activemq.artemis.protocol.amqp.connect.federation.AMQPFederationConstants.FEDERATION_CONTROL_LINK;
+import static org.apache.activemq.artemis.protocol.amqp.connect.federation.AMQPFederationConstants.FEDERATION_EVENT_LINK;
+
+import io.quorummq.core.artemis.feature.tenant.SendRateLimits;
+import java.util.function.Function;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.ParameterisedAddress;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPSessionCallback;
+import org.apache.activemq.artemis.protocol.amqp.broker.ProtonProtocolManager;
+import org.apache.activemq.artemis.protocol.amqp.proton.AMQPConnectionContext;
+import org.apache.activemq.artemis.protocol.amqp.proton.AmqpSupport;
+import org.apache.activemq.artemis.protocol.amqp.proton.handler.EventHandler;
+import org.apache.activemq.artemis.utils.CompositeAddress;
+import org.apache.qpid.proton.amqp.messaging.Source;
+import org.apache.qpid.proton.amqp.messaging.Target;
+import org.apache.qpid.proton.engine.Link;
+import org.apache.qpid.proton.engine.Receiver;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Records on each message whether it is addressed to a queue or a topic. For an AMQP message, the producer's link can
+ * determine the routing type.
+ */
+public final class LinkRoutingHandler implements EventHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(LinkRoutingHandler.class);
+
+    private final AMQPConnectionContext connection;
+    private final Function<@Nullable SimpleString, SendRateLimits> rates;
+
+    LinkRoutingHandler(AMQPConnectionContext connection, Function<@Nullable SimpleString, SendRateLimits> rates) {
+        this.rates = rates;
+        this.connection = connection;
+    }
+
+    /** Returns the routing type of a message, or null if neither the message nor its link specifies one. */
+    public static @Nullable RoutingType of(Message message) {
+        return message.getUserContext(LinkRoutingHandler.class) instanceof RoutingType decided
+                ? decided
+                : message.getRoutingType();
+    }
+
+    @Override
+    public void onInit(Link link) {
+        if (link instanceof Receiver receiver
+                && link.getRemoteTarget() instanceof Target target
+                && !isBrokerLink(receiver, target)) {
+            link.attachments().set(AmqpSupport.AMQP_LINK_INITIALIZER_KEY, Runnable.class, () -> open(receiver));
+        }
+    }
+
+    /**
+     * Adds the routing type that a consumer's link requests to an address that so far has only the other type. Artemis
+     * would reject the consumer, although it allows producers to use both types.
+     */
+    static void addRequestedRoutingType(Link link, AMQPSessionCallback session) throws Exception {
+        if (!(link.getRemoteSource() instanceof Source source) || source.getAddress() == null || source.getDynamic()) {
+            return;
+        }
+        var isTopic = AmqpSupport.verifySourceCapability(source, AmqpSupport.TOPIC_CAPABILITY);
+        if (!isTopic && !AmqpSupport.verifySourceCapability(source, AmqpSupport.QUEUE_CAPABILITY)) {
+            return;
+        }
+        var type = isTopic ? RoutingType.MULTICAST : RoutingType.ANYCAST;
+        var name = SimpleString.of(
+                CompositeAddress.extractAddressName(ParameterisedAddress.extractAddress(source.getAddress())));
+        var known = session.getAddress(name);
+        if (known == null || known.isTemporary() || known.getRoutingTypes().contains(type)) {
+            return;
+        }
+        try {
+            session.checkAddressAndAutocreateIfPossible(name, type);
+        } catch (ActiveMQException refused) {
+            LOG.debug(
+                    "Failed to add a routing type to address {} ({}); the consumer will be rejected",
+                    name,
+                    type,
+                    refused);
+        }
+    }
+
+    private static boolean isBrokerLink(Receiver receiver, Target target) {
+        return AmqpSupport.verifyDesiredCapability(receiver, FEDERATION_CONTROL_LINK)
+                || AmqpSupport.verifyDesiredCapability(receiver, FEDERATION_EVENT_LINK)
+                || (target.getAddress() != null
+                        && target.getAddress().startsWith(ProtonProtocolManager.MIRROR_ADDRESS));
+    }
+
+    private void open(Receiver receiver) {
+        receiver.setSource(receiver.getRemoteSource());
+        receiver.setTarget(receiver.getRemoteTarget());
+        try {
+            connection
+                    .getSessionExtension(receiver.getSession())
+                    .addReceiver(
+                            receiver, (session, link) -> new RateLimitedReceiver(connection, session, link, rates));
+        } catch (Exception e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}

@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.amqp;
+
+import io.quorummq.core.artemis.protocol.selector.SelectorRewriter;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.activemq.artemis.protocol.amqp.proton.AmqpJmsSelectorFilter;
+import org.apache.activemq.artemis.protocol.amqp.proton.AmqpSupport;
+import org.apache.activemq.artemis.protocol.amqp.proton.handler.EventHandler;
+import org.apache.qpid.proton.amqp.DescribedType;
+import org.apache.qpid.proton.amqp.Symbol;
+import org.apache.qpid.proton.amqp.messaging.Source;
+import org.apache.qpid.proton.amqp.messaging.TerminusDurability;
+import org.apache.qpid.proton.engine.Link;
+
+/** Rewrites the selectors of AMQP consumers before Artemis opens their links and parses the selectors. */
+final class LinkSelectorRewriter implements EventHandler {
+    @Override
+    @SuppressWarnings("unchecked") // The filter map of proton-j is a raw type.
+    public void onInit(Link link) {
+        if (!(link.getRemoteSource() instanceof Source source)) {
+            return;
+        }
+        Map.Entry<Symbol, DescribedType> filter =
+                AmqpSupport.findFilter(source.getFilter(), AmqpSupport.JMS_SELECTOR_FILTER_IDS);
+        if (filter != null && filter.getValue().getDescribed() instanceof String selector) {
+            Map<Symbol, Object> filters = new HashMap<>(source.getFilter());
+            filters.put(
+                    filter.getKey(),
+                    new AmqpJmsSelectorFilter(
+                            isSubscription(source)
+                                    ? SelectorRewriter.quoted(selector)
+                                    : SelectorRewriter.ofConsumer(selector)));
+            source.setFilter(filters);
+        }
+    }
+
+    /**
+     * Returns whether the source is a durable subscription. Artemis recreates a durable subscription if its selector
+     * differs from the stored one.
+     */
+    private static boolean isSubscription(Source source) {
+        return source.getDurable() != null && source.getDurable() != TerminusDurability.NONE;
+    }
+}

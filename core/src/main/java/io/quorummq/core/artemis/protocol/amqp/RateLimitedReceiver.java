@@ -1,0 +1,108 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.amqp;
+
+import io.quorummq.core.artemis.feature.tenant.SendRateLimits;
+import io.quorummq.core.artemis.protocol.flow.AmqpInput;
+import io.quorummq.core.artemis.protocol.flow.IncomingFlowControl;
+import io.quorummq.core.thread.BackgroundTasks;
+import java.util.function.Function;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.protocol.amqp.proton.AMQPConnectionContext;
+import org.apache.activemq.artemis.protocol.amqp.proton.AMQPSessionContext;
+import org.apache.activemq.artemis.protocol.amqp.proton.MessageReader;
+import org.apache.activemq.artemis.protocol.amqp.proton.ProtonServerReceiverContext;
+import org.apache.qpid.proton.amqp.messaging.DeliveryAnnotations;
+import org.apache.qpid.proton.engine.Delivery;
+import org.apache.qpid.proton.engine.Receiver;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Receives messages from one AMQP producer and enforces rate limits through link credit. A rate-limited producer gets a
+ * small amount of credit at a time, and none while it exceeds the rate.
+ */
+final class RateLimitedReceiver extends ProtonServerReceiverContext {
+    private final Function<@Nullable SimpleString, SendRateLimits> rates;
+    private final @Nullable AmqpInput input;
+    private long lastBytes = Long.MAX_VALUE;
+    private boolean isWaiting;
+
+    RateLimitedReceiver(
+            AMQPConnectionContext connection,
+            AMQPSessionContext session,
+            Receiver receiver,
+            Function<@Nullable SimpleString, SendRateLimits> rates) {
+        super(session.getSessionSPI(), connection, session, receiver);
+        this.rates = rates;
+        this.input = IncomingFlowControl.amqpInputOf(
+                connection.getConnectionCallback().getTransportConnection());
+    }
+
+    /** Selects the reader for a message. Called for each frame until it is known whether the message is large. */
+    @Override
+    protected @Nullable MessageReader trySelectMessageReader(Receiver link, Delivery delivery) {
+        if (input != null && delivery.isPartial()) {
+            input.onPartial(delivery);
+        }
+        return IncomingTransferValidator.reader(
+                this, delivery, super.trySelectMessageReader(link, delivery), this::closeCurrentReader);
+    }
+
+    @Override
+    protected void actualDelivery(
+            Message message, Delivery delivery, DeliveryAnnotations annotations, Receiver link, Transaction tx) {
+        if (input != null) {
+            input.onMessage(sessionSPI, delivery, message);
+        }
+        super.actualDelivery(message, delivery, annotations, link, tx);
+    }
+
+    /** Determines the routing type of each message and records it for {@link LinkRoutingHandler#of}. */
+    @Override
+    protected @Nullable RoutingType deduceRoutingType(Message message) {
+        lastBytes = message.getWholeMessageSize();
+        var decided = super.deduceRoutingType(message);
+        if (decided != message.getRoutingType()) {
+            message.setUserContext(LinkRoutingHandler.class, decided);
+        }
+        return decided;
+    }
+
+    @Override
+    protected void doCreditTopUpRun() {
+        var binding = rates.apply(getAddressInUse());
+        if (!binding.isLimited()) {
+            super.doCreditTopUpRun();
+            return;
+        }
+        if (isWaiting || !isStarted()) {
+            return;
+        }
+        isWaiting = true;
+        var pause = binding.pause();
+        if (pause.isZero()) {
+            sessionSPI.flow(getAddressInUse(), () -> connection.runNow(() -> grant(binding)));
+        } else {
+            BackgroundTasks.after(
+                    protonSession.getServer().getScheduledPool(),
+                    pause,
+                    () -> connection.runLater(() -> {
+                        isWaiting = false;
+                        doCreditTopUpRun();
+                    }));
+        }
+    }
+
+    private void grant(SendRateLimits binding) {
+        isWaiting = false;
+        var more = (int) Math.min(connection.getAmqpCredits(), binding.credit(lastBytes))
+                - receiver.getCredit()
+                - pendingSettles;
+        if (more > 0 && isStarted()) {
+            receiver.flow(more);
+            connection.flush();
+        }
+    }
+}

@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.amqp;
+
+import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.artemis.protocol.decode.AmqpEncodingValidator;
+import io.quorummq.core.artemis.protocol.decode.SymbolCache;
+import io.quorummq.core.artemis.protocol.decode.UnsafeEncodingException;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
+import org.apache.qpid.proton.codec.DecodeException;
+import org.apache.qpid.proton.codec.DecoderImpl;
+import org.apache.qpid.proton.codec.EncoderImpl;
+import org.apache.qpid.proton.engine.Transport;
+import org.apache.qpid.proton.engine.impl.TransportImpl;
+import org.jspecify.annotations.Nullable;
+
+/** An AMQP decoder that validates each frame before Proton decodes it. An unsafe frame closes the connection. */
+final class ValidatingFrameDecoder extends DecoderImpl {
+    private static final VarHandle DECODER = PrivateField.of(TransportImpl.class, "_decoder", DecoderImpl.class);
+    private static final VarHandle ENCODER = PrivateField.of(TransportImpl.class, "_encoder", EncoderImpl.class);
+
+    private final DecoderImpl decoder;
+
+    private ValidatingFrameDecoder(DecoderImpl decoder) {
+        this.decoder = decoder;
+    }
+
+    /**
+     * Installs the decoder. Must be called before the first byte is read, because that is when the transport passes its
+     * decoder to the frame parser.
+     */
+    static void install(Transport transport) {
+        SymbolCache.install((EncoderImpl) ENCODER.get((TransportImpl) transport));
+        SymbolCache.limit();
+        DECODER.set((TransportImpl) transport, new ValidatingFrameDecoder((DecoderImpl)
+                DECODER.get((TransportImpl) transport)));
+    }
+
+    @Override
+    public void setByteBuffer(@Nullable ByteBuffer frame) {
+        decoder.setByteBuffer(frame);
+    }
+
+    @Override
+    public Object readObject() {
+        try {
+            AmqpEncodingValidator.checkFrame(decoder.getBuffer());
+        } catch (UnsafeEncodingException e) {
+            throw new DecodeException(e.getMessage());
+        }
+        return decoder.readObject();
+    }
+}

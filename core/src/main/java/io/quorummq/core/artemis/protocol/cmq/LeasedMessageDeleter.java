@@ -1,0 +1,126 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.cmq;
+
+import io.quorummq.core.artemis.queue.gate.VisibilityGate;
+import io.quorummq.core.artemis.queue.lease.LeaseManager;
+import io.quorummq.core.artemis.storage.StorageOperation;
+import io.quorummq.core.artemis.storage.commit.DeferredResponses;
+import io.quorummq.core.message.ReceiptHandle;
+import io.quorummq.core.visibility.Lease;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.impl.AckReason;
+import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
+
+/** Deletes leased messages by receipt handle. */
+final class LeasedMessageDeleter {
+    private final ActiveMQServer server;
+    private final DeferredResponses answers;
+
+    LeasedMessageDeleter(ActiveMQServer server, DeferredResponses answers) {
+        this.server = server;
+        this.answers = answers;
+    }
+
+    /** Deletes the messages. The future completes with the invalid handles once the deletion is durable. */
+    CompletableFuture<List<ReceiptHandle>> delete(Queue queue, LeaseManager leases, List<ReceiptHandle> handles) {
+        var invalid = new ArrayList<ReceiptHandle>();
+        var unread = new LinkedHashMap<ReceiptHandle, Lease>();
+        var leased = new ArrayList<MessageReference>();
+        for (var handle : handles) {
+            leases.take(handle.value())
+                    .ifPresentOrElse(
+                            leased::add,
+                            () -> leases.claimUnread(handle.value())
+                                    .ifPresentOrElse(lease -> unread.put(handle, lease), () -> invalid.add(handle)));
+        }
+        var result = leased.isEmpty() ? whenEarlierOnesAreDurable(invalid) : deleteTaken(queue, leased, invalid);
+        for (var entry : unread.entrySet()) {
+            result = result.thenCombine(deleteUnread(queue, leases.gate(), entry.getValue()), (refused, found) -> {
+                if (!found) {
+                    invalid.add(entry.getKey());
+                }
+                return refused;
+            });
+        }
+        return result.thenApply(
+                refused -> handles.stream().filter(invalid::contains).toList());
+    }
+
+    /**
+     * Reports invalid handles only after all earlier writes are durable. A handle becomes invalid as soon as another
+     * caller deletes its message, so callers take "invalid" to mean "deleted".
+     */
+    private CompletableFuture<List<ReceiptHandle>> whenEarlierOnesAreDurable(List<ReceiptHandle> invalid) {
+        if (invalid.isEmpty()) {
+            return CompletableFuture.completedFuture(invalid);
+        }
+        try (var operation = new StorageOperation(server)) {
+            answers.holdUntilEarlierWritesDurable();
+            return operation.whenDurable(invalid);
+        }
+    }
+
+    private CompletableFuture<List<ReceiptHandle>> deleteTaken(
+            Queue queue, List<MessageReference> leased, List<ReceiptHandle> invalid) {
+        try (var operation = new StorageOperation(server)) {
+            var tx = leased.size() == 1 ? null : new TransactionImpl(server.getStorageManager());
+            for (var ref : leased) {
+                queue.acknowledge(tx, ref, AckReason.NORMAL, null, false);
+            }
+            if (tx != null) {
+                tx.commit();
+            }
+            return operation.whenDurable(invalid);
+        } catch (Exception e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /**
+     * Deletes a message that has not been read from its page since the engine started, because earlier messages fill
+     * the memory that Artemis reads pages into. The pages up to the message are read in the background.
+     *
+     * @return a future that tells whether the message was found, and completes when the deletion is durable
+     */
+    private CompletableFuture<Boolean> deleteUnread(Queue queue, VisibilityGate gate, Lease lease) {
+        var deleted = new CompletableFuture<Boolean>();
+        // Run on the executor that reads pages, so that no other reader can interleave.
+        queue.getPageSubscription().getPagingStore().execute(() -> {
+            try (var operation = new StorageOperation(server)) {
+                var found = takeUnread(queue, gate, lease);
+                operation.whenDurable(() -> deleted.complete(found), deleted::completeExceptionally);
+            } catch (Throwable e) {
+                gate.table().unclaim(lease.messageId());
+                gate.scheduleWakeUp();
+                deleted.completeExceptionally(e);
+            }
+        });
+        return deleted;
+    }
+
+    private static boolean takeUnread(Queue queue, VisibilityGate gate, Lease lease) throws Exception {
+        var readMeanwhile = gate.table().takeClaimed(lease.messageId());
+        if (readMeanwhile.isPresent()) {
+            queue.acknowledge(null, readMeanwhile.get(), AckReason.NORMAL, null, false);
+            return true;
+        }
+        try (var pages = queue.getPageSubscription().iterator()) {
+            while (pages.hasNext()) {
+                var ref = pages.next();
+                if (ref.getMessageID() == lease.messageId()) {
+                    queue.acknowledge(null, ref, AckReason.NORMAL, null, false);
+                    pages.remove();
+                    return true;
+                }
+            }
+        }
+        gate.table().unclaim(lease.messageId());
+        return false;
+    }
+}

@@ -1,0 +1,286 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.mqtt;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.TooLongFrameException;
+import io.netty.handler.codec.mqtt.MqttConnectMessage;
+import io.netty.handler.codec.mqtt.MqttMessage;
+import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.netty.handler.codec.mqtt.MqttPublishMessage;
+import io.netty.handler.codec.mqtt.MqttQoS;
+import io.netty.handler.codec.mqtt.MqttSubscribeMessage;
+import io.netty.util.ReferenceCountUtil;
+import java.time.Duration;
+import java.util.Objects;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTConnection;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTProtocolHandler;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTProtocolManager;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTReasonCodes;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Processes the packets of one MQTT connection, followed by its closure, one at a time. Artemis still sets up the
+ * connection, creates the consumers and encodes messages; this class handles everything that must be durable before it
+ * is acknowledged.
+ */
+final class MqttClientHandler extends MQTTProtocolHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(MqttClientHandler.class);
+
+    /** The marker that is queued after the last packet of a connection. */
+    private static final MqttMessage END = new MqttMessage(null);
+
+    /**
+     * The delay before the connection is reset, which lets a client that is still sending a packet read why it was
+     * rejected.
+     */
+    private static final Duration LINGER = Duration.ofSeconds(1);
+
+    private final ActiveMQServer server;
+    private final MQTTProtocolManager protocol;
+    private final MqttEngine engine;
+    private final int packetBytesMax;
+    private volatile @Nullable ConnectionState link;
+    private volatile @Nullable SessionAttachment attachment;
+    private volatile boolean hasDisconnected;
+    private volatile boolean discardsWill;
+    private volatile boolean isRejected;
+    private @Nullable String user;
+
+    MqttClientHandler(ActiveMQServer server, MQTTProtocolManager protocol, MqttEngine engine, int packetBytesMax) {
+        super(server, protocol);
+        this.server = server;
+        this.protocol = protocol;
+        this.engine = engine;
+        this.packetBytesMax = packetBytesMax;
+    }
+
+    void opened(MQTTConnection connection) {
+        var artemis = new MqttSessionAccessor(this, connection);
+        link = new ConnectionState(artemis, new PacketWriter(artemis, protocol));
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object read) {
+        var packet = (MqttMessage) read;
+        if (isRejected || engine.isClosed()) {
+            ReferenceCountUtil.release(packet);
+        } else if (packet.decoderResult().isFailure()) {
+            artemis().enqueue(packet);
+        } else {
+            // Record the disconnect immediately, because the client may reconnect before this packet is processed.
+            if (packet.fixedHeader().messageType() == MqttMessageType.DISCONNECT) {
+                discardsWill = MqttPacketFields.reasonCode(packet) == MQTTReasonCodes.NORMAL_DISCONNECTION;
+                hasDisconnected = true;
+            }
+            super.channelRead(context, packet);
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        if (link != null && !engine.isClosed()) {
+            artemis().enqueue(END);
+        }
+        context.fireChannelInactive();
+    }
+
+    @Override
+    public void act(MqttMessage packet) {
+        var current = attachment;
+        try {
+            if (engine.isClosed()) {
+                return;
+            }
+            if (packet == END) {
+                artemis().notifyClosed();
+            }
+            if (current == null) {
+                processFirst(packet);
+            } else {
+                current.session().locked(() -> process(packet, current));
+            }
+        } catch (PacketRejectedException e) {
+            reject(e.reasonCode(), e.getMessage());
+        } catch (ActiveMQException e) {
+            reject(MqttPacketFields.reasonCode(e), e.getMessage());
+        } catch (Exception e) {
+            LOG.debug("Failed to process an MQTT packet from {}", remoteAddress(), e);
+            reject(MQTTReasonCodes.IMPLEMENTATION_SPECIFIC_ERROR, e.toString());
+        } finally {
+            ReferenceCountUtil.release(packet);
+        }
+    }
+
+    private void processFirst(MqttMessage packet) throws Exception {
+        if (packet == END || isRejected) {
+            return;
+        }
+        if (packet.decoderResult().isFailure() || !(packet instanceof MqttConnectMessage connect)) {
+            throw new PacketRejectedException(
+                    MQTTReasonCodes.MALFORMED_PACKET, "the first packet is not a valid CONNECT");
+        }
+        user = connect.payload().userName();
+        var request = ConnectRequest.read(connect, artemis(), protocol);
+        try {
+            server.validateUser(user, request.password(), artemis().connection(), protocol.getSecurityDomain());
+        } catch (ActiveMQSecurityException alreadyLogged) {
+            isRejected = true;
+            writer().rejectConnect(MQTTReasonCodes.BAD_USER_NAME_OR_PASSWORD, null);
+            return;
+        }
+        engine.sessions().connect(request, this, protocol.isAllowLinkStealing(), session -> attach(session, request));
+    }
+
+    /** Completes CONNECT. The session must be locked and have no other connection. */
+    private void attach(MqttClientSession session, ConnectRequest request) throws Exception {
+        var artemis = artemis();
+        var deliveries = new MqttDeliveryHandler(server, artemis, writer(), session, protocol);
+        var publisher = new MqttPublishHandler(server, artemis, writer(), session, engine.retained(), protocol);
+        attachment = new SessionAttachment(
+                session, publisher, deliveries, new MqttSubscribeHandler(server, artemis, session, engine));
+        writer().followWritesOf(session.context());
+        artemis.deliverThrough(deliveries);
+        super.act(request.packet());
+        artemis.deferCleanup();
+        if (artemis.connection().getConnected()) {
+            deliveries.start();
+        } else {
+            discardsWill = true;
+        }
+    }
+
+    private void process(MqttMessage packet, SessionAttachment current) throws Exception {
+        if (packet == END) {
+            detach();
+            engine.sessions().forgetIfEnded(current.session());
+        } else if (packet.decoderResult().isFailure()) {
+            rejectUndecodable(packet.decoderResult().cause());
+        } else if (isRejected || !artemis().connection().getConnected()) {
+            LOG.debug("Ignoring a packet from {}, whose connection is closing", remoteAddress());
+        } else if (current.session().isAttachedTo(this)) {
+            dispatch(packet, current);
+        } else if (packet instanceof MqttPublishMessage publish
+                && publish.fixedHeader().qosLevel() == MqttQoS.AT_MOST_ONCE) {
+            // The client has reconnected. It resends unacknowledged messages, but not QoS 0 ones, so publish this one
+            // now.
+            current.publisher().publish(publish);
+        }
+    }
+
+    private void dispatch(MqttMessage packet, SessionAttachment current) throws Exception {
+        switch (packet.fixedHeader().messageType()) {
+            case PUBLISH -> current.publisher().publish((MqttPublishMessage) packet);
+            case PUBREL -> current.publisher().release(MqttPacketFields.id(packet));
+            case PUBACK -> current.deliveries().acknowledged(MqttPacketFields.id(packet));
+            case PUBREC ->
+                current.deliveries().received(MqttPacketFields.id(packet), MqttPacketFields.reasonCode(packet));
+            case PUBCOMP -> current.deliveries().completed(MqttPacketFields.id(packet));
+            case SUBSCRIBE -> {
+                current.deliveries().pause();
+                current.subscriber()
+                        .subscribe((MqttSubscribeMessage) packet, super::act)
+                        .ifPresent(writer()::send);
+                current.deliveries().resume();
+            }
+            case UNSUBSCRIBE ->
+                current.subscriber().unsubscribe(packet, super::act).ifPresent(writer()::send);
+            case DISCONNECT -> {
+                MqttPacketFields.sessionExpiry(packet).ifPresent(current.session()::expireAfter);
+                if (discardsWill) {
+                    engine.sessions().discardWill(current.session());
+                }
+                super.act(packet);
+            }
+            case CONNECT -> throw new PacketRejectedException(MQTTReasonCodes.PROTOCOL_ERROR, "CONNECT was sent twice");
+            default -> super.act(packet);
+        }
+    }
+
+    private void rejectUndecodable(Throwable cause) throws PacketRejectedException {
+        if (!(cause instanceof TooLongFrameException)) {
+            throw new PacketRejectedException(
+                    MQTTReasonCodes.MALFORMED_PACKET, "malformed packet: " + cause.getMessage());
+        }
+        var reason = "the packet is larger than " + packetBytesMax + " bytes, the limit for the broker's heap. Increase"
+                + " the heap, or send large messages with the core protocol or AMQP";
+        isRejected = true;
+        engine.refusals().add(user, remoteAddress(), () -> reason);
+        writer().disconnect(MQTTReasonCodes.PACKET_TOO_LARGE, reason, LINGER);
+    }
+
+    private void reject(byte reasonCode, @Nullable String reason) {
+        isRejected = true;
+        if (!engine.isClosed()) {
+            engine.refusals().add(user, remoteAddress(), () -> String.valueOf(reason));
+        }
+        if (artemis().connection().getConnected()) {
+            writer().disconnect(reasonCode, reason, Duration.ZERO);
+        } else {
+            discardsWill = true;
+            writer().rejectConnect(reasonCode, reason);
+        }
+    }
+
+    /** Intercepts the packets that Artemis sends to the client. */
+    @Override
+    protected void sendToClient(MqttMessage packet) {
+        var current = attachment;
+        var type = packet.fixedHeader().messageType();
+        if (current == null || type == MqttMessageType.PINGRESP) {
+            writer().sendNow(packet);
+        } else if (packet instanceof MqttPublishMessage publish) {
+            current.deliveries().offer(publish);
+        } else if (type == MqttMessageType.SUBACK || type == MqttMessageType.UNSUBACK) {
+            current.subscriber().hold(packet);
+        } else {
+            writer().send(packet);
+        }
+    }
+
+    /** Returns whether the client may still be using this connection. */
+    boolean isInUse() {
+        return !hasDisconnected && !isRejected && writer().isOpen();
+    }
+
+    /** Closes this connection because its client id has connected again. The caller must hold the session's lock. */
+    void takeOver() throws Exception {
+        writer().disconnectNow(MQTTReasonCodes.SESSION_TAKEN_OVER);
+        detach();
+    }
+
+    private void detach() throws Exception {
+        var current = attachment;
+        if (current != null && current.session().isAttachedTo(this)) {
+            artemis().stop();
+            current.deliveries().discardWaiting();
+            engine.sessions().disconnected(current.session(), discardsWill ? null : current.publisher());
+        }
+    }
+
+    private String remoteAddress() {
+        return artemis().connection().getRemoteAddress();
+    }
+
+    private MqttSessionAccessor artemis() {
+        return Objects.requireNonNull(link).artemis();
+    }
+
+    private PacketWriter writer() {
+        return Objects.requireNonNull(link).writer();
+    }
+
+    /** The state that exists as soon as the connection is opened. */
+    private record ConnectionState(MqttSessionAccessor artemis, PacketWriter writer) {}
+
+    /** The state that exists once the connection has a session. */
+    private record SessionAttachment(
+            MqttClientSession session,
+            MqttPublishHandler publisher,
+            MqttDeliveryHandler deliveries,
+            MqttSubscribeHandler subscriber) {}
+}

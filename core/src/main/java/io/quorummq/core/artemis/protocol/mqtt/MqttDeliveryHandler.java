@@ -1,0 +1,255 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.mqtt;
+
+import io.netty.handler.codec.mqtt.MqttFixedHeader;
+import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.netty.handler.codec.mqtt.MqttPublishMessage;
+import io.netty.handler.codec.mqtt.MqttPublishVariableHeader;
+import io.netty.handler.codec.mqtt.MqttQoS;
+import java.util.ArrayDeque;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.activemq.artemis.api.core.ActiveMQIllegalStateException;
+import org.apache.activemq.artemis.core.persistence.StorageManager;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTProtocolManager;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTReasonCodes;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTSessionCallback;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends the messages of one connection's subscriptions, and handles their acknowledgements. Artemis turns each message into a
+ * packet, which then gets its id from the {@link OutgoingPackets} of the session.
+ */
+final class MqttDeliveryHandler extends MQTTSessionCallback {
+    private static final Logger LOG = LoggerFactory.getLogger(MqttDeliveryHandler.class);
+
+    /** The maximum size of the messages that are waiting for journal writes before they are sent. */
+    private static final long UNSENT_BYTES_MAX = 256 << 10;
+
+    private final StorageManager storage;
+    private final MqttSessionAccessor artemis;
+    private final PacketWriter writer;
+    private final MqttClientSession session;
+    private final int defaultInFlightMax;
+    private final AtomicLong unsentBytes = new AtomicLong();
+
+    /** The consumers that were denied credit. Their queues do not retry on their own. */
+    private final Set<ServerConsumer> starved = ConcurrentHashMap.newKeySet();
+
+    /**
+     * The packets that exceed the receive maximum, because several queues were granted the last free slot at the same
+     * time.
+     */
+    private final ArrayDeque<PendingPublish> waiting = new ArrayDeque<>();
+
+    /** The number of outstanding pauses. It starts at one, because the connection has not started. */
+    private final AtomicInteger pauses = new AtomicInteger(1);
+
+    private volatile boolean hasWaiting;
+    private OutgoingPackets.@Nullable Delivery encoding;
+
+    MqttDeliveryHandler(
+            ActiveMQServer server,
+            MqttSessionAccessor artemis,
+            PacketWriter writer,
+            MqttClientSession session,
+            MQTTProtocolManager protocol)
+            throws Exception {
+        super(artemis.session(), artemis.connection(), protocol.getDefaultMaximumInFlightPublishMessages());
+        this.storage = server.getStorageManager();
+        this.artemis = artemis;
+        this.writer = writer;
+        this.session = session;
+        this.defaultInFlightMax = protocol.getDefaultMaximumInFlightPublishMessages();
+    }
+
+    /**
+     * Starts delivery after CONNACK. The messages of the previous connection return to their queues once its writes are
+     * durable.
+     */
+    void start() {
+        session.outgoing().released().forEach(this::sendRelease);
+        writer.afterWrites(this::resume);
+    }
+
+    void pause() {
+        pauses.incrementAndGet();
+    }
+
+    void resume() {
+        pauses.decrementAndGet();
+        promptStarved();
+    }
+
+    /**
+     * Returns whether another message can be sent. Called with the queue's lock held, so it must not take this object's
+     * lock.
+     */
+    @Override
+    public boolean hasCredits(ServerConsumer consumer, @Nullable MessageReference ref) {
+        if (canSend(ref)) {
+            return true;
+        }
+        starved.add(consumer);
+        return canSend(ref);
+    }
+
+    private boolean canSend(@Nullable MessageReference ref) {
+        return pauses.get() == 0
+                && !hasWaiting
+                && unsentBytes.get() < UNSENT_BYTES_MAX
+                && (ref == null || !ref.isDurable() || session.outgoing().inFlight() < inFlightMax());
+    }
+
+    private int inFlightMax() {
+        var ofClient = artemis.connection().getReceiveMaximum();
+        var max = ofClient > 0 ? ofClient : defaultInFlightMax;
+        return max > 0 ? Math.min(max, OutgoingPackets.IN_FLIGHT_MAX) : OutgoingPackets.IN_FLIGHT_MAX;
+    }
+
+    private void promptStarved() {
+        for (var each = starved.iterator(); each.hasNext(); ) {
+            var consumer = each.next();
+            each.remove();
+            consumer.promptDelivery();
+        }
+    }
+
+    @Override
+    public synchronized int sendMessage(MessageReference ref, ServerConsumer consumer, int deliveryCount) {
+        encoding = new OutgoingPackets.Delivery(consumer, consumer.getQueue().getID(), ref.getMessageID());
+        try {
+            return super.sendMessage(ref, consumer, deliveryCount);
+        } finally {
+            encoding = null;
+            artemis.state().getOutboundStore().clear(); // Artemis' own packet ids are not used.
+        }
+    }
+
+    /** Receives the packet for the message of the current {@link #sendMessage} call. */
+    synchronized void offer(MqttPublishMessage packet) {
+        waiting.add(new PendingPublish(packet, Objects.requireNonNull(encoding)));
+        sendWaiting();
+    }
+
+    private synchronized void sendWaiting() {
+        try {
+            session.inContext(() -> {
+                while (!waiting.isEmpty() && trySend(waiting.element())) {
+                    waiting.remove();
+                }
+            });
+        } catch (Exception e) {
+            LOG.debug("Failed to store a packet id for {}", artemis.connection().getRemoteAddress(), e);
+            writer.close();
+        }
+        hasWaiting = !waiting.isEmpty();
+    }
+
+    private boolean trySend(PendingPublish next) throws Exception {
+        var packet = next.packet();
+        var fixed = packet.fixedHeader();
+        if (fixed.qosLevel() != MqttQoS.AT_MOST_ONCE) {
+            var header = session.outgoing()
+                    .send(next.delivery(), fixed.qosLevel(), inFlightMax())
+                    .orElse(null);
+            if (header == null) {
+                return false;
+            }
+            packet = new MqttPublishMessage(
+                    new MqttFixedHeader(
+                            MqttMessageType.PUBLISH,
+                            fixed.isDup() || header.isRepeated(),
+                            header.qos(),
+                            fixed.isRetain(),
+                            fixed.remainingLength()),
+                    new MqttPublishVariableHeader(
+                            packet.variableHeader().topicName(),
+                            header.packetId(),
+                            packet.variableHeader().properties()),
+                    packet.payload());
+        }
+        unsentBytes.addAndGet(fixed.remainingLength());
+        writer.send(packet, () -> {
+            unsentBytes.addAndGet(-fixed.remainingLength());
+            promptStarved();
+        });
+        return true;
+    }
+
+    /** Handles PUBACK. No packet depends on this write, so none waits for it. */
+    void acknowledged(int packetId) throws Exception {
+        var delivery = session.outgoing().unacknowledged(packetId, MqttQoS.AT_LEAST_ONCE);
+        if (delivery.isPresent()) {
+            storage.setContext(artemis.session().getSessionContext());
+            finish(acknowledge(delivery.get()), packetId);
+        }
+    }
+
+    /** Handles PUBREC. The message leaves its queue in the transaction that records the PUBREL. */
+    void received(int packetId, byte reasonCode) throws Exception {
+        var delivery = session.outgoing().unacknowledged(packetId, MqttQoS.EXACTLY_ONCE);
+        if (delivery.isEmpty()) {
+            // For an interrupted message, the client will respond again when it is resent.
+            if (!session.outgoing().isInterrupted(packetId)) {
+                sendRelease(packetId);
+            }
+        } else if (Byte.toUnsignedInt(reasonCode) >= Byte.toUnsignedInt(MQTTReasonCodes.UNSPECIFIED_ERROR)) {
+            finish(acknowledge(delivery.get()), packetId);
+        } else {
+            var tx = acknowledge(delivery.get());
+            session.outgoing().release(tx, packetId);
+            tx.commit();
+            sendRelease(packetId);
+        }
+    }
+
+    /** Handles PUBCOMP. */
+    void completed(int packetId) throws Exception {
+        if (session.outgoing().isReleased(packetId)) {
+            finish(new TransactionImpl(storage), packetId);
+        }
+    }
+
+    private Transaction acknowledge(OutgoingPackets.Delivery delivery) throws Exception {
+        var tx = new TransactionImpl(storage);
+        try {
+            delivery.consumer().individualAcknowledge(tx, delivery.messageId());
+            return tx;
+        } catch (ActiveMQIllegalStateException unsubscribed) {
+            tx.rollback();
+            return new TransactionImpl(storage);
+        }
+    }
+
+    private void finish(Transaction tx, int packetId) throws Exception {
+        session.outgoing().finish(tx, packetId);
+        tx.commit();
+        sendWaiting();
+        promptStarved();
+    }
+
+    private void sendRelease(int packetId) {
+        writer.reply(MqttMessageType.PUBREL, packetId, MQTTReasonCodes.SUCCESS);
+    }
+
+    /** Discards the unsent packets. Called after the consumers have been closed. */
+    synchronized void discardWaiting() {
+        pause();
+        waiting.forEach(unsent -> unsent.packet().release());
+        waiting.clear();
+        starved.clear();
+    }
+
+    private record PendingPublish(MqttPublishMessage packet, OutgoingPackets.Delivery delivery) {}
+}

@@ -1,0 +1,103 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.mqtt;
+
+import io.netty.handler.codec.mqtt.MqttMessage;
+import io.quorummq.core.artemis.extension.PrivateField;
+import java.lang.invoke.VarHandle;
+import java.util.List;
+import org.apache.activemq.artemis.api.core.ActiveMQRemoteDisconnectException;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTConnection;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTProtocolHandler;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTSession;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTSessionCallback;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTSessionState;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTVersion;
+import org.apache.activemq.artemis.core.remoting.CloseListener;
+import org.apache.activemq.artemis.core.remoting.FailureListener;
+import org.apache.activemq.artemis.core.server.ServerSession;
+import org.apache.activemq.artemis.core.server.impl.ServerSessionImpl;
+import org.apache.activemq.artemis.utils.actors.Actor;
+
+/** Provides access to the package-private state that Artemis keeps for one MQTT connection. */
+final class MqttSessionAccessor {
+    /** The expiry interval with which Artemis keeps a session when its connection ends. */
+    static final int NEVER_EXPIRES = -1;
+
+    private static final VarHandle SESSION = PrivateField.of(MQTTProtocolHandler.class, "session", MQTTSession.class);
+    private static final VarHandle ACTOR = PrivateField.of(MQTTProtocolHandler.class, "mqttMessageActor", Actor.class);
+    private static final VarHandle STATE = PrivateField.of(MQTTSession.class, "state", MQTTSessionState.class);
+    private static final VarHandle SERVER_SESSION =
+            PrivateField.of(MQTTSession.class, "serverSession", ServerSessionImpl.class);
+    private static final VarHandle CALLBACK =
+            PrivateField.of(MQTTSession.class, "sessionCallback", MQTTSessionCallback.class);
+
+    private final MQTTSession session;
+    private final MQTTConnection connection;
+    private final Actor<MqttMessage> actor;
+    private final List<FailureListener> cleanup;
+
+    /** Wraps a connection that has just been created and takes over its cleanup. */
+    @SuppressWarnings("unchecked") // The cast matches the field's declaration in Artemis.
+    MqttSessionAccessor(MQTTProtocolHandler handler, MQTTConnection connection) {
+        this.session = (MQTTSession) SESSION.get(handler);
+        this.actor = (Actor<MqttMessage>) ACTOR.get(handler);
+        this.connection = connection;
+        this.cleanup = connection.removeFailureListeners();
+        // When a login fails, Artemis deletes the session of that client id unless this state says that it never
+        // expires.
+        var beforeLogin = new MQTTSessionState((String) null);
+        beforeLogin.setClientSessionExpiryInterval(NEVER_EXPIRES);
+        STATE.set(session, beforeLogin);
+    }
+
+    MQTTSession session() {
+        return session;
+    }
+
+    MQTTConnection connection() {
+        return connection;
+    }
+
+    MQTTSessionState state() {
+        return (MQTTSessionState) STATE.get(session);
+    }
+
+    /** Returns the server session, which exists once Artemis has accepted CONNECT. */
+    ServerSessionImpl serverSession() {
+        return (ServerSessionImpl) SERVER_SESSION.get(session);
+    }
+
+    boolean isMqtt5() {
+        return session.getVersion() == MQTTVersion.MQTT_5;
+    }
+
+    /** Replaces the delivery callback. Must be called before Artemis processes CONNECT. */
+    void deliverThrough(MQTTSessionCallback callback) {
+        CALLBACK.set(session, callback);
+    }
+
+    /** Queues the packet to be processed after all packets received so far. */
+    void enqueue(MqttMessage packet) {
+        actor.act(packet);
+    }
+
+    /**
+     * Keeps the consumers open until {@link #stop}, so that acknowledgements received before the connection closed
+     * still take effect.
+     */
+    void deferCleanup() {
+        connection.setFailureListeners(connection.getFailureListeners().stream()
+                .filter(listener -> !(listener instanceof ServerSession))
+                .toList());
+    }
+
+    /** Notifies the connection's close listeners, which Artemis never does for an MQTT connection. */
+    void notifyClosed() {
+        connection.removeCloseListeners().forEach(CloseListener::connectionClosed);
+    }
+
+    /** Closes the consumers and the connection. Does nothing if Artemis has done so already. */
+    void stop() {
+        cleanup.forEach(listener -> listener.connectionFailed(new ActiveMQRemoteDisconnectException(), false));
+    }
+}

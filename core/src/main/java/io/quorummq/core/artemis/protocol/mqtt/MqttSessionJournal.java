@@ -1,0 +1,205 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.mqtt;
+
+import io.quorummq.core.FeatureLevel;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
+import org.apache.activemq.artemis.api.core.ActiveMQBuffers;
+import org.apache.activemq.artemis.core.journal.RecordInfo;
+import org.apache.activemq.artemis.core.message.impl.CoreMessage;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
+
+/**
+ * Stores MQTT sessions and their QoS 2 exchanges in the message journal, where they can share a transaction with a
+ * message. A record is never updated, only replaced. Nothing is written until the cluster has reached
+ * {@link FeatureLevel#OWNERSHIP}.
+ */
+final class MqttSessionJournal {
+    static final byte SESSION = 110;
+    static final byte PACKET = 111;
+
+    /** The record id of state that is kept only in memory. */
+    static final long NO_RECORD = -1;
+
+    private static final byte VERSION = 1;
+
+    private final ActiveMQServer server;
+    private final FeatureLevel level;
+    private final List<RecordInfo> loadedSessions = new ArrayList<>();
+    private final List<RecordInfo> loadedPackets = new ArrayList<>();
+
+    MqttSessionJournal(ActiveMQServer server, FeatureLevel level) {
+        this.server = server;
+        this.level = level;
+    }
+
+    Transaction begin() {
+        return new TransactionImpl(server.getStorageManager());
+    }
+
+    /** Returns whether the session needs a record but does not have one. */
+    boolean isMissing(MqttClientSession session) {
+        return session.recordId == NO_RECORD && needsRecord(session);
+    }
+
+    /**
+     * Returns whether the session must be stored. A session that ends with its connection is stored only if the next
+     * leader would have a will to publish or queues to delete.
+     */
+    private boolean needsRecord(MqttClientSession session) {
+        var state = session.state;
+        return state != null
+                && state.owner() != null
+                && (session.isPersistent() || state.will() != null || session.isInSubscriptionStore)
+                && level.allows(FeatureLevel.OWNERSHIP);
+    }
+
+    /** Replaces the record of a session. The caller must hold the session's lock. */
+    void save(MqttClientSession session) throws Exception {
+        var tx = begin();
+        delete(tx, session.recordId);
+        var state = Objects.requireNonNull(session.state);
+        var recordId = needsRecord(session) ? add(tx, SESSION, buffer -> write(buffer, state)) : NO_RECORD;
+        tx.commit();
+        session.recordId = recordId;
+        session.awaitsClient = false;
+    }
+
+    /**
+     * Adds a packet record and returns its id, or {@link #NO_RECORD} for a session that would not survive a failover.
+     */
+    long addPacket(Transaction tx, MqttClientSession session, StoredPacket packet) throws Exception {
+        var state = session.state;
+        if (state == null || session.recordId == NO_RECORD || !session.isPersistent()) {
+            return NO_RECORD;
+        }
+        return add(tx, PACKET, buffer -> {
+            buffer.writeLong(state.id());
+            buffer.writeUTF(packet.step().name());
+            buffer.writeInt(packet.packetId());
+            buffer.writeLong(packet.queueId());
+            buffer.writeLong(packet.messageId());
+        });
+    }
+
+    @SuppressWarnings("try") // The lock is held but not otherwise referenced.
+    private long add(Transaction tx, byte type, Consumer<ActiveMQBuffer> content) throws Exception {
+        var buffer = ActiveMQBuffers.dynamicBuffer(64);
+        buffer.writeByte(VERSION);
+        content.accept(buffer);
+        var bytes = new byte[buffer.readableBytes()];
+        buffer.readBytes(bytes);
+        var storage = server.getStorageManager();
+        var recordId = storage.generateID();
+        try (var lock = storage.closeableReadLock()) {
+            storage.getMessageJournal().appendAddRecordTransactional(tx.getID(), recordId, type, bytes);
+        }
+        tx.setContainsPersistent();
+        return recordId;
+    }
+
+    void delete(Transaction tx, long recordId) throws Exception {
+        if (recordId != NO_RECORD) {
+            server.getStorageManager().deleteMapRecordTx(tx.getID(), recordId);
+            tx.setContainsPersistent();
+        }
+    }
+
+    void readSession(RecordInfo record) {
+        loadedSessions.add(record);
+    }
+
+    void readPacket(RecordInfo record) {
+        loadedPackets.add(record);
+    }
+
+    /**
+     * Returns the sessions that were read from the journal, and deletes the packets of sessions that have ended. Later
+     * calls return nothing.
+     */
+    Collection<MqttClientSession> restore(Function<String, MqttClientSession> create) throws Exception {
+        var sessions = new LinkedHashMap<Long, MqttClientSession>();
+        for (var record : loadedSessions) {
+            var state = read(open(record));
+            var session = create.apply(state.clientId());
+            session.state = state;
+            session.recordId = record.id;
+            sessions.put(state.id(), session);
+        }
+        var tx = begin();
+        loadedPackets.sort(Comparator.comparingLong(record -> record.id));
+        for (var record : loadedPackets) {
+            var buffer = open(record);
+            var session = sessions.get(buffer.readLong());
+            var packet = new StoredPacket(
+                    StoredPacket.Step.valueOf(buffer.readUTF()),
+                    buffer.readInt(),
+                    buffer.readLong(),
+                    buffer.readLong());
+            if (session == null) {
+                delete(tx, record.id);
+            } else if (packet.step() == StoredPacket.Step.RECEIVED) {
+                session.incoming().load(packet.packetId(), record.id);
+            } else {
+                session.outgoing().load(packet, record.id);
+            }
+        }
+        tx.commit();
+        loadedSessions.clear();
+        loadedPackets.clear();
+        return sessions.values();
+    }
+
+    private static void write(ActiveMQBuffer buffer, SessionRecord state) {
+        buffer.writeLong(state.id());
+        buffer.writeString(state.clientId());
+        buffer.writeString(state.owner());
+        buffer.writeLong(state.expiry().toMillis());
+        buffer.writeLong(state.silenceMax().toMillis());
+        buffer.writeLong(state.disconnectedAt());
+        var will = state.will();
+        buffer.writeBoolean(will != null);
+        if (will != null) {
+            will.message().persist(buffer);
+            buffer.writeLong(will.delay().toMillis());
+            buffer.writeLong(will.timeToLive().toMillis());
+        }
+    }
+
+    private static SessionRecord read(ActiveMQBuffer buffer) {
+        return new SessionRecord(
+                buffer.readLong(),
+                buffer.readString(),
+                buffer.readString(),
+                Duration.ofMillis(buffer.readLong()),
+                Duration.ofMillis(buffer.readLong()),
+                buffer.readLong(),
+                buffer.readBoolean() ? readWill(buffer) : null);
+    }
+
+    private static MqttWill readWill(ActiveMQBuffer buffer) {
+        var message = new CoreMessage();
+        message.reloadPersistence(buffer, null);
+        return new MqttWill(message, Duration.ofMillis(buffer.readLong()), Duration.ofMillis(buffer.readLong()));
+    }
+
+    private static ActiveMQBuffer open(RecordInfo record) {
+        var buffer = record.wrapData();
+        var version = buffer.readByte();
+        if (version != VERSION) {
+            throw new IllegalStateException(
+                    "MQTT record " + record.id + " has version " + version + "; this broker supports " + VERSION);
+        }
+        return buffer;
+    }
+}

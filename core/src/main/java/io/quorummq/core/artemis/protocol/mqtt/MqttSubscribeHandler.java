@@ -1,0 +1,189 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.mqtt;
+
+import io.netty.handler.codec.mqtt.MqttFixedHeader;
+import io.netty.handler.codec.mqtt.MqttMessage;
+import io.netty.handler.codec.mqtt.MqttMessageIdVariableHeader;
+import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.netty.handler.codec.mqtt.MqttQoS;
+import io.netty.handler.codec.mqtt.MqttSubAckMessage;
+import io.netty.handler.codec.mqtt.MqttSubAckPayload;
+import io.netty.handler.codec.mqtt.MqttSubscribeMessage;
+import io.netty.handler.codec.mqtt.MqttSubscribePayload;
+import io.netty.handler.codec.mqtt.MqttSubscriptionOption;
+import io.netty.handler.codec.mqtt.MqttSubscriptionOption.RetainedHandlingPolicy;
+import io.netty.handler.codec.mqtt.MqttTopicSubscription;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTReasonCodes;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Handles SUBSCRIBE and UNSUBSCRIBE for one connection. Artemis' responses are held back until the subscriptions are
+ * stored.
+ */
+final class MqttSubscribeHandler {
+    private final ActiveMQServer server;
+    private final MqttSessionAccessor artemis;
+    private final MqttClientSession session;
+    private final MqttEngine engine;
+    private @Nullable MqttMessage response;
+
+    MqttSubscribeHandler(
+            ActiveMQServer server, MqttSessionAccessor artemis, MqttClientSession session, MqttEngine engine) {
+        this.server = server;
+        this.artemis = artemis;
+        this.session = session;
+        this.engine = engine;
+    }
+
+    /** Captures the SUBACK or UNSUBACK that Artemis produces. */
+    void hold(MqttMessage packet) {
+        response = packet;
+    }
+
+    /** Handles SUBSCRIBE and returns the SUBACK, or empty if Artemis has closed the connection. */
+    Optional<MqttMessage> subscribe(MqttSubscribeMessage packet, Consumer<MqttMessage> artemisHandler)
+            throws Exception {
+        var reasonCodes = new ArrayList<Integer>();
+        for (var subscription : packet.payload().topicSubscriptions()) {
+            var reasonCode = subscribe(subscription, packet, artemisHandler);
+            if (reasonCode.isEmpty()) {
+                break;
+            }
+            reasonCodes.add(reasonCode.get());
+        }
+        store();
+        if (reasonCodes.size() < packet.payload().topicSubscriptions().size()) {
+            return Optional.empty();
+        }
+        return Optional.of(new MqttSubAckMessage(
+                new MqttFixedHeader(MqttMessageType.SUBACK, false, MqttQoS.AT_MOST_ONCE, false, 0),
+                MqttMessageIdVariableHeader.from(MqttPacketFields.id(packet)).withEmptyProperties(),
+                new MqttSubAckPayload(reasonCodes)));
+    }
+
+    private Optional<Integer> subscribe(
+            MqttTopicSubscription subscription, MqttSubscribeMessage packet, Consumer<MqttMessage> artemisHandler)
+            throws Exception {
+        var filter = subscription.topicFilter();
+        var store = engine.subscriptions();
+        var isNew = artemis.state().getSubscription(filter) == null;
+        var name = store.queueName(session.clientId(), filter);
+        var existing = server.locateQueue(name);
+        if (existing != null && isNew && isForeign(existing, filter)) {
+            engine.refusals()
+                    .add(
+                            session.owner(),
+                            artemis.connection().getRemoteAddress(),
+                            () -> "the subscription to " + filter + " needs the queue name " + name
+                                    + ", which is in use. Choose another client id or share name");
+            return Optional.of(Byte.toUnsignedInt(
+                    artemis.isMqtt5() ? MQTTReasonCodes.NOT_AUTHORIZED : MQTTReasonCodes.UNSPECIFIED_ERROR));
+        }
+        store.trackFilter(filter);
+        var result = delegateToArtemis(artemisHandler, withoutRetained(subscription, packet))
+                .map(ack -> ((MqttSubAckMessage) ack).payload().reasonCodes().get(0));
+        var isSubscribed = artemis.state().getSubscription(filter) != null;
+        if (!isSubscribed && existing == null) {
+            store.deleteQueue(session.clientId(), filter);
+        } else if (isSubscribed && result.filter(code -> code <= 2).isPresent() && wantsRetained(subscription, isNew)) {
+            sendRetained(filter, name);
+        }
+        return result;
+    }
+
+    /**
+     * Returns whether an existing queue belongs to something other than this subscription. Artemis names a queue after
+     * the client id or share name and the topic, and would use any queue with that name.
+     */
+    private boolean isForeign(Queue queue, String filter) {
+        var store = engine.subscriptions();
+        if (!queue.getAddress().equals(store.address(filter))) {
+            return true;
+        }
+        if (queue.isConfigurationManaged()) {
+            return false;
+        }
+        if (MQTTUtil.isSharedSubscription(filter)) {
+            var parts = MQTTUtil.decomposeSharedSubscriptionTopicFilter(filter);
+            return store.has(parts.getA(), parts.getB());
+        }
+        var creator = queue.getUser();
+        return (creator != null && !creator.toString().equals(session.owner()))
+                || store.isShared(queue.getName().toString());
+    }
+
+    /**
+     * Returns a SUBSCRIBE packet that tells Artemis not to send retained messages, because {@link RetainedMessages}
+     * sends them.
+     */
+    private static MqttMessage withoutRetained(MqttTopicSubscription subscription, MqttSubscribeMessage packet) {
+        var option = subscription.option();
+        var changed = new MqttSubscriptionOption(
+                option.qos(),
+                option.isNoLocal(),
+                option.isRetainAsPublished(),
+                RetainedHandlingPolicy.DONT_SEND_AT_SUBSCRIBE);
+        return new MqttSubscribeMessage(
+                packet.fixedHeader(),
+                packet.idAndPropertiesVariableHeader(),
+                new MqttSubscribePayload(List.of(new MqttTopicSubscription(subscription.topicFilter(), changed))));
+    }
+
+    private static boolean wantsRetained(MqttTopicSubscription subscription, boolean isNew) {
+        var policy = subscription.option().retainHandling();
+        return !MQTTUtil.isSharedSubscription(subscription.topicFilter())
+                && (policy == RetainedHandlingPolicy.SEND_AT_SUBSCRIBE
+                        || (policy == RetainedHandlingPolicy.SEND_AT_SUBSCRIBE_IF_NOT_YET_EXISTS && isNew));
+    }
+
+    /**
+     * Copies the retained messages to the subscription's queue. A subscription to the name of a queue consumes from
+     * that queue and has none of its own.
+     */
+    private void sendRetained(String filter, SimpleString ownQueue) throws Exception {
+        var address = engine.subscriptions().address(filter);
+        var queue = Optional.ofNullable(server.locateQueue(ownQueue))
+                .or(() -> artemis.serverSession().getServerConsumers().stream()
+                        .map(ServerConsumer::getQueue)
+                        .filter(consumed -> consumed.getAddress().equals(address))
+                        .findFirst());
+        if (queue.isPresent()) {
+            engine.retained().copyTo(queue.get(), address);
+        }
+    }
+
+    /** Handles UNSUBSCRIBE and returns the UNSUBACK, or empty if Artemis has closed the connection. */
+    Optional<MqttMessage> unsubscribe(MqttMessage packet, Consumer<MqttMessage> artemisHandler) throws Exception {
+        // Stop deliveries first. Closing a consumer during a QoS 0 delivery would block both for 30 seconds.
+        artemis.serverSession().stop();
+        var result = delegateToArtemis(artemisHandler, packet);
+        artemis.serverSession().start();
+        store();
+        return result;
+    }
+
+    private Optional<MqttMessage> delegateToArtemis(Consumer<MqttMessage> artemisHandler, MqttMessage request) {
+        response = null;
+        artemisHandler.accept(request);
+        return Optional.ofNullable(response);
+    }
+
+    /**
+     * Stores the subscriptions. This is skipped for an MQTT 3 session that ends with its connection, because its queues
+     * are not durable.
+     */
+    private void store() throws Exception {
+        if (artemis.isMqtt5() || session.isPersistent()) {
+            engine.sessions().storeSubscriptions(session, artemis.state());
+        }
+    }
+}

@@ -1,0 +1,150 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.session;
+
+import io.quorummq.core.CmqException;
+import io.quorummq.core.artemis.feature.half.HalfMessageEngine;
+import io.quorummq.core.artemis.feature.half.JmsHalfMessageHandler;
+import io.quorummq.core.artemis.feature.tenant.SendRateLimits;
+import io.quorummq.core.artemis.feature.tenant.TenantEngine;
+import io.quorummq.core.artemis.feature.tenant.TenantUsage;
+import io.quorummq.core.artemis.limit.LimitExceededException;
+import io.quorummq.core.artemis.limit.ResourceLimitEngine;
+import io.quorummq.core.artemis.protocol.amqp.TenantPrefixes;
+import io.quorummq.core.artemis.protocol.mqtt.MqttEngine;
+import io.quorummq.core.artemis.queue.EngineContext;
+import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import io.quorummq.core.artemis.storage.message.MessageMapper;
+import io.quorummq.core.tenant.Quota;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.postoffice.impl.LocalQueueBinding;
+import org.apache.activemq.artemis.core.remoting.CloseListener;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingConnection;
+import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+import org.jspecify.annotations.Nullable;
+
+/** Admits the connections and messages of JMS and AMQP clients within the limits of their tenants and queues. */
+public final class ClientAdmission {
+    private static final SimpleString CLASSIC_DELAY = SimpleString.of("AMQ_SCHEDULED_DELAY");
+
+    private final ActiveMQServer server;
+    private final EngineContext context;
+    private final CredentialSecurityManager security;
+    private final Set<Object> counted = ConcurrentHashMap.newKeySet();
+
+    public ClientAdmission(ActiveMQServer server, EngineContext context, CredentialSecurityManager security) {
+        this.server = server;
+        this.context = context;
+        this.security = security;
+    }
+
+    TenantEngine tenants() {
+        return context.part(TenantEngine.class);
+    }
+
+    public ResourceLimitEngine limits() {
+        return context.part(ResourceLimitEngine.class);
+    }
+
+    MqttEngine mqtt() {
+        return context.part(MqttEngine.class);
+    }
+
+    JmsHalfMessageHandler halves() {
+        return context.part(HalfMessageEngine.class).jms();
+    }
+
+    CredentialSecurityManager security() {
+        return security;
+    }
+
+    /**
+     * Counts the connection against its tenant's limits. Called after each login; a connection belongs to the tenant of
+     * its first login.
+     */
+    public void connect(@Nullable String user, RemotingConnection connection) throws ActiveMQException {
+        if (user == null || counted.contains(connection.getID())) {
+            return;
+        }
+        if (connection instanceof ActiveMQProtonRemotingConnection) {
+            security.checkClientId(user, connection.getClientID(), connection);
+        }
+        var tenant = security.tenantOf(user);
+        try {
+            var usage = tenants().of(tenant);
+            usage.connect(connection.getID());
+            counted.add(connection.getID());
+            CloseListener end = () -> {
+                counted.remove(connection.getID());
+                usage.disconnect(connection.getID());
+            };
+            connection.addCloseListener(end);
+            if (connection.isDestroyed()) {
+                end.connectionClosed();
+            }
+        } catch (CmqException refused) {
+            throw limits().of(connection).rejectLogin(LimitExceededException.of(refused));
+        }
+        if (!tenant.isDefault() && connection instanceof ActiveMQProtonRemotingConnection amqp) {
+            TenantPrefixes.applyTo(amqp, tenant);
+        }
+    }
+
+    /**
+     * Returns the rate limits for a link to the given address. The address is null for an anonymous link, on which each
+     * message names its own.
+     */
+    public SendRateLimits ratesOf(RemotingConnection connection, @Nullable SimpleString address) {
+        if (address != null) {
+            return ratesAt(address);
+        }
+        var rate = tenants()
+                .of(security.tenantOf(
+                        CredentialSecurityManager.userOf(connection).orElse(null)))
+                .rate();
+        return rate.isLimited() ? new SendRateLimits(List.of(rate)) : SendRateLimits.NONE;
+    }
+
+    SendRateLimits ratesAt(SimpleString address) {
+        return ratesAt(address, queueAt(address));
+    }
+
+    private SendRateLimits ratesAt(SimpleString address, @Nullable GateQueue queue) {
+        var ofTenant = usageAt(address, queue).rate();
+        if (queue != null && queue.rules().rate().isLimited()) {
+            return new SendRateLimits(List.of(queue.rules().rate(), ofTenant));
+        }
+        return ofTenant.isLimited() ? new SendRateLimits(List.of(ofTenant)) : SendRateLimits.NONE;
+    }
+
+    @Nullable
+    GateQueue queueAt(SimpleString address) {
+        return server.getPostOffice().getBinding(address) instanceof LocalQueueBinding bound
+                        && bound.getQueue() instanceof GateQueue queue
+                ? queue
+                : null;
+    }
+
+    private TenantUsage usageAt(SimpleString address, @Nullable GateQueue queue) {
+        return queue == null ? tenants().at(address) : queue.rules().tenant();
+    }
+
+    /** Counts a message against the limits of its tenant and queue, or rejects it. */
+    void admit(SimpleString address, @Nullable GateQueue queue, Message message) {
+        var usage = usageAt(address, queue);
+        if (usage.tenant().limit(Quota.DELAYED) != Quota.NONE
+                && (MessageMapper.dueMillis(message) > context.now() || message.containsProperty(CLASSIC_DELAY))) {
+            usage.requireDelayedCapacity(1);
+        }
+        var rates = ratesAt(address, queue);
+        if (rates.isLimited()) {
+            rates.admit(message);
+        }
+    }
+}

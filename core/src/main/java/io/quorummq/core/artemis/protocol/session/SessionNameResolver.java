@@ -1,0 +1,70 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.session;
+
+import io.quorummq.core.artemis.feature.tenant.TenantResolver;
+import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import io.quorummq.core.tenant.TenantName;
+import org.apache.activemq.artemis.api.core.ActiveMQAddressDoesNotExistException;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.utils.CompositeAddress;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which addresses are visible to a session, and maps the queue names that it uses to the actual names in its
+ * tenant.
+ */
+record SessionNameResolver(
+        ActiveMQServer server,
+        CredentialSecurityManager security,
+        @Nullable String user,
+        TenantName tenant) {
+    /**
+     * Returns whether the address is visible to the session.
+     *
+     * @param address an address, or a fully qualified queue name of the form {@code address::queue}
+     */
+    boolean isVisible(SimpleString address) {
+        return !security.owners().isMultiTenant()
+                || (security.isVisibleTo(user, CompositeAddress.extractAddressName(address))
+                        && isQueueVisible(queue(address)));
+    }
+
+    boolean isQueueVisible(SimpleString name) {
+        if (security.owners().isMultiTenant()
+                && CompositeAddress.isFullyQualified(CompositeAddress.extractQueueName(name))) {
+            return false;
+        }
+        var bound = server.getPostOffice().getBinding(name);
+        if (bound != null) {
+            return security.isVisibleTo(user, bound.getAddress());
+        }
+        var bare = CompositeAddress.extractQueueName(name);
+        return TenantResolver.isGeneratedName(bare.toString()) || security.isVisibleTo(user, bare);
+    }
+
+    /**
+     * Adds the tenant's prefix to a queue name. Clients choose the names of subscriptions, and Artemis keeps them all
+     * in one namespace.
+     */
+    SimpleString queue(SimpleString name) {
+        if (tenant.isDefault()) {
+            return name;
+        }
+        var own = SimpleString.of(TenantResolver.queueOf(
+                tenant, CompositeAddress.extractQueueName(name).toString()));
+        return CompositeAddress.isFullyQualified(name)
+                ? CompositeAddress.toFullyQualified(CompositeAddress.extractAddressName(name), own)
+                : own;
+    }
+
+    /**
+     * Creates the error for a missing address. The error is the same whether the address belongs to another tenant or
+     * does not exist.
+     */
+    ActiveMQException notFoundError(SimpleString address) {
+        return new ActiveMQAddressDoesNotExistException("there is no address " + address
+                + (tenant.isDefault() ? "" : "; those of this tenant begin with " + tenant.addressOf("")));
+    }
+}

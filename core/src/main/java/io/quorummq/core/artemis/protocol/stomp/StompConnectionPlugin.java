@@ -1,0 +1,58 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.stomp;
+
+import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.artemis.limit.ResourceLimitEngine;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.apache.activemq.artemis.core.protocol.stomp.StompConnection;
+import org.apache.activemq.artemis.core.protocol.stomp.StompProtocolManager;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerConnectionPlugin;
+import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+
+/** Installs a {@link StompFrameHandler} on every STOMP connection in place of Artemis' own handler. */
+public final class StompConnectionPlugin implements ActiveMQServerConnectionPlugin {
+    /** The acceptor option that enables {@code /queue/} and {@code /topic/}. Artemis' own prefix options apply to all protocols. */
+    private static final String PREFIXES_OPTION = "stompPrefixes";
+
+    private final ResourceLimitEngine limits;
+    private final long frameBytesMax;
+    private final Predicate<String> storesAsSent;
+
+    /** The options of each acceptor that has had a STOMP client. */
+    private final Map<StompProtocolManager, StompOptions> prepared = new HashMap<>();
+
+    /** Creates the plugin. See {@link StompOptions} for the parameters. */
+    public StompConnectionPlugin(ResourceLimitEngine limits, long frameBytesMax, Predicate<String> storesAsSent) {
+        this.limits = limits;
+        this.frameBytesMax = frameBytesMax;
+        this.storesAsSent = storesAsSent;
+    }
+
+    @Override
+    public void afterCreateConnection(RemotingConnection connection) {
+        if (connection instanceof StompConnection stomp) {
+            new StompFrameHandler(stomp, limits, prepare(stomp)).install();
+        }
+    }
+
+    /** Sets up the acceptor before its first session is created. */
+    private synchronized StompOptions prepare(StompConnection connection) {
+        return prepared.computeIfAbsent(connection.getManager(), manager -> {
+            // Artemis shares a plain HashMap among the threads of all connections.
+            PrivateField.replace(StompProtocolManager.class, "sessions", manager, new ConcurrentHashMap<>());
+            var hasPrefixes = manager.getServer().getConfiguration().getAcceptorConfigurations().stream()
+                    .filter(acceptor -> acceptor.getName()
+                            .equals(connection.getAcceptorUsed().getName()))
+                    .map(acceptor -> acceptor.getCombinedParams().get(PREFIXES_OPTION))
+                    .anyMatch(value -> Boolean.parseBoolean(String.valueOf(value)));
+            if (hasPrefixes) {
+                manager.setAnycastPrefix(StompDestinations.QUEUE_PREFIX);
+                manager.setMulticastPrefix(StompDestinations.TOPIC_PREFIX);
+            }
+            return new StompOptions(frameBytesMax, hasPrefixes, storesAsSent);
+        });
+    }
+}

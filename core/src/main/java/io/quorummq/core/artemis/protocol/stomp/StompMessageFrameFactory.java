@@ -1,0 +1,129 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.stomp;
+
+import io.quorummq.core.artemis.protocol.convert.InternalProperties;
+import io.quorummq.core.artemis.storage.message.MessageBody;
+import java.util.Base64;
+import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
+import org.apache.activemq.artemis.api.core.ICoreMessage;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.protocol.stomp.Stomp;
+import org.apache.activemq.artemis.core.protocol.stomp.StompConnection;
+import org.apache.activemq.artemis.core.protocol.stomp.StompFrame;
+import org.apache.activemq.artemis.core.protocol.stomp.StompSubscription;
+import org.apache.activemq.artemis.core.protocol.stomp.StompUtils;
+import org.apache.activemq.artemis.core.protocol.stomp.StompVersions;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.utils.DataConstants;
+
+/**
+ * Builds MESSAGE frames. Artemis reads every body that is not bytes as text, and skips a message for which that fails; the next
+ * cumulative acknowledgement would then delete it.
+ */
+final class StompMessageFrameFactory {
+    private static final String PREFIX = "quorummq-stomp-prefix";
+
+    /** The prefix of a byte array's {@code toString} result, which Artemis would put into a header. */
+    private static final String BYTE_ARRAY = "[B@";
+
+    private final StompConnection connection;
+    private final StompDestinations destinations;
+
+    StompMessageFrameFactory(StompConnection connection, StompDestinations destinations) {
+        this.connection = connection;
+        this.destinations = destinations;
+    }
+
+    /**
+     * Sets the prefix of the destination header in the consumer's messages, regardless of the protocol that sent them.
+     */
+    static void setPrefix(ServerConsumer consumer, String prefix) {
+        consumer.addAttachment(PREFIX, prefix);
+    }
+
+    /**
+     * Returns whether the client acknowledges a message by its {@code ack} header instead of its {@code message-id}.
+     */
+    static boolean hasAckHeader(StompConnection connection) {
+        return connection.getVersion().equals(StompVersions.V1_2.toString());
+    }
+
+    StompFrame create(
+            ICoreMessage message, StompSubscription subscription, ServerConsumer consumer, int deliveryCount) {
+        var frame = connection.getFrameHandler().createStompFrame(Stomp.Responses.MESSAGE);
+        var id = StompAckHandler.idOf(consumer, message);
+        frame.addHeader(Stomp.Headers.Message.SUBSCRIPTION, subscription.getID());
+        setBody(frame, message);
+        frame.addHeader(Stomp.Headers.Message.MESSAGE_ID, id);
+        if (hasAckHeader(connection) && !subscription.getAck().equals(Stomp.Headers.Subscribe.AckModeValues.AUTO)) {
+            frame.addHeader(Stomp.Headers.Message.ACK, id);
+        }
+        if (consumer.getAttachment(PREFIX) instanceof String prefix) {
+            frame.addHeader(Stomp.Headers.Message.DESTINATION, prefix + message.getAddress());
+        }
+        var collector = new StompFrame(Stomp.Responses.MESSAGE) {
+            @Override
+            public void addHeader(String name, String value) {
+                if (!frame.hasHeader(name)
+                        && !name.startsWith(InternalProperties.PREFIX)
+                        && !name.equals(Stomp.Headers.CONTENT_LENGTH)) {
+                    frame.addHeader(name, headerValue(message, name, value));
+                }
+            }
+        };
+        StompUtils.copyStandardHeadersFromMessageToFrame(message, collector, deliveryCount);
+        return frame;
+    }
+
+    private String headerValue(Message message, String name, String text) {
+        if (name.equals(Stomp.Headers.Message.REPLY_TO)) {
+            return destinations.replyTo(text);
+        }
+        if (!text.startsWith(BYTE_ARRAY)) {
+            return text;
+        }
+        var value = name.equals(Stomp.Headers.Message.CORRELATION_ID)
+                ? message.getCorrelationID()
+                : message.getObjectProperty(name);
+        return value instanceof byte[] bytes ? Base64.getEncoder().encodeToString(bytes) : text;
+    }
+
+    private static void setBody(StompFrame frame, ICoreMessage message) {
+        switch (message.getType()) {
+            case Message.TEXT_TYPE, Message.MAP_TYPE, Message.STREAM_TYPE, Message.OBJECT_TYPE -> {
+                var body = MessageBody.of(message);
+                if (body.isBase64()) {
+                    setBytes(frame, Base64.getDecoder().decode(body.text()));
+                } else {
+                    frame.setBody(body.text());
+                }
+            }
+            default -> {
+                var body = message.getDataBuffer();
+                if (message.getType() != Message.BYTES_TYPE && isOneString(body)) {
+                    frame.setBody(body.readNullableSimpleString().toString());
+                } else {
+                    var bytes = new byte[body.readableBytes()];
+                    body.readBytes(bytes);
+                    setBytes(frame, bytes);
+                }
+            }
+        }
+    }
+
+    /**
+     * Returns whether the body is a single string. Clients of Artemis' Core API send text in this form without a
+     * message type.
+     */
+    private static boolean isOneString(ActiveMQBuffer body) {
+        var length = body.readableBytes() - Byte.BYTES - Integer.BYTES;
+        return length >= 0
+                && body.getByte(body.readerIndex()) == DataConstants.NOT_NULL
+                && body.getInt(body.readerIndex() + Byte.BYTES) == length;
+    }
+
+    private static void setBytes(StompFrame frame, byte[] bytes) {
+        frame.addHeader(Stomp.Headers.CONTENT_LENGTH, Integer.toString(bytes.length));
+        frame.setByteBody(bytes);
+    }
+}

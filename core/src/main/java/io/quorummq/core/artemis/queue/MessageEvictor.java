@@ -1,0 +1,151 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.queue;
+
+import io.quorummq.core.artemis.feature.deadletter.DeadLetterMover;
+import io.quorummq.core.artemis.feature.deadletter.QueueRules;
+import io.quorummq.core.trace.TraceStage;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.impl.AckReason;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Dead-letters or deletes messages that exceed their queue's maximum age or maximum receive count. */
+public final class MessageEvictor {
+    private static final Logger LOG = LoggerFactory.getLogger(MessageEvictor.class);
+
+    private static final int SCANNED_MAX = 1000;
+
+    private final GateQueue queue;
+    private final QueueRules rules;
+    private final DeadLetterMover deadLetters;
+    private final AtomicLong deadLettered = new AtomicLong();
+
+    MessageEvictor(GateQueue queue, QueueRules rules, DeadLetterMover deadLetters) {
+        this.queue = queue;
+        this.rules = rules;
+        this.deadLetters = deadLetters;
+    }
+
+    /**
+     * Hides the messages that have exceeded the maximum receive count while their queue is being loaded. They are
+     * dead-lettered when they become due, which is as soon as the engine serves clients.
+     */
+    public void hideExhaustedOnLoad(Collection<MessageReference> loaded) {
+        var gate = queue.gate();
+        var leaving = Collections.<MessageReference>newSetFromMap(new IdentityHashMap<>());
+        loaded.stream()
+                .filter(ref -> rules.deadLetterByCount(ref).isPresent()
+                        && !gate.table().hides(ref.getMessageID(), queue.gate().now()))
+                .forEach(leaving::add);
+        if (!leaving.isEmpty()) {
+            queue.take(leaving::contains, leaving.size(), false).forEach(gate::holdForDeadLettering);
+        }
+    }
+
+    void recordDeadLetter(MessageReference ref, String detail) {
+        deadLettered.incrementAndGet();
+        queue.trace().announceRemoval(ref, TraceStage.DEAD_LETTERED, detail);
+    }
+
+    /** Returns how many messages have been dead-lettered from the queue, for any reason, since it was loaded. */
+    public long deadLettered() {
+        return deadLettered.get();
+    }
+
+    /** Starts a scan for messages that exceed the maximum age. The scan runs on the queue's own thread. */
+    public void scanAges() {
+        if (!isPaging() && queue.getMessageCount() == 0) {
+            return;
+        }
+        queue.getExecutor().execute(() -> scanAges(SCANNED_MAX));
+    }
+
+    /**
+     * Removes up to the given number of messages that are too old. When memory is low, a queue reads only a few paged
+     * messages at a time, so the scan continues with those that are read next.
+     */
+    private void scanAges(int most) {
+        var removed = removeFromHead(most);
+        if (isPaging()) {
+            queue.forceDelivery();
+            if (removed > 0 && removed < most) {
+                // Runs after the page read, and after the delivery round that adds the messages it read to the queue.
+                var executor = queue.getExecutor();
+                executor.execute(() -> executor.execute(() -> scanAges(most - removed)));
+            }
+        }
+    }
+
+    private boolean isPaging() {
+        var pages = queue.getPageSubscription();
+        return pages != null && pages.isStorePaging();
+    }
+
+    /**
+     * Removes messages that are too old from the head of the queue, which is ordered by age except for priorities.
+     * Stops at the first message that cannot be removed, because the cause (a full disk or a full dead-letter queue)
+     * also affects the others. Must be called on the queue's own thread.
+     *
+     * @return whether more messages may be too old
+     */
+    public boolean removeFromHead() {
+        return removeFromHead(SCANNED_MAX) == SCANNED_MAX;
+    }
+
+    /** Returns the number of messages removed, or 0 if one of them could not be removed. */
+    private int removeFromHead(int most) {
+        var rest = new ArrayDeque<>(
+                queue.take(ref -> rules.isTooOld(ref, queue.gate().now()), most, true));
+        var taken = rest.size();
+        while (!rest.isEmpty() && tryEvict(rest.element())) {
+            rest.remove();
+        }
+        if (!rest.isEmpty()) {
+            queue.addSorted(List.copyOf(rest), true);
+        }
+        return rest.isEmpty() ? taken : 0;
+    }
+
+    /**
+     * Deletes or dead-letters a message that was taken from the queue, if it was cleared or if its age or receive count
+     * requires it.
+     *
+     * @return false if no rule applies or the message cannot be moved, in which case it still belongs to this queue
+     */
+    boolean tryEvict(MessageReference ref) {
+        try {
+            return queue.purge().deleteIfCleared(ref, false) || evictIfRequired(ref);
+        } catch (Throwable e) {
+            LOG.error("Queue {}: message {} stays", queue.getName(), ref.getMessageID(), e);
+            return false;
+        }
+    }
+
+    private boolean evictIfRequired(MessageReference ref) throws Exception {
+        if (rules.isTooOld(ref, queue.gate().now())) {
+            return removeTooOld(ref);
+        }
+        var target = rules.deadLetterByCount(ref);
+        return target.isPresent() && deadLetters.move(queue, ref, target.get(), RedeliveryHandler.reason(ref), false);
+    }
+
+    /**
+     * Moves the message to the dead-letter queue if the queue dead-letters by age, and otherwise deletes it.
+     *
+     * @return false if the message could not be moved and has to stay
+     */
+    private boolean removeTooOld(MessageReference ref) throws Exception {
+        var target = rules.deadLetterByAge();
+        if (target.isPresent()) {
+            return deadLetters.move(queue, ref, target.get(), "too old", false);
+        }
+        queue.acknowledge(null, ref, AckReason.EXPIRED, null, false);
+        return true;
+    }
+}

@@ -1,0 +1,88 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.queue.catalog;
+
+import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.extension.KeyValueRecords;
+import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.security.SecurityAuth;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Persists the creation time of durable queues, regardless of the protocol that created them. Artemis only knows when a
+ * queue was last loaded.
+ */
+public final class QueueCreationTimes implements EnginePart, ActiveMQServerQueuePlugin {
+    private static final Logger LOG = LoggerFactory.getLogger(QueueCreationTimes.class);
+
+    private final KeyValueRecords records;
+    /** The creation times by queue id. */
+    private final Map<String, Instant> times = new ConcurrentHashMap<>();
+
+    public QueueCreationTimes(ActiveMQServer server) {
+        this.records = new KeyValueRecords("quorummq.created", server::getStorageManager);
+    }
+
+    @Override
+    public void load() {
+        records.all().forEach((queue, time) -> times.put(queue, Instant.ofEpochMilli(Long.parseLong(time))));
+    }
+
+    /** Returns the creation time of a queue, or the engine's start time if none was recorded for it. */
+    Instant of(Queue queue) {
+        return times.getOrDefault(key(queue), Instant.ofEpochMilli(queue.getCreatedTimestamp()));
+    }
+
+    /**
+     * Stores the creation time. Blocking is acceptable, because this thread has just waited for the queue itself to be
+     * stored.
+     */
+    @Override
+    public void afterCreateQueue(Queue queue) {
+        if (!queue.isDurable()
+                || queue.isInternalQueue()
+                || InternalQueues.of(queue.getName()).isPresent()) {
+            return;
+        }
+        var millis = queue.getCreatedTimestamp();
+        times.put(key(queue), Instant.ofEpochMilli(millis));
+        try {
+            records.store(key(queue), Long.toString(millis));
+        } catch (Exception e) {
+            LOG.warn(
+                    "Failed to store the creation time of queue {}; after a restart, the startup time will be"
+                            + " reported instead",
+                    queue.getName(),
+                    e);
+        }
+    }
+
+    @Override
+    public void afterDestroyQueue(
+            Queue queue,
+            SimpleString address,
+            SecurityAuth session,
+            boolean checkConsumerCount,
+            boolean removeConsumers,
+            boolean autoDeleteAddress) {
+        if (times.remove(key(queue)) == null) {
+            return;
+        }
+        try {
+            records.delete(key(queue));
+        } catch (Exception e) {
+            LOG.warn("Failed to delete the stored creation time of deleted queue {}", queue.getName(), e);
+        }
+    }
+
+    private static String key(Queue queue) {
+        return Long.toString(queue.getID());
+    }
+}

@@ -1,0 +1,118 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.queue.consumer;
+
+import io.quorummq.core.artemis.feature.deadletter.DeadLetterMover;
+import io.quorummq.core.artemis.protocol.convert.UnconvertibleMessageHandler;
+import io.quorummq.core.artemis.queue.GateQueue;
+import java.time.InstantSource;
+import java.util.Optional;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Handles a message that cannot be converted for its consumer by moving it to the queue's dead-letter destination. If
+ * there is none, the message stays in the queue for consumers of other protocols and is not offered to this consumer
+ * again.
+ */
+public final class UnconvertibleMessagePlugin implements UnconvertibleMessageHandler, ActiveMQServerMessagePlugin {
+    private static final Logger LOG = LoggerFactory.getLogger(UnconvertibleMessagePlugin.class);
+
+    private final ActiveMQServer server;
+    private final InstantSource clock;
+
+    /**
+     * Creates the handler.
+     *
+     * @param clock the cluster clock
+     */
+    public UnconvertibleMessagePlugin(ActiveMQServer server, InstantSource clock) {
+        this.server = server;
+        this.clock = clock;
+    }
+
+    /**
+     * Removes the message from the consumer asynchronously, because the caller is in the middle of delivering to it.
+     * Deliveries are paused until then, because a core client's acknowledgement also covers all earlier messages.
+     */
+    @Override
+    public void handleUnconvertible(ServerConsumer consumer, MessageReference ref, Throwable reason) {
+        if (!consumer.isBrowseOnly()) {
+            var queue = ref.getQueue();
+            ConsumerRejections.of(consumer).hold(true);
+            queue.getExecutor().execute(() -> handleUnconvertible(queue, consumer, ref.getMessageID(), reason));
+        }
+    }
+
+    private void handleUnconvertible(Queue queue, ServerConsumer consumer, long id, Throwable reason) {
+        var refusals = ConsumerRejections.of(consumer);
+        try {
+            var ref = consumer.removeReferenceByID(id);
+            if (ref == null) {
+                return; // The consumer has closed and released the message.
+            }
+            LOG.warn(
+                    "Queue {}: message {} cannot be converted for a consumer and will be dead-lettered"
+                            + " or left for other consumers: {}",
+                    queue.getName(),
+                    id,
+                    reason.toString());
+            consumer.metricsAcknowledge(ref, null);
+            if (!isDeadLettered(queue, ref)) {
+                ConsumerRejections.reject(consumer, ref);
+                ref.decrementDeliveryCount();
+                queue.cancel(ref, clock.millis());
+            }
+        } catch (Exception e) {
+            LOG.error("Queue {}: failed to remove unconvertible message {} from its consumer", queue.getName(), id, e);
+        } finally {
+            refusals.hold(false);
+            queue.resetAllIterators(); // Revisit the messages that were skipped while deliveries were paused.
+            queue.deliverAsync();
+        }
+    }
+
+    private boolean isDeadLettered(Queue queue, MessageReference ref) {
+        try {
+            var letters = new DeadLetterMover(server, clock);
+            var target = target(queue, letters).filter(address -> !address.equals(queue.getAddress()));
+            if (target.isEmpty()) {
+                return false;
+            }
+            return queue instanceof GateQueue gate
+                    ? letters.move(gate, ref, target.get(), "cannot be converted", true)
+                    : queue.sendToDeadLetterAddress(null, ref);
+        } catch (Exception e) {
+            LOG.warn(
+                    "Queue {}: failed to dead-letter message {}; it stays in the queue",
+                    queue.getName(),
+                    ref.getMessageID(),
+                    e);
+            return false;
+        }
+    }
+
+    private Optional<SimpleString> target(Queue queue, DeadLetterMover letters) throws Exception {
+        if (queue instanceof GateQueue gate) {
+            var policy = gate.rules().deadLetterTarget();
+            if (policy.isPresent()) {
+                return policy;
+            }
+        }
+        var settings = server.getAddressSettingsRepository()
+                .getMatch(queue.getAddress().toString());
+        return letters.hasDeadLetterDestination(settings)
+                ? Optional.of(settings.getDeadLetterAddress())
+                : Optional.empty();
+    }
+
+    @Override
+    public boolean canAccept(ServerConsumer consumer, MessageReference ref) {
+        return ConsumerRejections.allow(consumer, ref);
+    }
+}

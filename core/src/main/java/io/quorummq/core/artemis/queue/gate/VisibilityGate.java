@@ -1,0 +1,197 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.queue.gate;
+
+import io.quorummq.core.artemis.feature.deadletter.QueueRules;
+import io.quorummq.core.artemis.storage.EnginePagingStore;
+import io.quorummq.core.thread.DeadlineTimer;
+import io.quorummq.core.visibility.VisibilityTable;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.activemq.artemis.core.paging.cursor.PagedReference;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hides the messages of one queue until they become visible according to the cluster clock. Leases, delivery delays and
+ * redelivery delays are all handled in the same way.
+ */
+public final class VisibilityGate {
+    /**
+     * The measured memory overhead of a hidden message: the lease and its table entries and, for a paged message, what
+     * its page retains after it is read.
+     */
+    private static final long LEASE_BYTES = 362;
+
+    private static final long PAGED_LEASE_BYTES = 1200;
+
+    private final Queue queue;
+    private final VisibilityTable<MessageReference> table;
+    private final QueueRules rules;
+    private final QueuePositionJournal places;
+    private final InstantSource clock;
+    private final DeadlineTimer alarm;
+
+    /** The ids of paged messages that are being acknowledged before the queue has read them. Null until first used. */
+    private volatile @Nullable Set<Long> takenUnread;
+
+    /**
+     * Creates the gate of a queue.
+     *
+     * @param alarm wakes the queue to release messages that have become visible
+     */
+    public VisibilityGate(
+            Queue queue,
+            VisibilityTable<MessageReference> table,
+            QueueRules rules,
+            QueuePositionJournal places,
+            InstantSource clock,
+            DeadlineTimer alarm) {
+        this.queue = queue;
+        this.table = table;
+        this.rules = rules;
+        this.places = places;
+        this.clock = clock;
+        this.alarm = alarm;
+    }
+
+    /** Returns the table of hidden messages and of the receive state of previously delivered messages. */
+    public VisibilityTable<MessageReference> table() {
+        return table;
+    }
+
+    /** Returns the heap memory that a message uses while it is hidden. */
+    public static long bytes(MessageReference ref) {
+        return ref.getMessageMemoryEstimate() + (ref.isPaged() ? PAGED_LEASE_BYTES : LEASE_BYTES);
+    }
+
+    /** Returns the cluster time in milliseconds. */
+    public long now() {
+        return clock.millis();
+    }
+
+    /**
+     * Returns whether a paged message that is being read was already consumed, either because its page has been deleted
+     * or because it was acknowledged directly on its page.
+     */
+    public boolean isDeleted(MessageReference ref) {
+        return ref instanceof PagedReference paged
+                && queue.getPagingStore() instanceof EnginePagingStore pages
+                && (pages.isDeleted(paged) || wasTakenUnread(paged));
+    }
+
+    /**
+     * Returns whether the message was acknowledged directly on its page. The queue's page reader defers messages that
+     * it encounters before their commit, and later returns them without checking the page again.
+     */
+    private boolean wasTakenUnread(PagedReference ref) {
+        var taken = takenUnread;
+        return taken != null
+                && (taken.contains(ref.getMessageID())
+                        || queue.getPageSubscription().isAcked(ref.getPagedMessage()));
+    }
+
+    /**
+     * Records that the transaction has acknowledged these messages directly on their pages. Must be called on the
+     * thread that reads the pages.
+     */
+    public void takeUnread(Transaction tx, List<Long> ids) {
+        Set<Long> taken = Objects.requireNonNullElseGet(takenUnread, ConcurrentHashMap::newKeySet);
+        taken.addAll(ids);
+        takenUnread = taken;
+        tx.addOperation(new TransactionOperationAbstract() {
+            @Override
+            public void afterCommit(Transaction committed) {
+                ids.forEach(taken::remove);
+            }
+        });
+    }
+
+    /**
+     * Hides a message that was read from its page before it was committed, because it could still be rolled back. After
+     * the commit it is added to the queue again through the normal path, because messages that were read before it may
+     * still be on that path.
+     */
+    public boolean hideUntilCommitted(MessageReference ref) {
+        return ref instanceof PagedReference paged
+                && queue.getPagingStore() instanceof EnginePagingStore pages
+                && pages.runWhenCommitted(paged, () -> queue.addTail(ref, false));
+    }
+
+    /**
+     * Hides the message if it is not visible yet, and returns whether it did. A hidden message must not be put into any
+     * of the queue's own lists.
+     */
+    public boolean hide(MessageReference ref) {
+        return hide(ref, now());
+    }
+
+    /** Hides the message if it is not visible at the given time, and returns whether it did. */
+    public boolean hide(MessageReference ref, long now) {
+        var scheduledAt = ref.getScheduledDeliveryTime();
+        if (scheduledAt == 0 && table.isEmpty()) {
+            return false;
+        }
+        var id = ref.getMessageID();
+        table.lease(id)
+                .filter(lease -> lease.receiveCount() > ref.getDeliveryCount())
+                .ifPresent(lease -> ref.setDeliveryCount(lease.receiveCount()));
+        if (table.hide(ref, id, ref.isPaged(), bytes(ref), scheduledAt, now)) {
+            scheduleWakeUp();
+            return true;
+        }
+        if (scheduledAt != 0) {
+            ref.setScheduledDeliveryTime(0);
+            places.arrivedLate(ref);
+        }
+        return false;
+    }
+
+    /** Hides a message that a consumer has released if it is not visible yet, and returns whether it did. */
+    public boolean hideAgain(MessageReference ref) {
+        if (ref.isAlreadyAcked() || !hide(ref)) {
+            return false;
+        }
+        ref.setInDelivery(false);
+        return true;
+    }
+
+    /**
+     * Hides a message that has reached its maximum receive count and whose last lease expired while it was paged or the
+     * engine was down. Otherwise a JMS or AMQP consumer would receive it again.
+     */
+    public boolean holdForDeadLettering(MessageReference ref) {
+        var id = ref.getMessageID();
+        if (table.isEmpty()
+                || table.lease(id).isEmpty()
+                || rules.deadLetterByCount(ref).isEmpty()) {
+            return false;
+        }
+        var now = now();
+        table.hide(ref, id, ref.isPaged(), bytes(ref), now + 1, now);
+        scheduleWakeUp();
+        return true;
+    }
+
+    /** Returns whether a consumer could receive the message now, whether it is in memory or still on its page. */
+    public boolean isVisible(MessageReference ref) {
+        var now = now();
+        return ref.getScheduledDeliveryTime() <= now && !table.hides(ref.getMessageID(), now) && isCommitted(ref);
+    }
+
+    private boolean isCommitted(MessageReference ref) {
+        return !(ref instanceof PagedReference paged)
+                || !(queue.getPagingStore() instanceof EnginePagingStore pages)
+                || pages.isCommitted(paged);
+    }
+
+    /** Schedules the queue's wake-up for the next time that a message becomes visible or must be removed. */
+    public void scheduleWakeUp() {
+        alarm.set(table.nextDue());
+    }
+}

@@ -1,0 +1,73 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.queue.send;
+
+import io.quorummq.core.artemis.storage.StorageOperation;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.RoutingContext;
+import org.apache.activemq.artemis.core.server.federation.FederatedQueueConsumer;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerFederationPlugin;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
+
+/**
+ * Ensures that a message that federation fetches from another broker is acknowledged there only after it is stored
+ * here. Artemis acknowledges it immediately. Artemis also stores it on a thread that all engines of a process share, in
+ * the operation context of the first engine that used the thread; once that engine has stopped, the message is never
+ * delivered.
+ */
+public final class FederationDurabilityPlugin implements ActiveMQServerFederationPlugin, ActiveMQServerMessagePlugin {
+    private static final int STORE_SECONDS_MAX = 30;
+
+    private final ActiveMQServer server;
+    private final Map<Thread, StorageOperation> storing = new ConcurrentHashMap<>();
+
+    public FederationDurabilityPlugin(ActiveMQServer server) {
+        this.server = server;
+    }
+
+    @Override
+    public void beforeFederatedQueueConsumerMessageHandled(FederatedQueueConsumer consumer, Message message) {
+        end();
+        storing.put(Thread.currentThread(), new StorageOperation(server));
+    }
+
+    /** Waits until a federated message is durable. An exception thrown here leaves the message on the other broker. */
+    @Override
+    public void afterMessageRoute(
+            Message message, RoutingContext context, boolean direct, boolean rejectDuplicates, RoutingStatus result)
+            throws ActiveMQException {
+        var operation = storing.isEmpty() ? null : storing.get(Thread.currentThread());
+        if (operation == null) {
+            return;
+        }
+        try {
+            operation.whenDurable(result).get(STORE_SECONDS_MAX, TimeUnit.SECONDS);
+        } catch (InterruptedException | ExecutionException | TimeoutException e) {
+            end();
+            throw new ActiveMQException(
+                    "failed to store a federated message for address " + message.getAddress(),
+                    e,
+                    ActiveMQExceptionType.IO_ERROR);
+        }
+    }
+
+    @Override
+    public void afterFederatedQueueConsumerMessageHandled(FederatedQueueConsumer consumer, Message message) {
+        end();
+    }
+
+    private void end() {
+        var operation = storing.remove(Thread.currentThread());
+        if (operation != null) {
+            operation.close();
+        }
+    }
+}

@@ -1,0 +1,217 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.queue.send;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.CmqException;
+import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.protocol.amqp.LinkRoutingHandler;
+import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.GateQueueRegistry;
+import io.quorummq.core.artemis.queue.catalog.QueueLookup;
+import io.quorummq.core.artemis.storage.DiskLimit;
+import io.quorummq.core.artemis.storage.message.MessageMapper;
+import io.quorummq.core.queue.QueueRecord;
+import io.quorummq.core.queue.SendRules;
+import io.quorummq.core.thread.OffsetClock;
+import io.quorummq.core.visibility.HiddenMessageTotals;
+import java.time.InstantSource;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
+import org.apache.activemq.artemis.api.core.ICoreMessage;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.ServerSession;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.utils.CompositeAddress;
+
+/**
+ * Enforces the rules for producers that use JMS, AMQP or any other Artemis protocol. A message is rejected before it is
+ * checked against the duplicate cache or routed, so a rejection leaves no partial state. AMQP producers see the outcome
+ * {@code rejected} with {@code amqp:resource-limit-exceeded}, and JMS producers get an exception.
+ */
+public final class ProducerRulesPlugin implements ActiveMQServerMessagePlugin {
+    private final ActiveMQServer server;
+    private final SendLimits limits;
+    private final HiddenMessageTotals hidden;
+    private final InstantSource clock;
+    private final DelayRules delays;
+    private final ClassicDelayHandler classicDelays;
+    private final QueueLookup lookup;
+
+    /**
+     * Creates the plugin.
+     *
+     * @param hidden the totals of the hidden messages that all queues hold in memory
+     */
+    public ProducerRulesPlugin(
+            ActiveMQServer server,
+            GateQueueRegistry queues,
+            SendLimits limits,
+            HiddenMessageTotals hidden,
+            InstantSource clock) {
+        this.server = server;
+        this.limits = limits;
+        this.hidden = hidden;
+        this.clock = clock;
+        this.delays = new DelayRules(clock, limits.delayMax());
+        this.classicDelays = new ClassicDelayHandler(clock);
+        this.lookup = new QueueLookup(server, queues);
+    }
+
+    @Override
+    public void beforeSend(
+            ServerSession session, Transaction tx, Message message, boolean direct, boolean noAutoCreateQueue)
+            throws ActiveMQException {
+        var address = message.getAddressSimpleString();
+        if (address == null) {
+            return;
+        }
+        try {
+            if (!address.equals(server.getConfiguration().getManagementAddress())) {
+                limits.alarm().check(session, message, SendTransaction.includesSend(session, tx));
+            }
+            checkMessage(session, message, address);
+        } catch (ActiveMQException refusal) {
+            SendTransaction.fail(session, tx, refusal);
+            if ("STOMP".equals(session.getRemotingConnection().getProtocolName())) {
+                // Artemis' ERROR frame shows the rejected message, but not the reason.
+                message.putStringProperty("rejected-because", refusal.getMessage());
+            }
+            throw refusal;
+        }
+    }
+
+    /** Rejects a message that is sent outside a transaction, or prepares it for being stored. */
+    public void check(ServerSession session, Message message, SimpleString address) throws ActiveMQException {
+        limits.alarm().check(session, message, false);
+        checkMessage(session, message, address);
+    }
+
+    private void checkMessage(ServerSession session, Message message, SimpleString address) throws ActiveMQException {
+        rejectIfDiskFull(address);
+        var internal = InternalQueues.of(
+                CompositeAddress.isFullyQualified(address) ? CompositeAddress.extractQueueName(address) : address);
+        if (internal.isPresent()) {
+            throw new SendRejectedException("address " + address + " is reserved for the broker, which uses it for "
+                    + internal.get().content());
+        }
+        var offset = OffsetClock.offsetMillis(clock);
+        var changed = offset > 0 && !ClassicDelayHandler.isClassic(session) && delays.shift(message, offset);
+        changed |= classicDelays.apply(session, message);
+        changed |= delays.apply(message);
+        var governed = false;
+        var target = lookup.targetOf(message, address);
+        if (target.isPresent()) {
+            var queue = target.get();
+            if (queue.isClosed()) {
+                throw new SendRejectedException(
+                        "queue " + queue.getName() + " is being deleted", ActiveMQExceptionType.QUEUE_DOES_NOT_EXIST);
+            }
+            if (queue.isTemporary()) {
+                if (hasNoTimestamp(message)) {
+                    MessageMapper.stamp(message, clock.millis());
+                }
+                return;
+            }
+            rejectIfTooManyDelayed(message, queue);
+            var record = queue.rules().record().filter(QueueRecord::governed);
+            if (record.isPresent()) {
+                applyQueueRules(SendRules.of(record.get()), message, queue);
+                governed = true;
+            }
+        }
+        // If the clock has been advanced, the producer's timestamp would make the message appear old already.
+        if (offset > 0 || (!governed && hasNoTimestamp(message))) {
+            MessageMapper.stamp(message, clock.millis());
+        } else if (!governed && message instanceof ICoreMessage) {
+            changed |= MessageMapper.removeStamp(message);
+        }
+        changed |= makeDurable(message, address);
+        rejectIfDelayMemoryFull(message, address);
+        if (changed) {
+            message.reencode();
+        }
+    }
+
+    /**
+     * Returns whether the message has no timestamp. The age of such a message is counted from its arrival; other
+     * messages do not need the extra property.
+     */
+    private static boolean hasNoTimestamp(Message message) {
+        return message.getTimestamp() <= 0;
+    }
+
+    private void rejectIfDiskFull(SimpleString address) throws ActiveMQException {
+        var paging = server.getPagingManager();
+        if (paging.isDiskFull()) {
+            throw new SendRejectedException("the disk is full: " + paging.getDiskUsableSpace()
+                    + " bytes are free, fewer than "
+                    + DiskLimit.of(server.getConfiguration()).description() + "; message to " + address + " rejected");
+        }
+    }
+
+    private void rejectIfTooManyDelayed(Message message, GateQueue queue) throws ActiveMQException {
+        var due = message.getScheduledDeliveryTime();
+        if (due != null && due > clock.millis() && queue.hidden().delayed() >= limits.delayedMessagesMax()) {
+            throw rejection(CmqError.TOO_MANY_INACTIVE.because("queueName", queue.getName()));
+        }
+    }
+
+    /**
+     * Rejects a delayed message that would exceed the memory limit. A message that is not stored, or that goes to a
+     * non-durable subscription, waits in memory however long its delay is.
+     */
+    private void rejectIfDelayMemoryFull(Message message, SimpleString address) throws ActiveMQException {
+        var due = message.getScheduledDeliveryTime();
+        if (due != null
+                && due > clock.millis()
+                && hidden.delayedBytes() >= limits.delayedBytesMax()
+                && (!message.isDurable() || hasNonDurableQueue(address))) {
+            throw rejection(CmqError.TOO_MANY_INACTIVE.because(
+                    "bytes of delayed messages in memory",
+                    hidden.delayedBytes(),
+                    "at most delayed-bytes-max for messages that are not stored"));
+        }
+    }
+
+    private boolean hasNonDurableQueue(SimpleString address) throws ActiveMQException {
+        return lookup.bindings(address).stream()
+                .anyMatch(binding -> binding.getBindable() instanceof Queue queue && !queue.isDurable());
+    }
+
+    private void applyQueueRules(SendRules rules, Message message, GateQueue queue) throws ActiveMQException {
+        try {
+            BodySizeRule.check(rules, message);
+            rules.checkCapacity(queue.getMessageCount(), 1);
+        } catch (CmqException refused) {
+            throw rejection(refused);
+        }
+        MessageMapper.stamp(message, clock.millis());
+    }
+
+    /**
+     * Makes a non-durable message to a queue durable. AMQP messages are non-durable by default, so they would be
+     * accepted from memory and lost with the node.
+     */
+    private boolean makeDurable(Message message, SimpleString address) throws ActiveMQException {
+        if (message.isDurable() || limits.storesAsSent(address.toString())) {
+            return false;
+        }
+        var known = server.getAddressInfo(address);
+        var hasQueue = known == null
+                || (!known.isTemporary() && known.getRoutingTypes().contains(RoutingType.ANYCAST));
+        if (!hasQueue || LinkRoutingHandler.of(message) == RoutingType.MULTICAST) {
+            return false;
+        }
+        DurabilityUpgrade.makeDurable(message);
+        return true;
+    }
+
+    private static SendRejectedException rejection(CmqException refused) {
+        return new SendRejectedException(refused.message());
+    }
+}

@@ -1,0 +1,109 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.security;
+
+import io.quorummq.core.artemis.protocol.convert.OpenWireDuplicateBypass;
+import io.quorummq.core.artemis.protocol.decode.UnsafeMessageInterceptor;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.activemq.artemis.api.core.BaseInterceptor;
+import org.apache.activemq.artemis.core.persistence.OperationContext;
+import org.apache.activemq.artemis.core.persistence.impl.journal.OperationContextImpl;
+import org.apache.activemq.artemis.core.security.SecurityAuth;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Identifies the OpenWire client that removes a durable subscription or ends a distributed transaction. Artemis
+ * performs these commands for any client, without passing on who sent them or whether that client has logged in. An
+ * interceptor sees each command first, on the same thread, and records the client.
+ */
+public final class OpenWireCallerTracker {
+    private static final String INTERCEPTOR = "org.apache.activemq.artemis.core.protocol.openwire.OpenWireInterceptor";
+    private static final Set<String> FOR_ANYBODY = Set.of("RemoveSubscriptionInfo", "TransactionInfo");
+    /** An ID that no credential can have. */
+    private static final String NOBODY = "";
+
+    private static final ThreadLocal<@Nullable Command> LAST = new ThreadLocal<>();
+
+    private final CredentialSecurityManager security;
+
+    public OpenWireCallerTracker(CredentialSecurityManager security) {
+        this.security = security;
+    }
+
+    /**
+     * Returns an interceptor for all OpenWire commands, or an empty result if OpenWire is not on the class path. It is
+     * a dynamic proxy because this module does not depend on the OpenWire classes.
+     */
+    public Optional<BaseInterceptor<?>> interceptor(UnsafeMessageInterceptor unsafe) {
+        try {
+            var kind = Class.forName(INTERCEPTOR);
+            return Optional.of((BaseInterceptor<?>) Proxy.newProxyInstance(
+                    kind.getClassLoader(),
+                    new Class<?>[] {kind},
+                    (proxy, method, arguments) -> intercept(proxy, method, arguments, unsafe)));
+        } catch (ClassNotFoundException e) {
+            return Optional.empty();
+        }
+    }
+
+    private Object intercept(Object proxy, Method method, Object[] arguments, UnsafeMessageInterceptor unsafe)
+            throws ReflectiveOperationException {
+        return switch (method.getName()) {
+            case "intercept" -> {
+                if (FOR_ANYBODY.contains(arguments[0].getClass().getSimpleName())
+                        && arguments[1] instanceof SecurityAuth client) {
+                    LAST.set(new Command(client, OperationContextImpl.getContext()));
+                }
+                prefixClientId(arguments[0]);
+                unsafe.interceptOpenWire(arguments[0]);
+                OpenWireDuplicateBypass.inspect(arguments[0]);
+                yield true;
+            }
+            case "equals" -> proxy == arguments[0];
+            case "hashCode" -> System.identityHashCode(proxy);
+            default -> getClass().getSimpleName();
+        };
+    }
+
+    /** Adds the tenant's prefix to the client ID, because Artemis keeps all client IDs in one namespace. */
+    private void prefixClientId(Object command) throws ReflectiveOperationException {
+        var kind = command.getClass();
+        if (!kind.getSimpleName().equals("ConnectionInfo")) {
+            return;
+        }
+        var tenant = security.tenantOf((String) kind.getMethod("getUserName").invoke(command));
+        if (!tenant.isDefault() && kind.getMethod("getClientId").invoke(command) instanceof String id) {
+            kind.getMethod("setClientId", String.class).invoke(command, tenant.addressOf(id));
+        }
+    }
+
+    /**
+     * Returns the client whose command this thread is executing, or null if it is not executing one of the tracked
+     * commands.
+     */
+    public @Nullable SecurityAuth current() {
+        var last = LAST.get();
+        return last != null && last.context == OperationContextImpl.getContext() ? last.client : null;
+    }
+
+    /**
+     * Returns the ID with which the current client logged in, or an ID that no credential has if it has not logged in.
+     * Returns null if this thread is not executing one of the tracked commands.
+     */
+    public @Nullable String currentUser() {
+        var client = current();
+        return client == null
+                ? null
+                : CredentialSecurityManager.userOf(client.getRemotingConnection())
+                        .orElse(NOBODY);
+    }
+
+    /**
+     * An intercepted command and the client that sent it.
+     *
+     * @param context the thread's operation context, which is current only while the command is being executed
+     */
+    private record Command(SecurityAuth client, @Nullable OperationContext context) {}
+}

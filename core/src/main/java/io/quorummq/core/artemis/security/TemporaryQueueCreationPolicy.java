@@ -1,0 +1,55 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.security;
+
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.security.CheckType;
+import org.apache.activemq.artemis.core.security.SecurityAuth;
+import org.apache.activemq.artemis.core.server.ActiveMQMessageBundle;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.protocol.amqp.exceptions.ActiveMQAMQPNotFoundException;
+
+/**
+ * Restricts the exemption for {@link TemporaryQueueExemption} to queues and addresses that have generated names and are deleted
+ * when their connection closes. For everything else, a session needs the permission from one of its roles.
+ */
+public record TemporaryQueueCreationPolicy(
+        ActiveMQServer server, CredentialSecurityManager security, SecurityAuth session) {
+    /**
+     * Checks a queue that the session is about to create.
+     *
+     * @param endsWithConnection whether the queue is deleted when its connection closes; false for a shared
+     *     subscription, which exists until its last consumer has left
+     */
+    public void checkQueue(QueueConfiguration queue, boolean endsWithConnection) throws ActiveMQException {
+        var address = queue.getAddress();
+        if (!queue.isDurable() && !(endsWithConnection && security.isGenerated(queue.getName()))) {
+            requireRole(CheckType.CREATE_NON_DURABLE_QUEUE, address);
+        }
+        if (!endsWithConnection && server.getAddressInfo(address) == null) {
+            requireRole(CheckType.CREATE_ADDRESS, address);
+        }
+    }
+
+    /**
+     * Checks the creation of an address that is not temporary. The usual cause of a rejection is a reply to a temporary
+     * queue that has been deleted.
+     */
+    public void checkPermanentAddress(SimpleString address) throws ActiveMQException {
+        if (server.getAddressInfo(address) != null) {
+            requireRole(CheckType.CREATE_ADDRESS, address);
+        } else if (security.isOnlyExempt(session.getUsername(), CheckType.CREATE_ADDRESS, address)) {
+            throw new ActiveMQAMQPNotFoundException("temporary queue " + address + " no longer exists");
+        }
+    }
+
+    private void requireRole(CheckType permission, SimpleString address) throws ActiveMQException {
+        var user = session.getUsername();
+        if (security.isOnlyExempt(user, permission, address)) {
+            var client = session.getRemotingConnection().getRemoteAddress();
+            security.logDenial(user, client, AuthorizationPolicy.name(permission), address.toString());
+            throw ActiveMQMessageBundle.BUNDLE.userNoPermissions(user, permission, address);
+        }
+    }
+}

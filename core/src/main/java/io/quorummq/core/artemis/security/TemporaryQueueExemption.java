@@ -1,0 +1,96 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.security;
+
+import io.quorummq.core.artemis.feature.tenant.TenantResolver;
+import io.quorummq.core.credential.Credential;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.security.CheckType;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.utils.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Implements the exemption that lets clients use temporary queues without a permission, because no security setting can
+ * anticipate the name of a reply queue. Artemis does not say whether a queue is temporary when it checks the permission
+ * to create it, so the exemption is based on the form of the address, and {@link TemporaryQueueCreationPolicy} rejects queues that are
+ * not temporary.
+ */
+final class TemporaryQueueExemption {
+    private static final Set<CheckType> EXEMPT = Set.of(
+            CheckType.CREATE_ADDRESS,
+            CheckType.CREATE_NON_DURABLE_QUEUE,
+            CheckType.DELETE_ADDRESS,
+            CheckType.DELETE_NON_DURABLE_QUEUE,
+            CheckType.SEND,
+            CheckType.CONSUME,
+            CheckType.BROWSE);
+
+    /**
+     * Matches an OpenWire connection ID followed by a counter. The ID begins with {@code ID:} and a host name, or with
+     * a prefix that the client sets.
+     */
+    private static final Pattern OPENWIRE =
+            Pattern.compile(".{0,300}-\\d{1,19}-\\d{1,19}-\\d{1,19}:\\d{1,19}:\\d{1,19}");
+
+    private final Supplier<ActiveMQServer> server;
+
+    TemporaryQueueExemption(Supplier<ActiveMQServer> server) {
+        this.server = server;
+    }
+
+    /**
+     * Returns whether the exemption allows the operation.
+     *
+     * @param queue the queue on this address that the operation applies to, if any
+     */
+    boolean exempt(Credential credential, CheckType permission, String address, @Nullable String queue) {
+        if (!EXEMPT.contains(permission) || !isGenerated(address)) {
+            return false;
+        }
+        var known = server.get().getAddressInfo(SimpleString.of(address));
+        if (permission == CheckType.SEND
+                && hasDottedPrefix(address)
+                && (known == null || hasWildcardSubscriber(address))) {
+            return false;
+        }
+        return (known == null || known.isTemporary())
+                && (permission != CheckType.DELETE_NON_DURABLE_QUEUE || isCreator(credential, queue));
+    }
+
+    /** Whether client libraries generate names of this form. None is a wildcard, or lies below an internal address. */
+    boolean isGenerated(String name) {
+        if (UUID.isUUID(name)) {
+            return true;
+        }
+        var wildcards = server.get().getConfiguration().getWildcardConfiguration();
+        return OPENWIRE.matcher(name).matches()
+                && !wildcards.isWild(name)
+                && !(name.startsWith("$") && hasDottedPrefix(name));
+    }
+
+    /** Whether the client has set a prefix that can place the name below an application's address. */
+    private boolean hasDottedPrefix(String name) {
+        var wildcards = server.get().getConfiguration().getWildcardConfiguration();
+        return !name.startsWith("ID:") && name.indexOf(wildcards.getDelimiter()) >= 0;
+    }
+
+    /** Whether a subscription such as {@code orders.#} would receive what is sent to this address. */
+    private boolean hasWildcardSubscriber(String address) {
+        var wildcards = server.get().getConfiguration().getWildcardConfiguration();
+        var target = new AddressPattern(address, wildcards);
+        return server.get()
+                .getPostOffice()
+                .getAllBindings()
+                .map(binding -> binding.getAddress().toString())
+                .filter(bound -> wildcards.isWild(bound) && !TenantResolver.spansAllTenants(bound, wildcards))
+                .anyMatch(bound -> new AddressPattern(bound, wildcards).overlaps(target));
+    }
+
+    private boolean isCreator(Credential credential, @Nullable String queue) {
+        var found = queue == null ? null : server.get().locateQueue(SimpleString.of(queue));
+        return found == null || SimpleString.of(credential.secretId()).equals(found.getUser());
+    }
+}

@@ -1,0 +1,61 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.management;
+
+import io.quorummq.core.message.DeadLetter;
+import io.quorummq.core.message.MessageId;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The management operations that one caller may perform on queues, including those that CMQ actions cannot see. Names
+ * must match exactly. Operations fail with 4440/10100 if the queue does not exist, and with 4000/10461 if the caller
+ * lacks the permission. No method blocks, and a stage that completes normally means that the effect is durable.
+ */
+public interface QueueManagement {
+    /** Returns messages of a queue without changing it. The search takes less than a second. */
+    CompletionStage<BrowseResult> browse(String queue, BrowseRequest what);
+
+    /** Returns the most recent dead-letter counts immediately, and starts a recount if they are out of date. */
+    CompletionStage<DeadLetterGroups> deadLetters();
+
+    /** Starts a move, which runs in the background for as long as this node is the leader. */
+    MessageMove move(MessageMove.Request request);
+
+    /** Returns the running moves and the most recently finished ones, newest first. */
+    List<MessageMove> moves();
+
+    /** Cancels a move. The stage completes when the move has ended. */
+    CompletionStage<MessageMove> cancel(String moveId);
+
+    /** Deletes every message in any state and completes with the number of deleted messages. */
+    CompletionStage<Long> purge(String queue);
+
+    /** Stores a text message in this queue only. */
+    CompletionStage<MessageId> put(String queue, String body);
+
+    /**
+     * Creates a queue, or completes with false if it already exists. Fails with 4460/10210 if something else has its
+     * name.
+     */
+    CompletionStage<Boolean> declare(QueueDefinition queue);
+
+    /** Creates a topic, or completes with false if it already exists. */
+    CompletionStage<Boolean> declareTopic(String name);
+
+    /** Deletes a queue that is not visible to CMQ actions. */
+    CompletionStage<Void> remove(String queue);
+
+    /** Specifies which visible or delayed messages to browse, and how many characters of each body to return. */
+    record BrowseRequest(MessageSelection selection, boolean isOfDelayed, int offset, int limit, int bodyLength) {}
+
+    /** The messages that were found, and whether there may be more. */
+    record BrowseResult(List<BrowsedMessage> messages, boolean hasMore) {}
+
+    /**
+     * The dead letters in one queue that have the same cause, with the times of the first and the last in milliseconds.
+     */
+    record DeadLetterGroup(String queue, DeadLetter cause, long count, long first, long last) {}
+
+    /** The groups of dead letters, largest first. */
+    record DeadLetterGroups(List<DeadLetterGroup> groups, boolean isCounting) {}
+}

@@ -1,0 +1,397 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.queue;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.Limits;
+import io.quorummq.core.Page;
+import io.quorummq.core.Permission;
+import io.quorummq.core.management.Inventory;
+import io.quorummq.core.management.QueueManagement;
+import io.quorummq.core.management.TenantInventory;
+import io.quorummq.core.management.TenantManagement;
+import io.quorummq.core.message.QueueName;
+import io.quorummq.core.tenant.TenantName;
+import io.quorummq.core.tenant.Tenants;
+import io.quorummq.core.tenant.TrafficClass;
+import io.quorummq.core.topic.CmqTopicService;
+import io.quorummq.core.topic.Subscription;
+import io.quorummq.core.topic.SubscriptionTarget;
+import io.quorummq.core.topic.TopicBroker;
+import io.quorummq.core.topic.TopicCaller;
+import io.quorummq.core.topic.TopicName;
+import io.quorummq.core.trace.TraceDestination;
+import io.quorummq.core.trace.TracePage;
+import io.quorummq.core.trace.TraceQuery;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * One account's view of all CMQ queues, which enforces the rules that span more than one queue.
+ *
+ * <p>A call is rejected by throwing {@link io.quorummq.core.CmqException} or by returning a stage that fails with one.
+ * The error is 6000/10050 while no broker is active on this node. No method blocks. Changes to queues run sequentially
+ * in call order, so that two callers cannot both pass a check that allows only one of them.
+ */
+public final class CmqQueueService {
+    private final Supplier<Optional<Broker>> active;
+    private final Limits limits;
+    private final ChangeSequencer changes;
+    private final Optional<String> account;
+    private final TenantName tenant;
+
+    /**
+     * Creates the unrestricted view that this process itself uses.
+     *
+     * @param active supplies the broker that is active on this node, if any; called for every operation
+     */
+    public CmqQueueService(Supplier<Optional<Broker>> active, Limits limits) {
+        this(active, limits, new ChangeSequencer(), Optional.empty(), TenantName.DEFAULT);
+    }
+
+    private CmqQueueService(
+            Supplier<Optional<Broker>> active,
+            Limits limits,
+            ChangeSequencer changes,
+            Optional<String> account,
+            TenantName tenant) {
+        this.tenant = tenant;
+        this.active = active;
+        this.limits = limits;
+        this.changes = changes;
+        this.account = account;
+    }
+
+    /**
+     * Returns the view of the given credential, in which operations that it lacks permission for fail with 4000/10461.
+     */
+    public CmqQueueService as(String secretId) {
+        return as(secretId, Optional.empty());
+    }
+
+    /** Returns the view of the given credential. An operator may request the view of a tenant other than its own. */
+    public CmqQueueService as(String secretId, Optional<TenantName> asked) {
+        var acting = active.get()
+                .flatMap(Broker::tenants)
+                .map(tenants -> tenants.actingFor(secretId, asked))
+                .orElse(TenantName.DEFAULT);
+        return new CmqQueueService(active, limits, changes, Optional.of(secretId), acting);
+    }
+
+    /**
+     * Counts a request against the tenant's rate limit, or rejects it with 4480/10460. An operator's management
+     * requests are never rejected, because they may be needed to raise a limit.
+     */
+    public void admit(TrafficClass traffic) {
+        broker().tenants()
+                .filter(tenants -> traffic != TrafficClass.DECIDE)
+                .filter(tenants -> traffic != TrafficClass.OTHER || !isOperator(tenants))
+                .ifPresent(tenants -> tenants.admit(tenant, traffic));
+    }
+
+    /** Returns the tenant that owns these queues. */
+    public TenantName tenant() {
+        return tenant;
+    }
+
+    /** Returns the statistics of all tenants for an operator, and otherwise those of the caller's own tenant. */
+    public List<Tenants.TenantStatistics> tenantStatistics() {
+        return broker().tenants()
+                .map(tenants -> tenants.statistics(isOperator(tenants) ? any -> true : tenant::equals))
+                .orElse(List.of());
+    }
+
+    /** Returns the interface for managing tenants. Fails with 4000/10461 unless the caller is an operator. */
+    public Tenants tenants() {
+        return broker().tenants()
+                .filter(this::isOperator)
+                .orElseThrow(() -> CmqError.NO_PERMISSION.because(
+                        "SecretId",
+                        account.orElse(""),
+                        "a credential of the default tenant that has the manage permission"));
+    }
+
+    private boolean isOperator(Tenants tenants) {
+        return account.map(tenants::isOperator).orElse(true);
+    }
+
+    /** Returns the queues of this tenant. */
+    List<QueueRecord> all(Broker broker) {
+        return broker.queues().stream()
+                .filter(queue -> queue.name().tenant().equals(tenant))
+                .toList();
+    }
+
+    /** Returns the same caller's view of the topics. Fails with 6000/10050 while no broker is active on this node. */
+    public CmqTopicService topics() {
+        var broker = broker();
+        return new CmqTopicService(broker.topics(), limits, broker.level(), new TopicCaller() {
+            @Override
+            public String id() {
+                return account.orElse("");
+            }
+
+            @Override
+            public TenantName tenant() {
+                return tenant;
+            }
+
+            @Override
+            public QueueName target(QueueName name) {
+                var queue = QueueNameResolver.resolve(broker, name.withTenant(tenant))
+                        .name();
+                require(broker, Permission.SEND, queue);
+                return queue;
+            }
+
+            @Override
+            public <T> CompletionStage<T> runSequentially(Supplier<CompletionStage<T>> change) {
+                return changes.run(broker, change);
+            }
+        });
+    }
+
+    /** Searches the message trace of a queue. The caller must have the permission to receive from it. */
+    public CompletionStage<TracePage> trace(QueueName name, TraceQuery query) {
+        var broker = broker();
+        var queue = QueueNameResolver.ignoringCase(broker, name.withTenant(tenant));
+        require(broker, Permission.RECEIVE, queue.name());
+        return broker.traces().find(TraceDestination.queue(queue.name().address()), withinTenantLifetime(query));
+    }
+
+    /** Searches the message trace of a topic. The caller must have the permission to receive from it. */
+    public CompletionStage<TracePage> trace(TopicName name, TraceQuery query) {
+        return broker().traces()
+                .find(
+                        TraceDestination.topic(
+                                topics().getToReceive(name).name().address()),
+                        withinTenantLifetime(query));
+    }
+
+    /**
+     * Restricts a query to the lifetime of the tenant. Traces outlive their queues and could otherwise expose events of
+     * a deleted tenant of the same name.
+     */
+    private TraceQuery withinTenantLifetime(TraceQuery query) {
+        return broker().tenants()
+                .map(tenants -> query.notBefore(tenants.get(tenant).createdMillis()))
+                .orElse(query);
+    }
+
+    /** Returns the queues and topics, with any name, that the caller may see. */
+    public Inventory inventory() {
+        var own = broker().inventory(account.orElse(""), tenant);
+        return tenant.isDefault() ? own : new TenantInventory(own, tenant);
+    }
+
+    /** Returns the management operations for the queues and topics that the caller may use. */
+    public QueueManagement management() {
+        var own = broker().management(account.orElse(""), tenant);
+        return tenant.isDefault() ? own : new TenantManagement(own, tenant);
+    }
+
+    /** Deletes a queue with any name. A queue that is visible to CMQ is deleted with {@link #delete}. */
+    public CompletionStage<Void> remove(String name) {
+        var known = Optional.of(name)
+                .filter(QueueName::isValid)
+                .map(valid -> new QueueName(tenant, valid))
+                .flatMap(broker()::find)
+                .filter(queue -> queue.name().value().equals(name));
+        return known.isPresent() ? delete(known.get().name()) : management().remove(name);
+    }
+
+    /** Returns the limits that apply to all queues. */
+    public Limits limits() {
+        return limits;
+    }
+
+    /**
+     * Creates a queue. Fails if the name exists in any letter case or belongs to something else (4460/10210), if it has
+     * an underscore and names are strict (4000/10020), if there would be too many governed queues (4450/10220), or if
+     * {@link AttributeChanges} or the dead-letter rules reject the attributes.
+     */
+    public CompletionStage<CmqQueue> create(QueueName given, AttributeChanges changes) {
+        var name = given.withTenant(tenant);
+        if (limits.strictNames() && name.value().indexOf('_') >= 0) {
+            throw CmqError.QUEUE_NAME_FORMAT.because("queueName", name, "letters, digits and hyphens");
+        }
+        var broker = broker();
+        require(broker, Permission.CREATE, name);
+        return this.changes.run(broker, () -> {
+            QueueNameResolver.requireFree(broker, name);
+            var queues = all(broker);
+            var governed = queues.stream().filter(QueueRecord::governed).count();
+            if (governed >= limits.queues()) {
+                throw CmqError.TOO_MANY_QUEUES.because("queues", governed, "at most " + limits.queues());
+            }
+            var attributes = withTarget(broker, name, changes.applyTo(QueueAttributes.DEFAULT, limits), queues);
+            return broker.create(name, attributes).thenApply(created -> new CmqQueue(broker, created, this));
+        });
+    }
+
+    /**
+     * Returns the queue with this name, ignoring case, for sending or receiving. Fails with 4440/10100 if there is
+     * none, and with 4460/10210 if the name belongs to something else.
+     */
+    public CmqQueue get(QueueName name) {
+        var broker = broker();
+        return new CmqQueue(broker, QueueNameResolver.resolve(broker, name.withTenant(tenant)), this);
+    }
+
+    /**
+     * Returns the queue with this name, ignoring case, for reading its attributes. Fails in the same cases as
+     * {@link #get}.
+     */
+    public CmqQueue getToShow(QueueName name) {
+        var broker = broker();
+        var queue = QueueNameResolver.ignoringCase(broker, name.withTenant(tenant));
+        require(broker, Permission.SEE, queue.name());
+        return new CmqQueue(broker, queue, this);
+    }
+
+    /**
+     * The queue of this name, to change or clear it. Fails as {@link #get} does, and with 4460/10210 for another letter case, unless
+     * the queue {@linkplain Broker#isCaseInsensitive is case-insensitive}.
+     */
+    public CmqQueue getExact(QueueName name) {
+        var broker = broker();
+        return new CmqQueue(broker, QueueNameResolver.unambiguous(broker, name.withTenant(tenant)), this);
+    }
+
+    /**
+     * Deletes the queue of this name and all it holds; refuses as {@link #getExact} does, with 4440/10100 only when an earlier
+     * deletion is durable, and with 4000/10750 while it is the dead-letter queue of another,
+     * or of a subscription.
+     */
+    public CompletionStage<Void> delete(QueueName name) {
+        var broker = broker();
+        return change(broker, name, (queue, all) -> {
+            require(broker, Permission.DELETE, queue.name());
+            var sources = DeadLetterRules.sourcesOf(queue.name(), all);
+            if (!sources.isEmpty()) {
+                throw CmqError.DEAD_LETTER_TARGET_IN_USE.because(
+                        "queueName",
+                        queue.name(),
+                        "a queue that is not a dead-letter queue; this one receives the dead letters" + " of "
+                                + sources.get(0).name());
+            }
+            subscriptionDeadLetteringTo(broker.topics(), queue.name()).ifPresent(subscription -> {
+                throw CmqError.DEAD_LETTER_TARGET_IN_USE.because(
+                        "queueName",
+                        queue.name(),
+                        "a queue that is not a dead-letter queue; this one receives the dead letters"
+                                + " of subscription " + subscription.name() + " to topic " + subscription.topic());
+            });
+            return broker.delete(queue);
+        });
+    }
+
+    /** Returns a subscription that uses this queue as its dead-letter queue, if there is one. */
+    private static Optional<Subscription> subscriptionDeadLetteringTo(TopicBroker topics, QueueName queue) {
+        return topics.topics().stream()
+                .flatMap(topic -> topics.subscriptions(topic).stream())
+                .filter(subscription -> subscription.target() instanceof SubscriptionTarget.HttpTarget http
+                        && http.deadLetterQueue().filter(queue::equals).isPresent())
+                .findFirst();
+    }
+
+    /**
+     * Returns one page of the queues that the caller may use and whose names contain the search word, ordered by name.
+     */
+    public Page<QueueRecord> list(Page.Query query) {
+        return page(query, visibleQueues());
+    }
+
+    /** Returns all queues that the caller may use, ordered by name. */
+    public List<QueueRecord> visibleQueues() {
+        var broker = broker();
+        return visibleQueues(broker, all(broker));
+    }
+
+    /**
+     * Returns the queues that use the given queue as their dead-letter queue. Fails with 4440/10100 if it does not
+     * exist.
+     */
+    public Page<QueueRecord> deadLetterSources(QueueName target, Page.Query query) {
+        var broker = broker();
+        var queue = QueueNameResolver.ignoringCase(broker, target.withTenant(tenant));
+        require(broker, Permission.SEE, queue.name());
+        return page(query, visibleQueues(broker, DeadLetterRules.sourcesOf(queue.name(), all(broker))));
+    }
+
+    private static Page<QueueRecord> page(Page.Query query, List<QueueRecord> all) {
+        return query.of(all, queue -> queue.name().value());
+    }
+
+    private List<QueueRecord> visibleQueues(Broker broker, List<QueueRecord> all) {
+        return account.isEmpty()
+                ? all
+                : all.stream()
+                        .filter(queue -> broker.missingPermission(account.get(), Permission.SEE, queue.name())
+                                .isEmpty())
+                        .toList();
+    }
+
+    /** Fails with 4000/10461 if the caller lacks the permission on the queue. */
+    void require(Broker broker, Permission permission, QueueName queue) {
+        var lacking = account.flatMap(secretId -> broker.missingPermission(secretId, permission, queue));
+        if (lacking.isPresent()) {
+            throw CmqError.NO_PERMISSION.because(
+                    "queueName", queue, "queues on which a role of this SecretId has the permission " + lacking.get());
+        }
+    }
+
+    /**
+     * Validates the attributes with {@link DeadLetterRules}. The caller also needs the permission to send to the
+     * dead-letter queue, because dead letters count as messages that the caller sends.
+     */
+    QueueAttributes withTarget(Broker broker, QueueName source, QueueAttributes attributes, List<QueueRecord> all) {
+        var checked = DeadLetterRules.checked(source, attributes, all, limits);
+        checked.deadLetterPolicy().ifPresent(policy -> require(broker, Permission.SEND, policy.target()));
+        return checked;
+    }
+
+    /** Returns the ID of a queue, or its name if the queue does not exist. */
+    public String idOf(QueueName name) {
+        return broker().find(name)
+                .filter(queue -> queue.name().equals(name))
+                .map(QueueRecord::id)
+                .orElse(name.value());
+    }
+
+    /** Runs a change of one queue after all earlier changes, against the queue's state at that time. */
+    <T> CompletionStage<T> change(Broker broker, QueueName name, QueueChange<T> change) {
+        return changes.run(
+                broker,
+                () -> change.apply(QueueNameResolver.unambiguous(broker, name.withTenant(tenant)), all(broker)));
+    }
+
+    private Broker broker() {
+        return active.get().orElseThrow(() -> CmqError.INTERNAL_ERROR.naming("no broker is active on this node"));
+    }
+
+    /** A change of one queue that can take all queues into account. */
+    interface QueueChange<T> {
+        CompletionStage<T> apply(QueueRecord queue, List<QueueRecord> all);
+    }
+
+    /**
+     * Runs changes sequentially. A broker that never responds blocks only its own changes, not those of a later broker.
+     */
+    private static final class ChangeSequencer {
+        private Optional<Broker> of = Optional.empty();
+        private CompletionStage<?> last = CompletableFuture.completedStage(null);
+
+        synchronized <T> CompletionStage<T> run(Broker broker, Supplier<CompletionStage<T>> change) {
+            if (of.isEmpty() || of.get() != broker) {
+                of = Optional.of(broker);
+                last = CompletableFuture.completedStage(null);
+            }
+            CompletionStage<T> result = last.handle((done, failure) -> true).thenCompose(ignored -> change.get());
+            last = result;
+            return result;
+        }
+    }
+}

@@ -1,0 +1,162 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.queue;
+
+import java.time.Duration;
+
+/**
+ * The numeric attributes of a queue, each with its CMQ name, its CMQ range and its mapping to {@link QueueAttributes}.
+ */
+public enum QueueAttribute {
+    MAX_MESSAGES("maxMsgHeapNum", 1_000_000, 1_000_000_000) {
+        @Override
+        public long of(QueueAttributes queue) {
+            return queue.maxMessages();
+        }
+
+        @Override
+        QueueAttributes applyTo(QueueAttributes queue, long value) {
+            return queue.withMaxMessages(value);
+        }
+    },
+    POLLING_WAIT("pollingWaitSeconds", 0, 30) {
+        @Override
+        public long of(QueueAttributes queue) {
+            return queue.pollingWait().toSeconds();
+        }
+
+        @Override
+        QueueAttributes applyTo(QueueAttributes queue, long value) {
+            return queue.withPollingWait(Duration.ofSeconds(value));
+        }
+    },
+    VISIBILITY_TIMEOUT("visibilityTimeout", 1, 43_200) {
+        @Override
+        public long of(QueueAttributes queue) {
+            return queue.visibilityTimeout().toSeconds();
+        }
+
+        @Override
+        QueueAttributes applyTo(QueueAttributes queue, long value) {
+            return queue.withVisibilityTimeout(Duration.ofSeconds(value));
+        }
+    },
+    /**
+     * The maximum message size. Its upper limit is the lower of CMQ's limit and the configured
+     * {@code Limits.messageBytes}.
+     */
+    MAX_MESSAGE_BYTES("maxMsgSize", 1024, 1_048_576) {
+        @Override
+        public long of(QueueAttributes queue) {
+            return queue.maxMessageBytes();
+        }
+
+        @Override
+        QueueAttributes applyTo(QueueAttributes queue, long value) {
+            return queue.withMaxMessageBytes((int) value);
+        }
+    },
+    RETENTION("msgRetentionSeconds", 30, 1_296_000) {
+        @Override
+        public long of(QueueAttributes queue) {
+            return queue.retention().toSeconds();
+        }
+
+        @Override
+        QueueAttributes applyTo(QueueAttributes queue, long value) {
+            return queue.withRetention(Duration.ofSeconds(value));
+        }
+    },
+    /** The rewind time. It must not exceed the queue's retention, which is reported with a separate error. */
+    REWIND("rewindSeconds", 0, Integer.MAX_VALUE) {
+        @Override
+        public long of(QueueAttributes queue) {
+            return queue.rewind().toSeconds();
+        }
+
+        @Override
+        QueueAttributes applyTo(QueueAttributes queue, long value) {
+            return queue.withRewind(Duration.ofSeconds(value));
+        }
+    },
+    /** Enables message tracing if the value is 1. */
+    TRACE("trace", 0, 1) {
+        @Override
+        public long of(QueueAttributes queue) {
+            return queue.trace() ? 1 : 0;
+        }
+
+        @Override
+        QueueAttributes applyTo(QueueAttributes queue, long value) {
+            return queue.withTrace(value == 1);
+        }
+    },
+    MAX_REQUESTS("maxQps", 1, 1_000_000_000, QueueAttributes.NO_LIMIT),
+    MAX_BYTES("maxBps", 1, 2_000_000_000, QueueAttributes.NO_LIMIT),
+    /** Allows half messages if the value is 1. */
+    TRANSACTION("transaction", 0, 1, 0),
+    FIRST_QUERY_INTERVAL("firstQueryInterval", 1, 86_400, 5),
+    MAX_QUERY_COUNT("maxQueryCount", 1, 1000, 15);
+
+    private static final long ALWAYS_SET = -1;
+
+    private final String parameter;
+    private final long min;
+    private final long max;
+    private final long usual;
+
+    QueueAttribute(String parameter, long min, long max) {
+        this(parameter, min, max, ALWAYS_SET);
+    }
+
+    QueueAttribute(String parameter, long min, long max, long usual) {
+        this.usual = usual;
+        this.parameter = parameter;
+        this.min = min;
+        this.max = max;
+    }
+
+    /** Returns CMQ's name for the attribute, in both requests and responses. */
+    public String parameter() {
+        return parameter;
+    }
+
+    /** Returns the minimum value that CMQ allows. */
+    public long min() {
+        return min;
+    }
+
+    /** Returns the maximum value that CMQ allows. */
+    public long max() {
+        return max;
+    }
+
+    /** Returns the value of this attribute in CMQ's unit. */
+    public long of(QueueAttributes queue) {
+        var set = queue.optional().get(this);
+        return set == null ? usual : set;
+    }
+
+    /** Returns whether the attribute is stored and reported only if it has been set. */
+    public boolean isOptional() {
+        return usual != ALWAYS_SET;
+    }
+
+    /** Returns whether the attribute is a limit, which does not apply until it is set. */
+    public boolean isLimit() {
+        return unset() == QueueAttributes.NO_LIMIT;
+    }
+
+    /** Returns whether the attribute applies to the queue. A limit that has not been set does not apply. */
+    public boolean isEnforced(QueueAttributes queue) {
+        return of(queue) != QueueAttributes.NO_LIMIT;
+    }
+
+    /** Returns the attribute's value when it has not been set. */
+    long unset() {
+        return of(QueueAttributes.UNSET);
+    }
+
+    QueueAttributes applyTo(QueueAttributes queue, long value) {
+        return queue.withOptional(this, value);
+    }
+}

@@ -1,0 +1,70 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.queue;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.CmqException;
+import io.quorummq.core.message.QueueName;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a name means to a caller of CMQ. What reads or sends forgives letter case, as CMQ does. What deletes, clears or changes takes
+ * the exact name unless the queue {@linkplain Broker#isCaseInsensitive cannot be mistaken} for one of JMS or AMQP. A name for which one call says "exists"
+ * (4460/10210) is never one for which another says "does not exist" (4440/10100).
+ */
+final class QueueNameResolver {
+    private QueueNameResolver() {}
+
+    /** Returns the queue that a send or receive with this name refers to. */
+    static QueueRecord resolve(Broker broker, QueueName name) {
+        return broker.resolve(name).orElseThrow(() -> notFoundError(broker, name));
+    }
+
+    /** Returns the queue with this name, or else the one whose name differs only in case. */
+    static QueueRecord ignoringCase(Broker broker, QueueName name) {
+        return broker.find(name).orElseThrow(() -> notFoundError(broker, name));
+    }
+
+    /** The queue of exactly this name, or the only one that the name can mean. */
+    static QueueRecord unambiguous(Broker broker, QueueName name) {
+        var found = ignoringCase(broker, name);
+        if (!found.name().equals(name) && !broker.isCaseInsensitive(found)) {
+            throw CmqError.QUEUE_EXISTS.because("queueName", name, "the exact name, which is " + found.name());
+        }
+        return found;
+    }
+
+    /** Works like {@link Broker#find}, but searches the given list. */
+    static Optional<QueueRecord> findIn(List<QueueRecord> queues, QueueName name) {
+        return queues.stream()
+                .filter(queue -> queue.name().equals(name))
+                .findFirst()
+                .or(() -> queues.stream()
+                        .filter(queue -> queue.name().matches(name))
+                        .findFirst());
+    }
+
+    /** Throws if the name is not available for a new queue. */
+    static void requireFree(Broker broker, QueueName name) {
+        broker.find(name).ifPresent(found -> {
+            throw found.name().equals(name)
+                    ? CmqError.QUEUE_EXISTS.because("queueName", name)
+                    : CmqError.QUEUE_EXISTS.because(
+                            "queueName", name, "a different name, because " + found.name() + " already exists");
+        });
+        broker.nameConflict(name).ifPresent(other -> {
+            throw nameTakenError(name, other);
+        });
+    }
+
+    private static CmqException notFoundError(Broker broker, QueueName name) {
+        return broker.nameConflict(name)
+                .map(other -> nameTakenError(name, other))
+                .orElseGet(() -> CmqError.QUEUE_NOT_FOUND.because("queueName", name));
+    }
+
+    private static CmqException nameTakenError(QueueName name, String other) {
+        return CmqError.QUEUE_EXISTS.because(
+                "queueName", name, "a different name, because this one is that of " + other);
+    }
+}

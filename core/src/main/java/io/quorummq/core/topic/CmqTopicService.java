@@ -1,0 +1,308 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.topic;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.Limits;
+import io.quorummq.core.Page;
+import io.quorummq.core.Permission;
+import io.quorummq.core.message.MessageId;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * One caller's view of all CMQ topics, which validates each call. A call is rejected by throwing
+ * {@link io.quorummq.core.CmqException} or by returning a stage that fails with one. An instance is meant for a single
+ * call and must not be cached.
+ */
+public final class CmqTopicService {
+    private static final int TOPICS_MAX = 1000;
+    private static final int MESSAGE_BYTES_DEFAULT = 65_536;
+    private static final int SUBSCRIPTIONS_MAX = 500;
+
+    private final TopicBroker broker;
+    private final Limits limits;
+    private final FeatureLevel level;
+    private final TopicCaller account;
+
+    /** Creates the given caller's view of the broker's topics. */
+    public CmqTopicService(TopicBroker broker, Limits limits, FeatureLevel level, TopicCaller account) {
+        this.broker = broker;
+        this.limits = limits;
+        this.level = level;
+        this.account = account;
+    }
+
+    /**
+     * Creates a topic. Fails if the name exists in any letter case (4460/10550) or if there would be too many topics
+     * (4450/10610).
+     */
+    public CompletionStage<Topic> create(
+            TopicName given, OptionalInt maxMessageBytes, FilterType filterType, boolean trace) {
+        var name = given.withTenant(account.tenant());
+        if (limits.strictNames() && name.value().indexOf('_') >= 0) {
+            throw CmqError.TOPIC_NAME_FORMAT.because("topicName", name, "letters, digits and hyphens");
+        }
+        require(Permission.CREATE, name);
+        var bytes = checkedBytes(maxMessageBytes.orElse(Math.min(MESSAGE_BYTES_DEFAULT, limits.messageBytes())));
+        return account.runSequentially(() -> {
+            broker.find(name).ifPresent(found -> {
+                throw CmqError.TOPIC_EXISTS.because(
+                        "topicName", name, "a different name, because " + found.name() + " already exists");
+            });
+            var topics = all().count();
+            if (topics >= TOPICS_MAX) {
+                throw CmqError.TOO_MANY_TOPICS.because("topics", topics, "at most " + TOPICS_MAX);
+            }
+            return broker.create(name, account.id(), bytes, filterType, trace);
+        });
+    }
+
+    /** Returns the topic with this name, ignoring case. Fails with 4440/10600 if there is none. */
+    public Topic get(TopicName name) {
+        var topic = findOrThrow(name);
+        require(Permission.SEE, topic.name());
+        return topic;
+    }
+
+    /** Returns the topic with this name, ignoring case. The caller must have the permission to receive its messages. */
+    public Topic getToReceive(TopicName name) {
+        var topic = findOrThrow(name);
+        require(Permission.RECEIVE, topic.name());
+        return topic;
+    }
+
+    /** Returns how many messages of the topic its subscribers have not consumed yet. */
+    public long count(Topic topic) {
+        return broker.count(topic);
+    }
+
+    /** Changes the given attributes and keeps the others. */
+    public CompletionStage<Topic> set(TopicName name, OptionalInt maxMessageBytes, OptionalInt trace) {
+        require(Permission.CHANGE, findOrThrow(name).name());
+        return account.runSequentially(() -> {
+            var now = findOrThrow(name);
+            return broker.update(
+                    now,
+                    checkedBytes(maxMessageBytes.orElse(now.maxMessageBytes())),
+                    trace.isEmpty() ? now.trace() : trace.getAsInt() == 1);
+        });
+    }
+
+    /** Deletes a topic. Fails with 4000/10540 while it has subscriptions. */
+    public CompletionStage<Void> delete(TopicName name) {
+        require(Permission.DELETE, findOrThrow(name).name());
+        return account.runSequentially(() -> broker.delete(findOrThrow(name)));
+    }
+
+    /**
+     * Returns one page of the topics that the caller may use and whose names contain the search word, ordered by name.
+     */
+    public Page<Topic> list(Page.Query query) {
+        return query.of(visibleTopics(), topic -> topic.name().value());
+    }
+
+    /** Returns all topics that the caller may use, ordered by name. */
+    public List<Topic> visibleTopics() {
+        return all().filter(topic -> account.id().isEmpty()
+                        || broker.missingPermission(account.id(), Permission.SEE, topic.name())
+                                .isEmpty())
+                .toList();
+    }
+
+    /**
+     * Publishes all messages atomically. The whole call fails if a message is empty (4000/10120) or too large
+     * (4400/10230), if the batch has too many messages (4000/10370) or too many bytes (4470/10300), if a message lacks
+     * a routing key and the topic filters by routing keys (4000/10700), or if {@link TopicBroker#publish} fails.
+     */
+    public CompletionStage<List<MessageId>> publish(TopicName name, List<PublishedMessage> messages) {
+        var topic = findOrThrow(name);
+        require(Permission.SEND, topic.name());
+        if (messages.isEmpty() || messages.size() > limits.batchMessages()) {
+            throw CmqError.BATCH_SIZE.because("msgBody", messages.size(), "1 to " + limits.batchMessages());
+        }
+        if (topic.filterType() == FilterType.ROUTING_KEY
+                && messages.stream().anyMatch(message -> message.routingKey().isEmpty())) {
+            throw CmqError.LACKS_ROUTING_KEY.because("topicName", topic.name(), "topics that filter by tags");
+        }
+        var total = messages.stream()
+                .mapToLong(message -> checkedSize(topic, message))
+                .sum();
+        if (messages.size() > 1 && total > limits.batchBytes()) {
+            throw CmqError.BATCH_TOO_LARGE.because("msgBody bytes", total, "at most " + limits.batchBytes());
+        }
+        return broker.publish(topic, messages);
+    }
+
+    private static int checkedSize(Topic topic, PublishedMessage message) {
+        var size = message.size();
+        if (size == 0) {
+            throw CmqError.EMPTY_BODY.exception();
+        }
+        if (size > topic.maxMessageBytes()) {
+            throw CmqError.MESSAGE_TOO_LARGE.because("message bytes", size, "at most " + topic.maxMessageBytes());
+        }
+        return size;
+    }
+
+    /**
+     * Subscribes to a topic. Fails if the name exists in any letter case (4490/10470), if there would be too many
+     * subscriptions (4500/10480), if the filter type differs from the topic's, or if the target queue does not exist.
+     */
+    public CompletionStage<Subscription> subscribe(
+            TopicName topic, SubscriptionName name, SubscriptionTarget target, SubscriptionFilter filter) {
+        require(Permission.RECEIVE, findOrThrow(topic).name());
+        return account.runSequentially(() -> {
+            var now = findOrThrow(topic);
+            requireType(now, filter);
+            var others = broker.subscriptions(now);
+            others.stream()
+                    .filter(other -> other.name().matches(name))
+                    .findAny()
+                    .ifPresent(found -> {
+                        throw CmqError.SUBSCRIPTION_EXISTS.because(
+                                "subscriptionName",
+                                name,
+                                "a different name, because " + found.name() + " already exists");
+                    });
+            if (others.size() >= SUBSCRIPTIONS_MAX) {
+                throw CmqError.TOO_MANY_SUBSCRIPTIONS.because(
+                        "subscriptions", others.size(), "at most " + SUBSCRIPTIONS_MAX);
+            }
+            return broker.subscribe(now, name, account.id(), checked(target), filter);
+        });
+    }
+
+    /**
+     * Replaces a subscription's target and filter with the results of the given functions. Fails in the same cases as
+     * {@link #subscribe}, and if the new target has a different protocol.
+     */
+    public CompletionStage<Subscription> change(
+            TopicName topic,
+            SubscriptionName name,
+            UnaryOperator<SubscriptionTarget> target,
+            UnaryOperator<SubscriptionFilter> filter) {
+        require(Permission.RECEIVE, findOrThrow(topic).name());
+        return account.runSequentially(() -> {
+            var now = findOrThrow(topic, name);
+            var changed = filter.apply(now.filter());
+            requireType(findOrThrow(topic), changed);
+            var moved = checked(target.apply(now.target()));
+            if (!moved.getClass().equals(now.target().getClass())) {
+                throw CmqError.PARAMETERS_ERROR.because(
+                        "endpoint",
+                        moved.endpoint(),
+                        "an endpoint with the same protocol; create a new subscription to use a"
+                                + " different protocol");
+            }
+            return broker.update(now, moved, changed);
+        });
+    }
+
+    /** Deletes a subscription. Fails with 4000/10560 if it does not exist. */
+    public CompletionStage<Void> unsubscribe(TopicName topic, SubscriptionName name) {
+        require(Permission.RECEIVE, findOrThrow(topic).name());
+        return account.runSequentially(() -> broker.delete(findOrThrow(topic, name)));
+    }
+
+    /** Returns the subscription with this name, ignoring case. Fails with 4000/10560 if there is none. */
+    public Subscription subscription(TopicName topic, SubscriptionName name) {
+        require(Permission.SEE, findOrThrow(topic).name());
+        return findOrThrow(topic, name);
+    }
+
+    /** Returns how many messages of the subscription have not been pushed yet. */
+    public long count(Subscription subscription) {
+        return broker.count(subscription);
+    }
+
+    /** Returns one page of the topic's subscriptions whose names contain the search word, ordered by name. */
+    public Page<Subscription> subscriptions(TopicName topic, Page.Query query) {
+        return query.of(
+                broker.subscriptions(get(topic)),
+                subscription -> subscription.name().value());
+    }
+
+    /** Returns all subscriptions of a topic that the caller has already looked up. */
+    public List<Subscription> subscriptions(Topic topic) {
+        return broker.subscriptions(topic);
+    }
+
+    private Stream<Topic> all() {
+        return broker.topics().stream().filter(topic -> topic.name().tenant().equals(account.tenant()));
+    }
+
+    private Topic findOrThrow(TopicName name) {
+        return broker.find(name.withTenant(account.tenant()))
+                .orElseThrow(() -> CmqError.TOPIC_NOT_FOUND.because("topicName", name));
+    }
+
+    private Subscription findOrThrow(TopicName topic, SubscriptionName name) {
+        return broker.subscriptions(findOrThrow(topic)).stream()
+                .filter(subscription -> subscription.name().matches(name))
+                .findFirst()
+                .orElseThrow(() -> CmqError.SUBSCRIPTION_NOT_FOUND.because("subscriptionName", name));
+    }
+
+    private int checkedBytes(int maxMessageBytes) {
+        if (maxMessageBytes < Limits.MESSAGE_BYTES_MIN || maxMessageBytes > limits.messageBytes()) {
+            throw CmqError.OUT_OF_RANGE.because(
+                    "maxMsgSize", maxMessageBytes, Limits.MESSAGE_BYTES_MIN + " to " + limits.messageBytes());
+        }
+        return maxMessageBytes;
+    }
+
+    /**
+     * Validates the target and returns it with its queue names in their exact case, and without settings that the
+     * cluster's feature level does not support.
+     */
+    private SubscriptionTarget checked(SubscriptionTarget target) {
+        var isUpgraded = level.allows(FeatureLevel.OWNERSHIP);
+        if (target instanceof SubscriptionTarget.QueueTarget ofQueue) {
+            var queue = account.target(ofQueue.queue());
+            return isUpgraded
+                    ? new SubscriptionTarget.QueueTarget(queue, ofQueue.retries())
+                    : new SubscriptionTarget.QueueTarget(queue);
+        }
+        var http = (SubscriptionTarget.HttpTarget) target;
+        if (!isUpgraded && http.uri().getHost() == null) {
+            throw CmqError.ILLEGAL_ENDPOINT.because(
+                    "endpoint",
+                    http.uri(),
+                    "a host name of ASCII letters, digits and hyphens until every node is upgraded");
+        }
+        return new SubscriptionTarget.HttpTarget(
+                http.uri(),
+                http.retries(),
+                http.format(),
+                http.deadLetterQueue().map(account::target),
+                http.signatureKey().map(key -> isUpgraded ? key : new SignatureKey(key.text(), false)),
+                http.ordered());
+    }
+
+    private static void requireType(Topic topic, SubscriptionFilter filter) {
+        if (topic.filterType() == FilterType.ROUTING_KEY && !(filter instanceof SubscriptionFilter.ByRoutingKey)) {
+            throw CmqError.LACKS_BINDING_KEY.because(
+                    "topicName",
+                    topic.name(),
+                    "subscriptions with a bindingKey, because the topic filters by routing keys");
+        }
+        if (topic.filterType() == FilterType.TAGS && filter instanceof SubscriptionFilter.ByRoutingKey) {
+            throw CmqError.PARAMETERS_ERROR.because(
+                    "topicName", topic.name(), "subscriptions with only filterTag, because the topic filters by tags");
+        }
+    }
+
+    private void require(Permission permission, TopicName topic) {
+        if (account.id().isEmpty()) {
+            return;
+        }
+        broker.missingPermission(account.id(), permission, topic).ifPresent(missing -> {
+            throw CmqError.NO_PERMISSION.because(
+                    "topicName", topic, "topics on which a role of this SecretId has the permission " + missing);
+        });
+    }
+}

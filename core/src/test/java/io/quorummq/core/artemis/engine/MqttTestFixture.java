@@ -1,0 +1,58 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.engine;
+
+import io.netty.handler.codec.mqtt.MqttMessageBuilders;
+import io.netty.handler.codec.mqtt.MqttVersion;
+import io.quorummq.core.thread.OffsetClock;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/** A test fixture that runs an engine with MQTT enabled and manages the clients of one test. */
+final class MqttTestFixture implements AutoCloseable {
+    final OffsetClock clock = new OffsetClock(InstantSource.system());
+    final TestEngine engine;
+    private final List<RawMqttClient> clients = new ArrayList<>();
+
+    MqttTestFixture(Path home, UnaryOperator<String> edit) {
+        engine = TestEngine.withBrokerXml(
+                home,
+                clock,
+                xml -> edit.apply(RawProducer.withProtocols(xml))
+                        .replace(
+                                "<acceptors>",
+                                "<mqtt-session-scan-interval>20</mqtt-session-scan-interval><acceptors>"));
+    }
+
+    RawMqttClient connect(MqttMessageBuilders.ConnectBuilder connect) throws IOException {
+        var client = new RawMqttClient(engine, connect);
+        clients.add(client);
+        return client;
+    }
+
+    /** Connects a client with a clean session and a broker-assigned client id. */
+    RawMqttClient connect() throws IOException {
+        return connect(RawMqttClient.clean(MqttVersion.MQTT_5, ""));
+    }
+
+    RawMqttClient subscriber(String filter) throws IOException {
+        var client = connect();
+        client.subscribe(filter, 1);
+        return client;
+    }
+
+    boolean hasQueue(String name) {
+        return engine.engine().server().locateQueue(name) != null;
+    }
+
+    @Override
+    public void close() throws IOException {
+        engine.close();
+        for (var client : clients) {
+            client.close();
+        }
+    }
+}

@@ -1,0 +1,89 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.admin.console;
+
+import io.quorummq.core.credential.Credential;
+import io.quorummq.rest.http.JsonResponseCodec;
+import io.quorummq.rest.request.ApiResponse;
+import io.quorummq.rest.request.AuthenticatedRequest;
+import io.quorummq.rest.request.ClientConnection;
+import io.quorummq.rest.request.RequestRouter;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.server.Request;
+
+/**
+ * Executes the CMQ actions that the console calls as if they were signed requests of the logged-in user: on the leader
+ * and with that user's permissions.
+ */
+public final class ConsoleActionHandler {
+    /**
+     * The actions that the console may call. None of them waits for messages, so nothing has to be canceled when the
+     * browser disconnects.
+     */
+    private static final Set<String> ALLOWED = Set.of(
+            "DescribeOverview",
+            "DescribeTenants",
+            "DescribeQueues",
+            "DescribeTopics",
+            "DescribeConsumers",
+            "DescribeConnections",
+            "DescribeDeadLetters",
+            "DescribeMoves",
+            "BrowseMessages",
+            "MoveMessages",
+            "DiscardMessages",
+            "CancelMove",
+            "PurgeQueue",
+            "PutMessage",
+            "DeclareQueue",
+            "DeclareTopic",
+            "RemoveQueue",
+            "CreateQueue",
+            "CreateTopic",
+            "GetQueueAttributes",
+            "PreviewQueueAttributes",
+            "SetQueueAttributes",
+            "RewindQueue",
+            "QueryMessageTrace",
+            "ListSubscriptionByTopic");
+
+    private final RequestRouter requests;
+    private final JsonResponseCodec answers = new JsonResponseCodec(false);
+
+    public ConsoleActionHandler(RequestRouter requests) {
+        this.requests = requests;
+    }
+
+    /** Executes an action. The future completes with the CMQ JSON response, which may be an error response. */
+    CompletableFuture<byte[]> call(String action, Credential user, Map<String, String> form, ConsoleExchange exchange) {
+        if (!ALLOWED.contains(action)) {
+            throw new ConsoleException(HttpStatus.NOT_FOUND_404, "Unknown console API call " + action + ".");
+        }
+        var parameters = new HashMap<>(form);
+        parameters.put("Action", action);
+        parameters.put("SecretId", user.secretId());
+        var id = requests.nextId();
+        requests.inFlight().requestStarted();
+        Request.addCompletionListener(
+                exchange.request(), failure -> requests.inFlight().requestFinished());
+        return requests.handle(
+                        id,
+                        new UnmonitoredConnection(),
+                        () -> new AuthenticatedRequest(
+                                id, 0, action, parameters, exchange.site().host()))
+                .thenApply(answer -> answer instanceof ApiResponse.Local own
+                        ? answers.write(own.reply(), id, 0)
+                        : ((ApiResponse.Forwarded) answer).written());
+    }
+
+    private static final class UnmonitoredConnection implements ClientConnection {
+        @Override
+        public void watch(Runnable whenClosed) {}
+
+        @Override
+        public void stopWatching(Runnable whenClosed) {}
+    }
+}

@@ -1,0 +1,124 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.admin.console;
+
+import io.quorummq.cluster.ClusterRequest;
+import io.quorummq.cluster.CredentialListing;
+import io.quorummq.cluster.Json;
+import io.quorummq.core.credential.Credential;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.eclipse.jetty.http.HttpStatus;
+
+/**
+ * Implements the console calls that concern the cluster itself: node status and, for administrators, user management.
+ */
+public final class ConsoleClusterHandler {
+    private static final long ANSWER_SECONDS_MAX = 15;
+
+    private final Function<ClusterRequest, CompletableFuture<byte[]>> cluster;
+    private final boolean hasPermissions;
+    private final SecureRandom random;
+
+    /**
+     * Creates the handler for cluster calls.
+     *
+     * @param hasPermissions whether {@code broker.xml} has {@code <security-settings>}, which grant permissions to
+     *     roles
+     */
+    public ConsoleClusterHandler(
+            Function<ClusterRequest, CompletableFuture<byte[]>> cluster, boolean hasPermissions, SecureRandom random) {
+        this.cluster = cluster;
+        this.hasPermissions = hasPermissions;
+        this.random = random;
+    }
+
+    CompletableFuture<byte[]> status() {
+        return send(ClusterRequest.of(ClusterRequest.STATUS));
+    }
+
+    /** Returns the properties of a credential that the console may display. Keys are never included. */
+    Map<String, Object> describe(Credential user) {
+        return Map.of(
+                "user",
+                user.secretId(),
+                "roles",
+                List.copyOf(Objects.requireNonNullElse(user.roles(), Set.of())),
+                "administrator",
+                user.isAdministrator(),
+                "tenant",
+                user.tenant().value(),
+                "unlimited",
+                user.isUnlimited(),
+                "keys",
+                user.keys().size());
+    }
+
+    CompletableFuture<byte[]> listUsers(Credential by) {
+        return sendAsAdministrator(by, ClusterRequest.of(ClusterRequest.CREDENTIAL_LIST))
+                .thenApply(answer -> {
+                    var users = CredentialListing.parse(answer).credentials().stream()
+                            .map(this::describe)
+                            .toList();
+                    return Json.bytes(Map.of("userList", users, "hasPermissions", hasPermissions));
+                });
+    }
+
+    /** Creates a user. The response contains the generated key; the console never returns it again. */
+    CompletableFuture<byte[]> addUser(Credential by, String user, String roles, String tenant) {
+        var made = Credential.generate(random);
+        var id = user.isEmpty() ? made.secretId() : user;
+        var request = roles.isEmpty()
+                ? ClusterRequest.of(ClusterRequest.CREDENTIAL_ADD)
+                : ClusterRequest.of(ClusterRequest.CREDENTIAL_ADD_WITH_ROLES).with(ClusterRequest.ROLES, roles);
+        if (!tenant.isEmpty()) {
+            request = new ClusterRequest(ClusterRequest.CREDENTIAL_ADD_TO_TENANT, request.arguments())
+                    .with(ClusterRequest.TENANT, tenant);
+        }
+        return sendAsAdministrator(
+                        by,
+                        request.with(ClusterRequest.SECRET_ID, id).with(ClusterRequest.SECRET_KEY, made.secretKey()))
+                .thenApply(added -> Json.bytes(Map.of("user", id, "key", made.secretKey())));
+    }
+
+    CompletableFuture<byte[]> setRoles(Credential by, String user, String roles) {
+        if (!List.of(roles.split(",", -1)).contains(Credential.ADMINISTRATOR)) {
+            requireOtherUser(by, user);
+        }
+        return sendAsAdministrator(
+                by,
+                ClusterRequest.of(ClusterRequest.CREDENTIAL_SET)
+                        .with(ClusterRequest.SECRET_ID, user)
+                        .with(ClusterRequest.ROLES, roles));
+    }
+
+    CompletableFuture<byte[]> removeUser(Credential by, String user) {
+        requireOtherUser(by, user);
+        return sendAsAdministrator(
+                by, ClusterRequest.of(ClusterRequest.CREDENTIAL_REMOVE).with(ClusterRequest.SECRET_ID, user));
+    }
+
+    private static void requireOtherUser(Credential by, String user) {
+        if (by.secretId().equals(user)) {
+            throw new ConsoleException(
+                    HttpStatus.CONFLICT_409, "This change would lock you out. Ask another administrator to make it.");
+        }
+    }
+
+    private CompletableFuture<byte[]> sendAsAdministrator(Credential by, ClusterRequest request) {
+        if (!by.isAdministrator()) {
+            throw new ConsoleException(
+                    HttpStatus.FORBIDDEN_403, "Managing users requires the role " + Credential.ADMINISTRATOR + ".");
+        }
+        return send(request.with(ClusterRequest.BY, by.secretId() + " (console)"));
+    }
+
+    private CompletableFuture<byte[]> send(ClusterRequest request) {
+        return cluster.apply(request).orTimeout(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
+    }
+}

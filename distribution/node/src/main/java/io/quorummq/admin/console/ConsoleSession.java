@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.admin.console;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorummq.core.credential.Credential;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Instant;
+import java.util.HexFormat;
+
+/**
+ * A console session as stored by the nodes. The browser holds a random token that reveals nothing about the key. The
+ * nodes store only its hash, which cannot be used to log in.
+ *
+ * @param keyProof a hash of the token and the key, which identifies the key used to log in but can be checked only
+ *     with the token
+ */
+public record ConsoleSession(String id, String user, Instant end, String keyProof) {
+    private static final int FIELDS = 4;
+
+    static ConsoleSession of(String token, String user, String key, Instant end) {
+        return new ConsoleSession(idOf(token), user, end, sha256(token + key));
+    }
+
+    static String idOf(String token) {
+        return sha256(token);
+    }
+
+    /** Parses the result of {@link #line}; throws {@link IllegalArgumentException} for any other input. */
+    public static ConsoleSession parse(String line) {
+        var fields = line.split(" ", -1);
+        if (fields.length < FIELDS) {
+            throw new IllegalArgumentException("session record has " + fields.length + " fields; expected: " + FIELDS);
+        }
+        return new ConsoleSession(fields[0], fields[1], Instant.ofEpochMilli(Long.parseLong(fields[2])), fields[3]);
+    }
+
+    /** Returns the stored form of this session. */
+    public String line() {
+        return String.join(" ", id, user, Long.toString(end.toEpochMilli()), keyProof);
+    }
+
+    public boolean isExpired(Instant now) {
+        return !now.isBefore(end);
+    }
+
+    boolean matchesKeyOf(Credential credential, String token) {
+        return credential.keys().stream().anyMatch(key -> keyProof.equals(sha256(token + key)));
+    }
+
+    private static String sha256(String text) {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("SHA-256 is not available in this JVM", e);
+        }
+    }
+}

@@ -1,0 +1,154 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.node;
+
+import io.quorummq.admin.AdminPlugin;
+import io.quorummq.admin.AdminSettings;
+import io.quorummq.config.InstanceDirectory;
+import io.quorummq.config.UnusedFiles;
+import io.quorummq.config.UserMigration;
+import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.artemis.configuration.BrokerConfiguration;
+import io.quorummq.core.artemis.configuration.ConfigFinding;
+import io.quorummq.core.artemis.configuration.ConfigurationCheck;
+import io.quorummq.core.credential.CredentialException;
+import io.quorummq.core.credential.CredentialFile;
+import io.quorummq.core.memory.MemoryBudget;
+import io.quorummq.replication.ReplicationPlugin;
+import io.quorummq.replication.ReplicationSettings;
+import io.quorummq.replication.identity.ClusterConfiguration;
+import io.quorummq.replication.peer.TlsFiles;
+import io.quorummq.rest.CmqBridge;
+import io.quorummq.rest.http.CmqHttpServer;
+import io.quorummq.rest.transport.EndpointException;
+import io.quorummq.rest.transport.RestSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Validates the entire configuration of an instance directory as a start would, and collects all errors. It opens no
+ * ports and writes no files.
+ */
+public final class InstanceValidator {
+    private final InstanceDirectory home;
+    private final List<String> faults = new ArrayList<>();
+    private @Nullable ConfigurationCheck broker;
+    private @Nullable UserMigration users;
+
+    /** Reads and validates the current files. */
+    public InstanceValidator(InstanceDirectory home) {
+        this.home = home;
+        collectErrors(this::readBroker);
+        collectErrors(() -> users = new UserMigration(home, new SecureRandom()));
+        if (isQuorumMqInstance()) {
+            collectErrors(() -> ClusterConfiguration.read(home.cluster()));
+            collectErrors(this::readTls);
+            if (Files.exists(home.credentials())) {
+                collectErrors(() -> CredentialFile.open(home.credentials(), System::nanoTime));
+            }
+        }
+    }
+
+    /**
+     * Returns whether the directory is a QuorumMQ instance. If not, it may be an Artemis instance, which has a
+     * {@code broker.xml} but no QuorumMQ files.
+     */
+    public boolean isQuorumMqInstance() {
+        return Files.exists(home.cluster());
+    }
+
+    /**
+     * Returns the errors that would prevent a node from starting, each as one line that includes the file and line
+     * number.
+     */
+    public List<String> errors() {
+        return List.copyOf(faults);
+    }
+
+    /** Returns all findings, including the {@link #errors()}, with the most severe last. */
+    public List<ConfigFinding> report() {
+        var report = new ArrayList<ConfigFinding>();
+        Optional<BrokerConfiguration> configuration = Optional.empty();
+        if (broker != null) {
+            broker.notes().forEach(note -> report.add(ConfigFinding.ignored(note)));
+            configuration = broker.remainder();
+            configuration.ifPresent(usable -> {
+                usable.ignoredProtocols()
+                        .forEach(note -> report.add(ConfigFinding.ignored(usable.file() + ": " + note)));
+                report.addAll(usable.findings());
+            });
+        }
+        if (users != null) {
+            report.addAll(users.findings(
+                    configuration.map(BrokerConfiguration::hasPermissions).orElse(true)));
+        }
+        if (!isQuorumMqInstance() && Files.exists(home.brokerXml())) {
+            report.addAll(UnusedFiles.in(home));
+        }
+        faults.forEach(fault -> report.add(ConfigFinding.mistake(fault)));
+        report.sort(Comparator.comparing(ConfigFinding::severity));
+        return report;
+    }
+
+    /** Returns the findings that a starting node logs as warnings. */
+    static List<ConfigFinding> findingsAtStart(
+            InstanceDirectory home, BrokerConfiguration configuration, SecureRandom random) {
+        var ofUsers = new UserMigration(home, random).findings(configuration.hasPermissions());
+        return Stream.concat(
+                        configuration.findings().stream(),
+                        ofUsers.stream().filter(finding -> finding.severity() != ConfigFinding.Severity.IGNORED))
+                .toList();
+    }
+
+    private void readBroker() {
+        var check = new ConfigurationCheck(home.brokerXml(), home.directory(), InstanceValidator::requireUsable);
+        faults.addAll(check.faults());
+        broker = check;
+    }
+
+    /** Fails if any component of the node cannot use the configuration. */
+    static void requireUsable(BrokerConfiguration configuration) {
+        configuration.requireUsable();
+        var budget = MemoryBudget.ofThisProcess();
+        ReplicationSettings.of(configuration.pluginSettings(new ReplicationPlugin()), budget.heapBytes());
+        try {
+            AdminSettings.of(configuration.pluginSettings(new AdminPlugin()))
+                    .https()
+                    .ifPresent(AdminSettings.Https::tls);
+            CmqHttpServer.check(RestSettings.of(configuration.pluginSettings(new CmqBridge()), budget));
+        } catch (EndpointException e) {
+            throw new ConfigurationException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private void readTls() {
+        try {
+            TlsFiles.in(home.tls());
+        } catch (IOException e) {
+            throw new ConfigurationException("cannot set up TLS for the peer port: " + e.getMessage(), e);
+        }
+    }
+
+    private void collectErrors(Runnable part) {
+        try {
+            part.run();
+        } catch (ConfigurationException | CredentialException e) {
+            faults.add(e.getMessage());
+        }
+    }
+
+    /** Returns the startup error with the location of the offending setting added, if it can be determined. */
+    ConfigurationException withLocation(ConfigurationException refusal) {
+        if (faults.isEmpty()) {
+            return refusal;
+        }
+        var others = faults.size() == 1 ? "" : "; 'quorummq check' lists " + (faults.size() - 1) + " more";
+        return new ConfigurationException(faults.get(0) + others, refusal);
+    }
+}

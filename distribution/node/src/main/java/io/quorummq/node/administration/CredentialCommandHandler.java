@@ -1,0 +1,138 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.node.administration;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorummq.cluster.ClusterRequest;
+import io.quorummq.cluster.CredentialChange;
+import io.quorummq.cluster.CredentialListing;
+import io.quorummq.core.Audit;
+import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.credential.Credential;
+import io.quorummq.core.credential.CredentialException;
+import io.quorummq.node.metadata.ClusterCredentials;
+import io.quorummq.node.metadata.ClusterFiles;
+import io.quorummq.node.metadata.ReplicatedFeatureLevel;
+import io.quorummq.node.shard.LeaderBrokerLifecycle.LeaderContext;
+import io.quorummq.replication.peer.PeerRejectedException;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes the commands that manage the cluster's credentials and their roles. A {@link PeerRejectedException} means that the
+ * command was rejected and had no effect.
+ */
+public final class CredentialCommandHandler {
+
+    private static final byte[] DONE = "{}".getBytes(UTF_8);
+
+    private final ClusterCredentials credentials;
+    private final ReplicatedFeatureLevel level;
+    private final boolean hasPermissions;
+
+    /**
+     * Creates the handler.
+     *
+     * @param hasPermissions whether {@code broker.xml} has {@code <security-settings>}, which grant permissions to
+     *     roles
+     */
+    public CredentialCommandHandler(
+            ClusterCredentials credentials, ReplicatedFeatureLevel level, boolean hasPermissions) {
+        this.credentials = credentials;
+        this.level = level;
+        this.hasPermissions = hasPermissions;
+    }
+
+    synchronized CompletableFuture<byte[]> perform(ClusterRequest request, LeaderContext serving)
+            throws PeerRejectedException, IOException {
+        // Each change rewrites the whole file, so wait for the previous change, which may still be in flight.
+        if (!request.command().equals(ClusterRequest.CREDENTIAL_LIST)) {
+            serving.files().sync();
+        }
+        try {
+            return switch (request.command()) {
+                case ClusterRequest.CREDENTIAL_LIST ->
+                    CompletableFuture.completedFuture(new CredentialListing(credentials.list()).bytes());
+                case ClusterRequest.CREDENTIAL_ADD, ClusterRequest.CREDENTIAL_ADD_WITH_ROLES ->
+                    write(request, serving, credentials.with(credentialToAdd(request)));
+                case ClusterRequest.CREDENTIAL_ADD_TO_TENANT -> {
+                    var added = credentialToAdd(request).withTenant(request.argument(ClusterRequest.TENANT));
+                    if (!serving.broker().broker().tenants().orElseThrow().exists(added.tenant())) {
+                        throw CredentialException.noTenant(added.tenant());
+                    }
+                    yield write(request, serving, credentials.with(added));
+                }
+                case ClusterRequest.CREDENTIAL_SET -> {
+                    var change = CredentialChange.of(request);
+                    requireLevel();
+                    requirePermissions(change.roles());
+                    yield write(
+                            request,
+                            serving,
+                            credentials.changed(request.argument(ClusterRequest.SECRET_ID), change::applyTo));
+                }
+                case ClusterRequest.CREDENTIAL_REMOVE ->
+                    write(request, serving, credentials.without(request.argument(ClusterRequest.SECRET_ID)));
+                default -> throw new PeerRejectedException("unknown command '" + request.command() + "'");
+            };
+        } catch (CredentialException e) {
+            throw new PeerRejectedException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /**
+     * Builds the credential to add. A credential that is added while roles are not enforced has unrestricted access
+     * until it is given a role, because roles cannot be assigned before then.
+     */
+    private Credential credentialToAdd(ClusterRequest request) throws PeerRejectedException {
+        var added =
+                new Credential(request.argument(ClusterRequest.SECRET_ID), request.argument(ClusterRequest.SECRET_KEY));
+        var roles = CredentialChange.roles(request);
+        if (roles != null) {
+            requireLevel();
+            requirePermissions(roles);
+            return added.withRoles(roles);
+        }
+        return hasPermissions && level.allows(FeatureLevel.ROLES) ? added.withRoles(List.of()) : added;
+    }
+
+    private void requireLevel() throws PeerRejectedException {
+        if (!level.allows(FeatureLevel.ROLES)) {
+            throw new PeerRejectedException(
+                    "roles and a second key require support on every node of the cluster: upgrade all nodes to"
+                            + " this version first; 'quorummq cluster status' lists the older nodes");
+        }
+    }
+
+    private void requirePermissions(@Nullable List<String> roles) {
+        if (roles != null && !hasPermissions) {
+            throw CredentialException.noPermissions();
+        }
+    }
+
+    private static CompletableFuture<byte[]> write(ClusterRequest request, LeaderContext serving, String text)
+            throws IOException {
+        return serving.files()
+                .replace(ClusterFiles.CREDENTIALS, UTF_8.encode(text))
+                .thenApply(written -> {
+                    Audit.log(
+                            request.arguments().getOrDefault(ClusterRequest.BY, "somebody (command line)"),
+                            auditText(request));
+                    return DONE;
+                });
+    }
+
+    /** Describes the change for the audit log. Keys are never included. */
+    private static String auditText(ClusterRequest request) {
+        var change = CredentialChange.of(request);
+        var tenant = request.arguments().get(ClusterRequest.TENANT);
+        return request.command()
+                + " " + request.argument(ClusterRequest.SECRET_ID)
+                + (tenant == null ? "" : ", tenant " + tenant)
+                + (change.roles() == null ? "" : ", roles " + change.roles())
+                + (change.isOlderKeyDropped() ? ", older key dropped" : "")
+                + (change.newKey() == null ? "" : ", new key");
+    }
+}

@@ -1,0 +1,128 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.node.metadata;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorummq.config.ArtemisUsers;
+import io.quorummq.config.BrokerConfigFingerprint;
+import io.quorummq.config.LastLeaderRecord;
+import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.replication.leadership.LeaderFiles;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Performs the steps that a new leader must complete before its broker starts. It verifies that its configuration is
+ * compatible with the replicated files and ensures that the cluster has credentials.
+ */
+public final class LeaderInitializer {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderInitializer.class);
+
+    private final String self;
+    private final BrokerConfigFingerprint behaviour;
+    private final ClusterFiles files;
+    private final ClusterCredentials credentials;
+    private final ArtemisUsers users;
+    private final int levelMax;
+
+    /**
+     * Creates the initializer.
+     *
+     * @param users the Artemis users whose files are in this instance directory
+     * @param levelMax the highest feature level at which this node can be the leader
+     */
+    public LeaderInitializer(
+            String self,
+            BrokerConfigFingerprint behaviour,
+            ClusterFiles files,
+            ClusterCredentials credentials,
+            ArtemisUsers users,
+            int levelMax) {
+        this.self = self;
+        this.behaviour = behaviour;
+        this.files = files;
+        this.credentials = credentials;
+        this.users = users;
+        this.levelMax = levelMax;
+    }
+
+    /**
+     * Prepares the replicated files for a new leader. Throws {@link ConfigurationException} without changing the files
+     * if this node's configuration or version could damage them.
+     */
+    public void prepare(LeaderFiles files) throws IOException {
+        var last = files.readAll(ClusterFiles.CONFIGURATION)
+                .map(bytes -> LastLeaderRecord.of(UTF_8.decode(bytes).toString()));
+        last.ifPresent(this::requireKnownLevel);
+        last.ifPresent(this::requireSameJournal);
+        difference(last).ifPresent(words -> LOG.warn("This node is becoming the leader although {}", words));
+        // A cluster that has never had a leader was not created by an earlier version, and its initial credentials have
+        // roles, so it starts at the highest level.
+        var mine = new LastLeaderRecord(
+                self, behaviour, last.map(LastLeaderRecord::level).orElse(levelMax));
+        if (!last.equals(Optional.of(mine))) {
+            BackgroundTasks.logFailure(write(files, mine), "recording the current leader in the replicated files");
+        }
+        if (importUsers(mine.level()) || files.readAll(ClusterFiles.CREDENTIALS).isEmpty()) {
+            BackgroundTasks.logFailure(
+                    files.replace(ClusterFiles.CREDENTIALS, UTF_8.encode(credentials.text())),
+                    "writing the credentials to the replicated files");
+        }
+    }
+
+    /** Imports the Artemis users and returns whether this added credentials that are not replicated yet. */
+    private boolean importUsers(int level) {
+        if (level < FeatureLevel.ROLES && !users.credentials().isEmpty()) {
+            LOG.warn("The users in artemis-users.properties have roles, which older nodes cannot read;"
+                    + " they will be imported by the first leader elected after all nodes are upgraded");
+            return false;
+        }
+        return credentials.importUsers(users.credentials());
+    }
+
+    /** Raises the feature level. The future completes once the new level is in effect. */
+    public CompletableFuture<Void> raiseLevel(LeaderFiles files, int level) {
+        try {
+            return write(files, new LastLeaderRecord(self, behaviour, level));
+        } catch (IOException fenced) {
+            return CompletableFuture.failedFuture(fenced);
+        }
+    }
+
+    private static CompletableFuture<Void> write(LeaderFiles files, LastLeaderRecord mine) throws IOException {
+        return files.replace(ClusterFiles.CONFIGURATION, UTF_8.encode(mine.text()));
+    }
+
+    private void requireKnownLevel(LastLeaderRecord last) {
+        if (last.level() > levelMax) {
+            throw new ConfigurationException("the cluster is at feature level " + last.level()
+                    + ", but this version of QuorumMQ supports only up to level " + levelMax
+                    + ": install the version that the other nodes run");
+        }
+    }
+
+    private void requireSameJournal(LastLeaderRecord last) {
+        if (last.behaviour().journalFileBytes() != behaviour.journalFileBytes()) {
+            throw new ConfigurationException("journal-file-size is " + behaviour.journalFileBytes()
+                    + " bytes in this node's broker.xml, but the cluster's journal files have "
+                    + last.behaviour().journalFileBytes()
+                    + " bytes: this setting cannot be changed, so restore the previous value");
+        }
+    }
+
+    /** Returns a warning if this node's configuration differs from that of the most recent leader. */
+    public Optional<String> difference() {
+        return difference(files.text(ClusterFiles.CONFIGURATION).map(LastLeaderRecord::of));
+    }
+
+    private Optional<String> difference(Optional<LastLeaderRecord> last) {
+        return last.filter(leader -> !leader.behaviour().equals(behaviour))
+                .map(leader -> "broker.xml of " + self + " differs from that of the most recent leader, "
+                        + leader.label() + ", in settings other than ports and names");
+    }
+}

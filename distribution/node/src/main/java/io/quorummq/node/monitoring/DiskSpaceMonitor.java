@@ -1,0 +1,248 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.node.monitoring;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.quorummq.core.artemis.configuration.BrokerConfiguration;
+import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.node.shard.Shard;
+import io.quorummq.replication.consensus.HaltHandler;
+import io.quorummq.replication.disk.DiskGuard;
+import io.quorummq.replication.disk.LowDiskActions;
+import io.quorummq.replication.disk.ReserveFile;
+import io.quorummq.replication.peer.NodeAddress;
+import io.quorummq.replication.peer.PeerPort;
+import io.quorummq.replication.peer.StandalonePort;
+import io.quorummq.replication.ratis.CloseTimeoutException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Monitors the free space on this node's disk. It checks more often as space runs low, because a disk can fill up very
+ * quickly. A write that fails because the disk is full suspends the node's participation in the cluster, just as a
+ * nearly full disk does; any other write failure terminates the process.
+ */
+public final class DiskSpaceMonitor implements DiskGuard.Actions, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(DiskSpaceMonitor.class);
+    private static final long PAUSE_MILLIS_MIN = 100;
+    private static final long PAUSE_MILLIS_MAX = 1000;
+    /** An upper limit on the write rate of any disk. */
+    private static final long BYTES_PER_MILLI_MAX = 8L << 20;
+
+    private static final long TOLD_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final int RESERVE_SHARE = 4;
+    private static final String NO_SPACE = "No space left on device";
+
+    private final Shard shard;
+    private final PeerPort port;
+    private final NodeAddress address;
+    private final BrokerConfiguration configuration;
+    private final HaltHandler process;
+    private final LongSupplier freeBytes;
+    private final LongSupplier sizeBytes;
+    private final long minFreeBytes;
+    private final DiskGuard guard;
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(new DaemonThreadFactory("disk-watch"));
+    private volatile Optional<String> trouble = Optional.empty();
+    private @Nullable StandalonePort standalone;
+
+    /**
+     * Creates the monitor.
+     *
+     * @param configuration provides the disk limit; the node stops participating below half of its
+     *     {@code min-disk-free}
+     */
+    public DiskSpaceMonitor(
+            Shard shard,
+            PeerPort port,
+            NodeAddress address,
+            Path data,
+            BrokerConfiguration configuration,
+            HaltHandler process) {
+        this.shard = shard;
+        this.process = process;
+        this.port = port;
+        this.address = address;
+        this.configuration = configuration;
+        minFreeBytes = configuration.minDiskFreeBytes();
+        var reserve = minFreeBytes / RESERVE_SHARE;
+        freeBytes = () -> data.toFile().getUsableSpace();
+        sizeBytes = () -> data.toFile().getTotalSpace();
+        guard = new DiskGuard(
+                freeBytes,
+                new DiskGuard.DiskThresholds(minFreeBytes, minFreeBytes / 2, reserve),
+                new ReserveFile(data.resolve("reserve"), reserve),
+                this);
+    }
+
+    /** Starts monitoring. Must be called after the shard has been opened. */
+    public void start() {
+        timer.execute(this::check);
+    }
+
+    public void bindTo(MeterRegistry registry) {
+        Gauge.builder("quorummq.disk.free.bytes", freeBytes::getAsLong)
+                .description("Free space on the file system that contains data/")
+                .register(registry);
+        Gauge.builder("quorummq.disk.size.bytes", sizeBytes::getAsLong)
+                .description("Total size of the file system that contains data/")
+                .register(registry);
+        Gauge.builder("quorummq.disk.min.free.bytes", () -> configuration.requiredFreeBytes(sizeBytes.getAsLong()))
+                .description("Free space below which producers are rejected, derived from min-disk-free or"
+                        + " max-disk-usage")
+                .register(registry);
+    }
+
+    /** Returns the handler that components must call instead of terminating the process after a failed write. */
+    public HaltHandler halt() {
+        return interceptDiskFull(process, this::onDiskFull);
+    }
+
+    private void check() {
+        guard.tick();
+        if (!timer.isShutdown()) {
+            var pause = Duration.ofMillis(pauseMillis(freeBytes.getAsLong() - minFreeBytes));
+            BackgroundTasks.after(timer, pause, this::check);
+        }
+    }
+
+    /**
+     * Returns the time until the next check. Within fixed bounds, it is shorter than the time needed to fill the given
+     * number of bytes.
+     */
+    static long pauseMillis(long spareBytes) {
+        return Math.max(PAUSE_MILLIS_MIN, Math.min(PAUSE_MILLIS_MAX, spareBytes / BYTES_PER_MILLI_MAX));
+    }
+
+    /** Returns a description of the current disk problem, if any. */
+    public Optional<String> problem() {
+        return trouble;
+    }
+
+    /** Returns whether a write to the Raft log or the files failed because the disk is full. */
+    private static boolean isFull(@Nullable Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            var message = cause.getMessage();
+            if (cause instanceof IOException && message != null && message.contains(NO_SPACE)) {
+                return !isFsync(cause);
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Returns whether the failure occurred in an fsync. That is fatal regardless of the cause, because the contents of
+     * the disk are unknown afterwards.
+     */
+    private static boolean isFsync(Throwable failure) {
+        return Arrays.stream(failure.getStackTrace())
+                .anyMatch(frame -> frame.getMethodName().startsWith("force"));
+    }
+
+    /**
+     * Returns a handler that runs {@code onFull} for a full disk and passes all other failures on to {@code process}.
+     */
+    static HaltHandler interceptDiskFull(HaltHandler process, Runnable onFull) {
+        var toldAt = new AtomicLong(System.nanoTime() - TOLD_NANOS);
+        return (exitCode, reason, cause) -> {
+            if (isFull(cause)) {
+                var last = toldAt.get();
+                var now = System.nanoTime();
+                // Rate-limit the log message, because every write in progress fails.
+                if (now - last >= TOLD_NANOS && toldAt.compareAndSet(last, now)) {
+                    LOG.error("The disk is full: {}", reason);
+                }
+                onFull.run();
+            } else {
+                process.halt(exitCode, reason, cause);
+            }
+        };
+    }
+
+    /**
+     * Handles a write that failed because the disk is full. During startup nothing needs to be done, because the start
+     * itself fails.
+     */
+    private void onDiskFull() {
+        if (shard.member().isPresent()) {
+            timer.execute(guard::full);
+        }
+    }
+
+    private LowDiskActions actions() {
+        return new LowDiskActions(shard.raft(), reason -> {});
+    }
+
+    @Override
+    public void rejectSends(String reason) {
+        trouble = Optional.of(reason + ": sends are refused");
+    }
+
+    @Override
+    public void allowSends() {
+        trouble = Optional.empty();
+    }
+
+    @Override
+    public void reclaimSpace() throws Exception {
+        actions().reclaimSpace();
+    }
+
+    @Override
+    public void close(String reason) throws Exception {
+        trouble = Optional.of("closed, " + reason);
+        try {
+            actions().close(reason);
+        } catch (CloseTimeoutException stuck) {
+            process.halt(
+                    HaltHandler.LOG_FAILED,
+                    "timed out while stopping this node's Raft member: " + stuck.getMessage(),
+                    stuck);
+        }
+        if (standalone == null) {
+            standalone = port.listen(address);
+        }
+    }
+
+    @Override
+    public void open() throws Exception {
+        var listening = standalone;
+        if (listening != null) {
+            listening.close();
+            standalone = null;
+        }
+        actions().open();
+        trouble = Optional.of("just opened again");
+    }
+
+    @Override
+    public void close() {
+        timer.shutdownNow();
+        try {
+            if (!timer.awaitTermination(10, TimeUnit.SECONDS)) {
+                LOG.warn("Timed out waiting for the disk monitor to stop");
+            }
+            var listening = standalone;
+            if (listening != null) {
+                listening.close();
+            }
+        } catch (IOException e) {
+            LOG.warn("Failed to close the peer port cleanly", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

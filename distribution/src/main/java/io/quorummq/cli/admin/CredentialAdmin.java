@@ -1,0 +1,118 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.admin;
+
+import io.quorummq.cluster.ClusterConnector;
+import io.quorummq.cluster.ClusterException;
+import io.quorummq.cluster.ClusterRequest;
+import io.quorummq.cluster.CredentialChange;
+import io.quorummq.cluster.CredentialListing;
+import io.quorummq.config.InstanceDirectory;
+import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.artemis.configuration.BrokerConfiguration;
+import io.quorummq.core.credential.Credential;
+import io.quorummq.core.credential.CredentialException;
+import io.quorummq.core.credential.CredentialFile;
+import io.quorummq.definitions.UserRegistry;
+import io.quorummq.replication.identity.IdentityFiles;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Manages the credentials of an instance: in its credential file before the first start, and in the running cluster
+ * afterwards.
+ */
+interface CredentialAdmin extends UserRegistry {
+    /** Removes a credential. Throws {@link CredentialException} if the ID does not exist. */
+    void remove(String secretId);
+
+    /**
+     * Returns the implementation that suits the instance. The credential file only seeds a new cluster, so changing it
+     * after the first start would have no effect.
+     */
+    static CredentialAdmin of(InstanceDirectory home, ClusterConnector connector) {
+        if (!Files.exists(home.credentials())) {
+            throw new ConfigurationException("no instance directory at " + home.directory()
+                    + ": specify one with --home or QUORUMMQ_HOME, or create one with 'quorummq create'");
+        }
+        return new IdentityFiles(home.data()).identity().isPresent()
+                ? new ClusterCredentialAdmin(home, connector)
+                : new FileCredentialAdmin(home, CredentialFile.open(home.credentials(), System::nanoTime));
+    }
+
+    /** Edits the credential file of an instance that has never been started. */
+    record FileCredentialAdmin(InstanceDirectory home, CredentialFile file) implements CredentialAdmin {
+        @Override
+        public List<Credential> list() {
+            return file.list();
+        }
+
+        @Override
+        public void add(Credential added) {
+            if (!added.tenant().isDefault()) {
+                throw CredentialException.noTenant(added.tenant());
+            }
+            var hasPermissions =
+                    BrokerConfiguration.read(home.brokerXml(), home.directory()).hasPermissions();
+            if (added.roles() != null && !hasPermissions) {
+                throw CredentialException.noPermissions();
+            }
+            file.add(added.roles() == null && hasPermissions ? added.withRoles(List.of()) : added);
+        }
+
+        @Override
+        public void change(String secretId, CredentialChange change) {
+            if (change.roles() != null
+                    && !BrokerConfiguration.read(home.brokerXml(), home.directory())
+                            .hasPermissions()) {
+                throw CredentialException.noPermissions();
+            }
+            file.change(secretId, change::applyTo);
+        }
+
+        @Override
+        public void remove(String secretId) {
+            file.remove(secretId);
+        }
+    }
+
+    /** Edits the credentials through the running cluster, once the instance has been started. */
+    record ClusterCredentialAdmin(InstanceDirectory home, ClusterConnector connector) implements CredentialAdmin {
+        private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
+
+        @Override
+        public List<Credential> list() {
+            return call(ClusterRequest.of(ClusterRequest.CREDENTIAL_LIST), CredentialListing::parse)
+                    .credentials();
+        }
+
+        @Override
+        public void add(Credential added) {
+            call(ClusterRequest.addCredential(added), answer -> true);
+        }
+
+        @Override
+        public void change(String secretId, CredentialChange change) {
+            call(change.request(secretId), answer -> true);
+        }
+
+        @Override
+        public void remove(String secretId) {
+            call(
+                    ClusterRequest.of(ClusterRequest.CREDENTIAL_REMOVE).with(ClusterRequest.SECRET_ID, secretId),
+                    answer -> true);
+        }
+
+        private <T> T call(ClusterRequest request, Function<byte[], T> reader) {
+            try (var session = connector.open(home)) {
+                return session.client().call(request, ANSWER_MAX, reader);
+            } catch (ClusterException e) {
+                if (e.isRejection()) {
+                    throw new CredentialException(String.valueOf(e.getMessage()), e);
+                }
+                throw e;
+            }
+        }
+    }
+}

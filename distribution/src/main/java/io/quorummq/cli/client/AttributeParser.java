@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.client;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.ParameterException;
+
+/**
+ * Parses attributes given as NAME=VALUE. The HTTP API ignores unknown parameters because SDKs send undocumented ones,
+ * so this class must report misspelled names to the user.
+ *
+ * @param of the kind of object that has the attributes, such as "a queue"
+ * @param names the attributes that may be given once
+ * @param lists the attributes that may be repeated, which the HTTP API numbers
+ */
+public record AttributeParser(String of, List<String> names, List<String> lists) {
+    /**
+     * Returns the values keyed by their canonical CMQ names. Names are matched case-insensitively; unknown and
+     * duplicate names are rejected.
+     */
+    public Map<String, String> parse(CommandLine command, List<String> words) {
+        var values = new LinkedHashMap<String, String>();
+        for (var word : words) {
+            var equals = word.indexOf('=');
+            var name = equals < 0 ? word : word.substring(0, equals);
+            var known = canonicalName(command, name);
+            if (equals < 0) {
+                throw new ParameterException(command, known + " has no value; expected: " + known + "=VALUE");
+            }
+            var key = lists.contains(known) ? known + "." + (count(values, known) + 1) : known;
+            if (values.put(key, word.substring(equals + 1)) != null) {
+                throw new ParameterException(command, known + " is given twice");
+            }
+        }
+        return values;
+    }
+
+    private String canonicalName(CommandLine command, String name) {
+        return Stream.concat(names.stream(), lists.stream())
+                .filter(name::equalsIgnoreCase)
+                .findFirst()
+                .orElseThrow(() -> new ParameterException(
+                        command,
+                        of + " has no attribute '" + name + "'; allowed: "
+                                + Stream.concat(names.stream(), lists.stream()).collect(Collectors.joining(", "))));
+    }
+
+    private static long count(Map<String, String> values, String list) {
+        return values.keySet().stream()
+                .filter(key -> key.startsWith(list + "."))
+                .count();
+    }
+}

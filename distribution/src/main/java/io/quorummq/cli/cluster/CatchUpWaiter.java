@@ -1,0 +1,81 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.cluster;
+
+import io.quorummq.cluster.AdmissionResponse;
+import io.quorummq.cluster.ClusterClient;
+import io.quorummq.cluster.ClusterException;
+import io.quorummq.cluster.ClusterRequest;
+import io.quorummq.cluster.ClusterStatus;
+import io.quorummq.cluster.ClusterStatus.ReplicaStatus;
+import io.quorummq.replication.identity.RetrySleeper;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+
+/** Waits until an admitted node has caught up and become a voting member, and prints its progress. */
+final class CatchUpWaiter {
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
+
+    private final ClusterClient client;
+    private final RetrySleeper pause;
+    private final LongSupplier nanoTime;
+    private final PrintWriter out;
+
+    CatchUpWaiter(ClusterClient client, RetrySleeper pause, LongSupplier nanoTime, PrintWriter out) {
+        this.client = client;
+        this.pause = pause;
+        this.nanoTime = nanoTime;
+        this.out = out;
+    }
+
+    /** Returns whether the node caught up within the time limit. */
+    boolean await(AdmissionResponse admitted, Duration limit) throws InterruptedException {
+        var begun = nanoTime.getAsLong();
+        var told = "";
+        while (true) {
+            var line = progress(admitted);
+            if (line.isEmpty()) {
+                out.println(admitted.node() + " has caught up");
+                return true;
+            }
+            if (!line.equals(told)) {
+                out.println(admitted.node() + ": " + line);
+                out.flush();
+                told = line;
+            }
+            if (nanoTime.getAsLong() - begun >= limit.toNanos()) {
+                return false;
+            }
+            pause.sleep(PAUSE);
+        }
+    }
+
+    /** Returns a progress description, or an empty string once the node has caught up. */
+    private String progress(AdmissionResponse admitted) {
+        ClusterStatus status;
+        try {
+            status = client.call(ClusterRequest.of(ClusterRequest.STATUS), ANSWER_MAX, ClusterStatus::parse);
+        } catch (ClusterException e) {
+            // A leader change may be in progress.
+            return "status unavailable: " + e.getMessage();
+        }
+        var replicas = status.replicas(admitted.node())
+                .filter(replica -> replica.uuid().equals(admitted.member().toString()))
+                .toList();
+        if (replicas.size() < status.shards().size() || replicas.isEmpty()) {
+            return "waiting for the node to be started";
+        }
+        return replicas.stream()
+                .filter(replica -> !replica.isUpToDate())
+                .findFirst()
+                .map(CatchUpWaiter::line)
+                .orElse("");
+    }
+
+    private static String line(ReplicaStatus replica) {
+        return replica.lagEntries() < 0
+                ? replica.state()
+                : replica.state() + ", " + ClusterReportPrinter.number(replica.lagEntries()) + " entries behind";
+    }
+}

@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.output;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.StreamWriteFeature;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import io.quorummq.cluster.Json;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.charset.Charset;
+
+/** Prints a JSON value followed by a line separator. */
+public final class JsonPrinter {
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
+            // Escape non-ASCII characters, which would be printed as question marks in a locale that lacks them.
+            .configure(
+                    JsonWriteFeature.ESCAPE_NON_ASCII, !Charset.defaultCharset().equals(UTF_8))
+            .build();
+
+    private JsonPrinter() {}
+
+    public static void print(PrintWriter out, Object value) throws IOException {
+        try (var json = JSON.createGenerator(out)) {
+            Json.write(json, value);
+        }
+        out.println();
+    }
+}

@@ -1,0 +1,139 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.output;
+
+import static io.quorummq.cli.output.TableColumn.age;
+import static io.quorummq.cli.output.TableColumn.count;
+import static io.quorummq.cli.output.TableColumn.rate;
+import static io.quorummq.cli.output.TableColumn.text;
+
+import io.quorummq.cmqclient.CmqClient;
+import io.quorummq.cmqclient.CmqErrorResponseException;
+import io.quorummq.cmqclient.PagedListAction;
+import io.quorummq.cmqclient.ResponseRow;
+import io.quorummq.core.CmqError;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Defines how a listing from a node is fetched and shown as a table.
+ *
+ * @param names the fallback listing for older nodes, which provides only the first column; null if there is none
+ */
+public record ListingReport(
+        PagedListAction listing, @Nullable PagedListAction names, List<TableColumn> columns) {
+    public static final ListingReport QUEUES = new ListingReport(
+            PagedListAction.QUEUES,
+            PagedListAction.CMQ_QUEUES,
+            List.of(
+                    text("QUEUE", "queueName"),
+                    text("KIND", "kind"),
+                    count("MESSAGES", "messages"),
+                    count("VISIBLE", "visible"),
+                    count("LEASED", "leased"),
+                    count("DELAYED", "delayed"),
+                    count("CONSUMERS", "consumers"),
+                    age("OLDEST", "oldestMillis"),
+                    rate("IN/S", "addedPerSecond"),
+                    rate("OUT/S", "acknowledgedPerSecond"),
+                    rate("DEAD/S", "deadLetteredPerSecond")));
+    public static final ListingReport TOPICS = new ListingReport(
+            PagedListAction.TOPICS,
+            PagedListAction.CMQ_TOPICS,
+            List.of(
+                    text("TOPIC", "topicName"),
+                    count("SUBSCRIPTIONS", "subscriptions"),
+                    count("MESSAGES", "messages"),
+                    count("CONSUMERS", "consumers"),
+                    age("OLDEST", "oldestMillis"),
+                    rate("IN/S", "publishedPerSecond"),
+                    rate("OUT/S", "acknowledgedPerSecond")));
+    public static final ListingReport TENANTS = new ListingReport(
+            PagedListAction.TENANTS,
+            null,
+            List.of(
+                    text("TENANT", "tenantName"),
+                    count("QUEUES", "queues"),
+                    count("TOPICS", "topics"),
+                    count("SUBSCRIPTIONS", "subscriptions"),
+                    count("CONNECTIONS", "connections"),
+                    count("MESSAGES", "messages"),
+                    count("THROTTLED", "throttledTotal")));
+
+    public static final ListingReport CONSUMERS = new ListingReport(
+            PagedListAction.CONSUMERS,
+            null,
+            List.of(
+                    text("USER", "user"),
+                    text("PROTOCOL", "protocol"),
+                    text("FROM", "remoteAddress"),
+                    text("CLIENT ID", "clientId"),
+                    age("AGE", "sinceMillis"),
+                    count("HOLDS", "held"),
+                    text("SELECTOR", "selector")));
+    public static final ListingReport CONNECTIONS = new ListingReport(
+            PagedListAction.CONNECTIONS,
+            null,
+            List.of(
+                    text("USER", "user"),
+                    text("PROTOCOL", "protocol"),
+                    text("FROM", "remoteAddress"),
+                    text("CLIENT ID", "clientId"),
+                    age("AGE", "sinceMillis"),
+                    count("SESSIONS", "sessions"),
+                    count("CONSUMERS", "consumers")));
+    public static final ListingReport DEAD_LETTERS = new ListingReport(
+            PagedListAction.DEAD_LETTERS,
+            null,
+            List.of(
+                    text("QUEUE", "queueName"),
+                    text("SOURCE", "sourceQueue"),
+                    count("COUNT", "count"),
+                    age("OLDEST", "firstMillis"),
+                    age("NEWEST", "lastMillis"),
+                    text("REASON", "reason")));
+    public static final ListingReport MOVES = new ListingReport(
+            PagedListAction.MOVES,
+            null,
+            List.of(
+                    text("MOVE", "moveId"),
+                    text("KIND", "kind"),
+                    text("QUEUE", "queueName"),
+                    text("TARGET", "targetQueue"),
+                    text("STATE", "state"),
+                    count("MOVED", "moved"),
+                    count("STAYED", "skipped"),
+                    age("AGE", "startedMillis"),
+                    text("USER", "user"),
+                    text("PROBLEM", "problem")));
+
+    public PagedListAction.ListResult read(CmqClient client, Map<String, String> parameters, int limit) {
+        try {
+            return listing.first(limit, client, parameters);
+        } catch (CompletionException e) {
+            if (names == null || !CmqErrorResponseException.is(e, CmqError.UNKNOWN_ACTION)) {
+                throw e;
+            }
+            return names.first(limit, client, parameters);
+        }
+    }
+
+    /** Returns the member that identifies a row. */
+    public String key() {
+        return columns.get(0).member();
+    }
+
+    public List<String> table(List<ResponseRow> rows, long nowMillis, boolean hasRates) {
+        var shown = columns.stream()
+                .filter(column -> hasRates || column.kind() != TableColumn.Kind.RATE)
+                .toList();
+        var cells = new ArrayList<List<String>>();
+        cells.add(shown.stream().map(TableColumn::heading).toList());
+        for (var row : rows) {
+            cells.add(shown.stream().map(column -> column.cell(row, nowMillis)).toList());
+        }
+        return new TextTable(cells).lines(index -> shown.get(index).kind() != TableColumn.Kind.TEXT);
+    }
+}

@@ -1,0 +1,48 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.output;
+
+import io.quorummq.cmqclient.ResponseRow;
+import java.time.Duration;
+
+/** A table column, which shows one member of each row under a heading. */
+public record TableColumn(String heading, String member, Kind kind) {
+    private static final String UNKNOWN = "-";
+
+    static TableColumn text(String heading, String member) {
+        return new TableColumn(heading, member, Kind.TEXT);
+    }
+
+    static TableColumn count(String heading, String member) {
+        return new TableColumn(heading, member, Kind.COUNT);
+    }
+
+    static TableColumn age(String heading, String member) {
+        return new TableColumn(heading, member, Kind.AGE);
+    }
+
+    static TableColumn rate(String heading, String member) {
+        return new TableColumn(heading, member, Kind.RATE);
+    }
+
+    String cell(ResponseRow row, long nowMillis) {
+        var text = row.text(member);
+        if (text.isEmpty()) {
+            return UNKNOWN;
+        }
+        return switch (kind) {
+            case TEXT, COUNT, RATE -> Terminal.printable(text);
+            case AGE ->
+                row.number(member) == 0
+                        ? UNKNOWN
+                        : new TimeLeft(Duration.ofMillis(Math.max(0, nowMillis - row.number(member)))).span();
+        };
+    }
+
+    /** The type of a column's values. Rate columns are shown only in watch mode. */
+    public enum Kind {
+        TEXT,
+        COUNT,
+        AGE,
+        RATE
+    }
+}

@@ -1,0 +1,66 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.queue;
+
+import io.quorummq.cli.client.AttributeParser;
+import io.quorummq.core.queue.QueueAttribute;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.ParameterException;
+
+/** Parses the attributes that can be set on a queue. */
+final class QueueAttributeParser {
+    private static final String NONE = "none";
+    private static final String POLICY = "deadLetterPolicy";
+    /** The individual members of the dead-letter policy. */
+    private static final List<String> OF_POLICY =
+            List.of("deadLetterQueueName", "policy", "maxReceiveCount", "maxTimeToLive");
+
+    private static final AttributeParser WORDS = new AttributeParser(
+            "a queue",
+            Stream.of(
+                            Arrays.stream(QueueAttribute.values()).map(QueueAttribute::parameter),
+                            Stream.of(POLICY),
+                            OF_POLICY.stream())
+                    .flatMap(names -> names)
+                    .toList(),
+            List.of());
+
+    private QueueAttributeParser() {}
+
+    /** Parses queue attributes as described for {@link AttributeParser#parse}. */
+    static Map<String, String> parse(CommandLine command, List<String> words) {
+        return WORDS.parse(command, words);
+    }
+
+    /**
+     * Parses attribute changes for an existing queue. An attribute with an empty value is removed, which the HTTP API
+     * expresses as "none".
+     *
+     * @param noLimits whether to remove all limits for which no value is given
+     */
+    static Map<String, String> parseChanges(CommandLine command, List<String> words, boolean noLimits) {
+        var changes = parse(command, words);
+        for (var change : changes.entrySet()) {
+            if (change.getValue().isEmpty()) {
+                if (OF_POLICY.contains(change.getKey())) {
+                    throw new ParameterException(
+                            command,
+                            change.getKey() + " has no value; use " + POLICY + "=none to remove the whole policy");
+                }
+                change.setValue(NONE);
+            }
+        }
+        if (noLimits) {
+            Arrays.stream(QueueAttribute.values())
+                    .filter(QueueAttribute::isLimit)
+                    .forEach(limit -> changes.putIfAbsent(limit.parameter(), NONE));
+        }
+        if (changes.isEmpty()) {
+            throw new ParameterException(command, "Missing required parameter: 'NAME=VALUE'");
+        }
+        return changes;
+    }
+}

@@ -1,0 +1,151 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.definitions;
+
+import io.quorummq.cmqclient.CmqClient;
+import io.quorummq.core.CmqError;
+import io.quorummq.core.Limits;
+import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.feature.management.MessageSelector;
+import io.quorummq.core.message.QueueName;
+import io.quorummq.core.queue.QueueAttribute;
+import io.quorummq.core.queue.QueueAttributes;
+import io.quorummq.definitions.ImportPlan.ImportPhase;
+import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.queue.AttributeParams;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.apache.activemq.artemis.api.core.SimpleString;
+
+/**
+ * Plans the import of a queue. A new queue is declared in the same way as through JMS, so it has only the limits that
+ * the file specifies.
+ */
+record QueueImportPlanner(ImportPlan plan, CmqClient client, boolean mayCostMessages) {
+    static final String DEAD_LETTER_QUEUE = "deadLetterQueue";
+
+    private static final int NAME_LENGTH_MAX = 1000;
+
+    /** Returns the default values of the members that a file may omit. */
+    static Map<String, Object> defaults(String name) {
+        return Map.of("kind", "queue", "address", name, "nonDestructive", 0, "exclusive", 0, "maxConsumers", -1);
+    }
+
+    static void checkName(String name) {
+        if (name.length() > NAME_LENGTH_MAX
+                || name.contains("::")
+                || InternalQueues.of(SimpleString.of(name)).isPresent()) {
+            throw new IllegalArgumentException("invalid name: it must have at most " + NAME_LENGTH_MAX
+                    + " characters, must not contain ::, and must not be one of the broker's internal names");
+        }
+    }
+
+    /** Fails unless the queue is visible to the CMQ API. */
+    static void requireCmqQueue(Definition queue) {
+        var whole = queue.withDefaults(defaults(queue.name()));
+        if (!QueueName.isValid(queue.name())
+                || !whole.text("kind").equals("queue")
+                || !whole.text("address").equals(queue.name())
+                || whole.has("lastValueKey")) {
+            throw new IllegalArgumentException(
+                    "this requires a plain queue with a valid CMQ name, which " + queue.name() + " is not");
+        }
+    }
+
+    void planChanges(Definition queue) {
+        var fixed = queue.members().keySet().stream()
+                .filter(name -> !DefinitionSection.ATTRIBUTES.contains(name))
+                .toList();
+        var present = plan.findExisting(queue).map(found -> found.withDefaults(defaults(queue.name())));
+        if (present.isPresent()) {
+            fixed.forEach(name -> queue.requireSame(name, present.get()));
+        } else {
+            checkNew(queue);
+            plan.call(ImportPhase.QUEUES, "create " + queue, "DeclareQueue", queue.parameters(fixed));
+        }
+        var changed = present.map(queue::differences)
+                .orElseGet(() ->
+                        DefinitionSection.ATTRIBUTES.stream().filter(queue::has).toList());
+        if (!changed.isEmpty()) {
+            var hasPolicy = checkAttributes(plan.afterImport(DefinitionSection.QUEUES, queue.name()));
+            var cost = present.isPresent() ? describeExpiry(queue, changed) : "";
+            plan.call(
+                    hasPolicy ? ImportPhase.DEAD_LETTER_POLICIES : ImportPhase.ATTRIBUTES,
+                    "set " + queue + " " + queue.show(changed) + cost,
+                    "SetQueueAttributes",
+                    queue.parameters(changed));
+        }
+    }
+
+    private static void checkNew(Definition queue) {
+        var params = new RequestParams(queue.parameters());
+        checkName(queue.name());
+        checkName(
+                params.oneOf("kind", "queue", "subscription").equals("queue")
+                        ? queue.text("address")
+                        : params.required("address"));
+        params.within("maxConsumers", -1, Integer.MAX_VALUE);
+        params.text("filter").ifPresent(filter -> MessageSelector.check("filter", filter));
+    }
+
+    /** Validates the queue's attributes and returns whether it has a dead-letter policy. */
+    private boolean checkAttributes(Definition queue) {
+        requireCmqQueue(queue);
+        var policy = attributes(queue).deadLetterPolicy();
+        if (policy.isEmpty()) {
+            return false;
+        }
+        var target =
+                plan.afterImport(DefinitionSection.QUEUES, policy.get().target().value());
+        requireCmqQueue(target);
+        if (attributes(target).deadLetterPolicy().isPresent() || sources(queue) > 0) {
+            throw CmqError.DEAD_LETTER_NESTED.because(DEAD_LETTER_QUEUE, target.name());
+        }
+        if (sources(target) > Limits.DEFAULT.deadLetterSources()) {
+            throw CmqError.DEAD_LETTER_TOO_MANY_SOURCES.because(
+                    DEAD_LETTER_QUEUE, target.name(), "at most " + Limits.DEFAULT.deadLetterSources() + " sources");
+        }
+        return true;
+    }
+
+    private static QueueAttributes attributes(Definition queue) {
+        return AttributeParams.changes(new RequestParams(queue.parameters()))
+                .applyTo(QueueAttributes.UNSET, Limits.DEFAULT);
+    }
+
+    private long sources(Definition target) {
+        return plan.afterImport(DefinitionSection.QUEUES).stream()
+                .filter(queue -> queue.members().get(DefinitionSection.POLICY) instanceof Map<?, ?> policy
+                        && target.name().equals(policy.get(DEAD_LETTER_QUEUE)))
+                .count();
+    }
+
+    /**
+     * Describes how many messages the change would expire. The preview uses only a retention period, because the
+     * dead-letter queue may not exist yet.
+     */
+    private String describeExpiry(Definition queue, List<String> changed) {
+        var retention = QueueAttribute.RETENTION.parameter();
+        var age = attributes(plan.afterImport(DefinitionSection.QUEUES, queue.name()))
+                .maxAge();
+        if (age.isEmpty() || Collections.disjoint(changed, List.of(retention, DefinitionSection.POLICY))) {
+            return "";
+        }
+        var asked = Map.of(
+                retention,
+                Long.toString(age.get().toSeconds()),
+                QueueAttribute.REWIND.parameter(),
+                "0",
+                DefinitionSection.POLICY,
+                Definition.NONE);
+        var tooOld = client.previewQueueAttributes(queue.name(), asked).join().number("tooOldMsgNum");
+        if (tooOld == 0) {
+            return "";
+        }
+        var cost = "at least " + tooOld + " of its messages would expire immediately";
+        if (!mayCostMessages) {
+            throw new IllegalArgumentException(cost + "; use --yes to allow this");
+        }
+        return " (" + cost + ")";
+    }
+}

@@ -1,0 +1,90 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.definitions;
+
+import io.quorummq.core.message.QueueName;
+import io.quorummq.core.topic.SubscriptionFilter;
+import io.quorummq.core.topic.SubscriptionTarget;
+import io.quorummq.definitions.ImportPlan.ImportPhase;
+import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.subscription.FilterParams;
+import io.quorummq.rest.action.subscription.TargetParams;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Plans the import of a subscription. */
+record SubscriptionImportPlanner(ImportPlan plan) {
+    private static final String SIGNED = "signed";
+    private static final String KEY = "signatureKey";
+    private static final String TAGS = "filterTag";
+
+    void planChanges(Definition subscription) {
+        var present = plan.findExisting(subscription);
+        present.ifPresent(found -> subscription.requireSame("protocol", found));
+        check(plan.afterImport(DefinitionSection.SUBSCRIPTIONS, subscription.name()));
+        if (subscription.is(SIGNED)
+                && !subscription.has(KEY)
+                && present.filter(found -> found.is(SIGNED)).isEmpty()) {
+            throw new IllegalArgumentException(
+                    "signature keys are never exported: add the subscription's \"signatureKey\", or"
+                            + " set \"signed\": false");
+        }
+        if (present.isEmpty()) {
+            plan.call(ImportPhase.SUBSCRIPTIONS, "create " + subscription, "Subscribe", subscription.parameters());
+        } else {
+            change(subscription, present.get());
+        }
+    }
+
+    private void change(Definition subscription, Definition present) {
+        var changed = new ArrayList<>(subscription.differences(present));
+        if (subscription.texts(TAGS).isEmpty() && changed.remove(TAGS)) {
+            plan.call(
+                    ImportPhase.SUBSCRIPTIONS,
+                    "set " + subscription + " filterTag=[]",
+                    "ClearSubscriptionFilterTags",
+                    subscription.parameters(List.of()));
+        }
+        if (!changed.isEmpty()) {
+            var parameters = subscription.parameters(changed);
+            if (changed.contains(SIGNED)) {
+                parameters.putIfAbsent(KEY, Definition.NONE);
+            }
+            plan.call(
+                    ImportPhase.SUBSCRIPTIONS,
+                    "set " + subscription + " " + subscription.show(changed),
+                    "SetSubscriptionAttributes",
+                    parameters);
+        }
+    }
+
+    private void check(Definition subscription) {
+        var params = new RequestParams(subscription.parameters());
+        params.subscriptionName();
+        var name = subscription.name();
+        if (plan.afterImport(DefinitionSection.SUBSCRIPTIONS).stream()
+                        .filter(other -> other.text("topicName").equals(subscription.text("topicName"))
+                                && other.name().equalsIgnoreCase(name))
+                        .count()
+                > 1) {
+            throw new IllegalArgumentException(
+                    "the name of another subscription differs from this one only in letter case");
+        }
+        var needsKeys = TopicImportPlanner.hasRoutingKeys(
+                plan.afterImport(DefinitionSection.TOPICS, params.topicName().value()));
+        var hasKeys = FilterParams.filter(params)
+                .filter(SubscriptionFilter.ByRoutingKey.class::isInstance)
+                .isPresent();
+        if (needsKeys != hasKeys) {
+            throw new IllegalArgumentException(
+                    needsKeys
+                            ? "a bindingKey is required because the topic has filterType 2"
+                            : "a bindingKey requires a topic with filterType 2");
+        }
+        var target = TargetParams.target(params);
+        var queue = target instanceof SubscriptionTarget.HttpTarget http
+                ? http.deadLetterQueue().map(QueueName::value)
+                : Optional.of(target.endpoint());
+        queue.ifPresent(named -> QueueImportPlanner.requireCmqQueue(plan.afterImport(DefinitionSection.QUEUES, named)));
+    }
+}

@@ -1,0 +1,229 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorummq.config.Port;
+import io.quorummq.queues.TestNode;
+import jakarta.jms.JMSContext;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests exporting definitions from a real node and importing them into another. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class DefinitionsExportImportTest {
+    private static final String PERMISSIONS = """
+        <security-settings><security-setting match="#">
+          <permission type="send" roles="shop"/>
+        </security-setting></security-settings></core>""";
+
+    private TestNode node;
+    private CliRunner shell;
+
+    @BeforeAll
+    void start(@TempDir Path directory) throws IOException {
+        node = new TestNode(directory, xml -> xml);
+        shell = new CliRunner(node);
+    }
+
+    @AfterAll
+    void stop() {
+        node.close();
+    }
+
+    @Test
+    @Tag("slow")
+    void importReproducesDefinitionsWithoutMessages(@TempDir Path directory) throws IOException {
+        var file = Files.writeString(directory.resolve("first.json"), "anybody could read this")
+                .toString();
+        try (var first = new TestNode(directory.resolve("first"), xml -> xml.replace("</core>", PERMISSIONS))) {
+            var from = new CliRunner(first);
+            setUp(from);
+            assertThat(from.out("definitions export"))
+                    .contains("com.acme.gr\\u00FCn", "region = 'north'", "acme.prices", "\"lastValueKey\"", "shop")
+                    .doesNotContain("keyOfTill", "temporary");
+            from.runExpecting(2, "definitions export --secrets");
+            from.out("definitions export --secrets", file);
+        }
+        assertThat(Files.getPosixFilePermissions(Path.of(file)))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+
+        try (var second = new TestNode(directory.resolve("second"), xml -> xml.replace("</core>", PERMISSIONS))) {
+            var to = new CliRunner(second);
+            var empty = to.out("definitions export");
+            assertThat(to.out("definitions import --dry-run", file))
+                    .contains("create queue orders", "create user till");
+            assertThat(to.out("definitions export")).isEqualTo(empty);
+
+            assertThat(to.out("definitions import", file)).doesNotContain("keyOfTill");
+
+            var again = directory.resolve("second.json");
+            to.out("definitions export --secrets", again.toString());
+            assertThat(again).hasSameTextualContentAs(Path.of(file));
+            assertThat(to.out("definitions import", file)).isEqualTo("nothing to change");
+            assertThat(to.rows("queue list")).allMatch(queue -> queue.number("messages") == 0);
+            assertThat(to.out("queue show orders"))
+                    .containsPattern("visibilityTimeout +7")
+                    .containsPattern("maxMsgSize +none")
+                    .contains("\"maxReceiveCount\":3");
+            assertThat(to.out("subscription show routed all")).contains("eu.#");
+            assertThat(to.out("credential list --keys")).contains("till keyOfTill2 roles=shop older-key=keyOfTill1");
+            importing(to, "'users':[{'secretId':'till','roles':['audit']}]").out("definitions import -");
+            assertThat(to.out("credential list")).contains("till roles=audit");
+        }
+    }
+
+    @Test
+    void userWithoutRolesIsNotImportedAsAdministrator(@TempDir Path directory) throws IOException {
+        shell.out("credential add early");
+        var exported = shell.out("definitions export");
+
+        try (var secured = new TestNode(directory, xml -> xml.replace("</core>", PERMISSIONS))) {
+            var to = new CliRunner(secured);
+            var changes = to.withInput(exported).out("definitions import -");
+
+            assertThat(to.out("credential list").lines().filter(line -> line.startsWith("early")))
+                    .singleElement()
+                    .asString()
+                    .doesNotContain("quorummq-admin");
+            assertThat(changes).contains("create user early without roles or permissions");
+            assertThat(to.withInput(exported).out("definitions import -")).isEqualTo("nothing to change");
+        }
+    }
+
+    private static void setUp(CliRunner shell) {
+        """
+        queue create parked
+        queue create orders visibilityTimeout=7 maxMsgSize=none deadLetterQueueName=parked policy=0 maxReceiveCount=3
+        send orders hello
+        topic create news maxMsgSize=2048
+        topic create routed filterType=2
+        subscription create news fruit orders filterTag=apple filterTag=pear
+        subscription create routed all orders bindingKey=eu.#
+        credential add till --secret-key=keyOfTill1 --role shop
+        credential set till --secret-key=keyOfTill2
+        """.lines().forEach(shell::out);
+        try (var jms = shell.jms(JMSContext.AUTO_ACKNOWLEDGE)) {
+            for (var queue : List.of("com.acme.grün", "ORDERS", "news", "latest?last-value-key=k")) {
+                jms.createProducer().send(jms.createQueue(queue), "hello");
+            }
+            jms.createSharedDurableConsumer(jms.createTopic("acme.prices"), "north", "region = 'north'");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        queues | {'queueName':'a','visibilityTimout':5}             | no member 'visibilityTimout'
+        queues | {'queueName':'a','visibilityTimeout':0}            | allowed: 1 to 43200
+        queues | {'queueName':'a','visibilityTimeout':null}         | has no value
+        queues | {'queueName':'a','trace':1,'trace':0}              | Duplicate
+        queues | {'queueName':'a.b','visibilityTimeout':5}          | a valid CMQ name
+        queues | {'queueName':'a','filter':'n = = 1'}               | a JMS selector
+        queues | {'queueName':'quorummq.delay.1'}                   | the broker's internal names
+        queues | {'queueName':'a'},{'queueName':'a'}                | already defined on line 2
+        queues | {'queueName':'DLQ','exclusive':true}               | cannot be changed
+        queues | {'queueName':'a','deadLetterPolicy':{'deadLetterQueue':'b','policy':0,'maxReceiveCount':1}} | queue b exists neither
+        queues | {'queueName':'a','deadLetterPolicy':{'deadLetterQueue':'a','policy':0,'maxReceiveCount':1}} | nest
+        subscriptions | {'topicName':'good','subscriptionName':'s','protocol':'queue','endpoint':'b'} | queue b exists neither
+        subscriptions | {'topicName':'good','subscriptionName':'s','protocol':'queue','endpoint':'DLQ','bindingKey':['a']} | filterType 2
+        users  | {'secretId':'few','roles':['shop']}                | security-settings
+        users  | {'secretId':'a b'}                                 | is not allowed
+        users  | {'secretId':'a','secretKey':unquotedKey}           | unquoted text
+        queus  | {}                                                 | unknown member 'queus'
+        """)
+    void reportsErrorWithLineNumberAndChangesNothing(String section, String entries, String told) {
+        var outcome = importing(shell, "'topics':[{'topicName':'good'}],\n'" + section + "':[" + entries + "]")
+                .runExpecting(2, "definitions import -");
+
+        assertThat(outcome.err()).contains("line 2: ", told).hasLineCount(1);
+        assertThat(shell.out("topic list good")).isEmpty();
+    }
+
+    @Test
+    void readsSupportedFormatInAnyEncodingAndRejectsOthers(@TempDir Path directory) throws IOException {
+        var file = Files.writeString(
+                directory.resolve("saved.json"),
+                "// ours\r\n{\"format\":1,\"queues\":[{\"queueName\":\"süß\"},]}\r\n",
+                StandardCharsets.UTF_16);
+
+        assertThat(shell.out("definitions import", file.toString())).contains("create queue süß");
+        assertThat(shell.withInput("{\"format\":2}")
+                        .runExpecting(2, "definitions import -")
+                        .err())
+                .contains("format=2");
+        assertThat(shell.withInput("{}").runExpecting(2, "definitions import -").err())
+                .contains("is missing");
+    }
+
+    @Test
+    void importPreservesObjectsAndAttributesNotInFile() {
+        shell.out("queue create tuned visibilityTimeout=7 maxMsgSize=2048");
+        shell.out("topic create tuned");
+        shell.out("subscription create tuned s tuned filterTag=a");
+
+        importing(shell, """
+        'queues':[{'queueName':'tuned','visibilityTimeout':9.0}], 'users':[{'secretId':'keyless'}],
+        'subscriptions':[{'topicName':'tuned','subscriptionName':'s','filterTag':[]}]""").out("definitions import -");
+
+        assertThat(shell.out("queue show tuned"))
+                .containsPattern("visibilityTimeout +9")
+                .containsPattern("maxMsgSize +2048");
+        assertThat(shell.out("subscription show tuned s")).containsPattern("filterTag +\\[]");
+        assertThat(shell.out("credential list")).contains("keyless", "AKIDqueues");
+    }
+
+    @Test
+    void rejectsSignedSubscriptionWithoutSignatureKey() {
+        shell.out("topic create hooks");
+        shell.out("subscription create hooks hook http://127.0.0.1:" + node.port(Port.ADMIN) + "/ signatureKey=k");
+        var export = shell.runExpecting(0, "definitions export");
+        assertThat(export.err()).contains("hooks/hook");
+        assertThat(shell.withInput(export.out()).out("definitions import -")).isEqualTo("nothing to change");
+        shell.out("subscription delete hooks hook");
+
+        assertThat(shell.withInput(export.out())
+                        .runExpecting(2, "definitions import -")
+                        .err())
+                .contains("signatureKey");
+        shell.withInput(export.out().replace("\"signed\": true", "\"signatureKey\": \"k\""))
+                .out("definitions import -");
+        assertThat(shell.out("definitions export")).isEqualTo(export.out().strip());
+    }
+
+    @Test
+    @Tag("slow")
+    void retentionThatExpiresMessagesRequiresYesOption() {
+        shell.out("queue create aged");
+        shell.out("send aged hello");
+        node.restartAfter(Duration.ofHours(1));
+        var importing = importing(shell, "'queues':[{'queueName':'aged','msgRetentionSeconds':60}]");
+
+        assertThat(importing.runExpecting(2, "definitions import -").err()).contains("1 of its messages", "--yes");
+        assertThat(importing.out("definitions import - --yes")).contains("changes made: 1");
+    }
+
+    @Test
+    void exportWithEndpointDoesNotUseUsersOfLocalInstance() {
+        var export = "definitions export --endpoint http://127.0.0.1:" + node.port(Port.CMQ);
+
+        assertThat(shell.runExpecting(2, export).err()).contains("--no-users");
+        assertThat(shell.out(export + " --no-users")).contains("DLQ").doesNotContain("AKID");
+    }
+
+    private static CliRunner importing(CliRunner shell, String sections) {
+        return shell.withInput(("{'format':1," + sections + "}").replace('\'', '"'));
+    }
+}

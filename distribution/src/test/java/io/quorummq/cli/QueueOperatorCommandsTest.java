@@ -1,0 +1,232 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorummq.cli.output.Terminal;
+import io.quorummq.queues.TestNode;
+import jakarta.jms.JMSContext;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the CLI commands with which an operator inspects and repairs queues, against a real node. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class QueueOperatorCommandsTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    private TestNode node;
+    private CliRunner shell;
+
+    @BeforeAll
+    void start(@TempDir Path directory) throws IOException {
+        node = new TestNode(directory, xml -> xml);
+        shell = new CliRunner(node);
+    }
+
+    @AfterAll
+    void stop() {
+        node.close();
+    }
+
+    @Test
+    void listPrintsCountsOnTerminalAndNamesWhenPiped() {
+        fill("listed.a", 1);
+        fill("listed.b", 3);
+        try (var cmq = node.cmq()) {
+            cmq.call("DeclareQueue", Map.of("queueName", "listed.reader", "kind", "subscription", "address", "news"))
+                    .join();
+        }
+
+        assertThat(shell.out("queue list listed")).isEqualTo("listed.a\nlisted.b");
+        assertThat(shell.out("queue list listed --sort messages --limit 1")).isEqualTo("listed.b");
+        assertThat(shell.atTerminal(true).out("queue list listed"))
+                .startsWith("QUEUE")
+                .containsPattern("listed.b +queue +3 +3 +0 +0 +0 +\\d+ ");
+        assertThat(shell.rows("queue list listed.b").get(0).members())
+                .containsKeys("queueId", "queueName")
+                .containsEntry("messages", 3L);
+    }
+
+    @Test
+    void watchModePrintsRates() {
+        fill("watched", 1);
+
+        var busy = shell.onFirstWait(() -> fill("watched", 20))
+                .rows("queue list watched --times 2 --interval 1")
+                .get(0);
+
+        assertThat(Double.valueOf(busy.text("addedPerSecond"))).isPositive();
+        assertThat(busy.members()).containsEntry("acknowledgedPerSecond", 0.0);
+        assertThat(shell.atTerminal(true).out("queue list watched --times 1"))
+                .startsWith(Terminal.CLEAR_SCREEN)
+                .contains("IN/S");
+    }
+
+    @Test
+    void showSendClearAndDeleteWorkForNonCmqQueueNames() {
+        fill("com.acme.orders", 1);
+
+        shell.out("send com.acme.orders more");
+        assertThat(shell.runExpecting(1, "send com.acme.orders later --delay 5").err())
+                .contains("--delay");
+        awaitBodies("com.acme.orders", "0", "more");
+        assertThat(shell.out("queue show com.acme.orders")).containsPattern("messages +2");
+        shell.out("queue clear com.acme.orders");
+        awaitBodies("com.acme.orders");
+        shell.out("queue delete com.acme.orders");
+        assertThat(shell.runExpecting(1, "queue show com.acme.orders").err())
+                .contains("there is no queue com.acme.orders");
+    }
+
+    @Test
+    void subscribersAppearInTopicQueueAndConnectionListings() {
+        try (var jms = shell.jms(JMSContext.AUTO_ACKNOWLEDGE)) {
+            jms.createSharedDurableConsumer(jms.createTopic("acme.news"), "readers");
+            jms.createProducer().send(jms.createTopic("acme.news"), "hello");
+
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(shell.out("topic list acme.news --table"))
+                            .containsPattern("acme.news +1 +1 +1 "));
+            assertThat(shell.out("queue show readers")).containsPattern("kind +subscription");
+            assertThat(shell.out("queue consumers readers")).containsPattern("AKIDqueues +CORE");
+            assertThat(shell.out("connections")).containsPattern("AKIDqueues +CORE");
+            assertThat(shell.rows("connections nobody")).isEmpty();
+        }
+    }
+
+    @Test
+    void browsePagesThroughMessagesWithoutConsumingThem() {
+        fill("browsed", 130);
+
+        assertThat(bodies("browsed")).hasSize(130).doesNotHaveDuplicates();
+        assertThat(shell.runExpecting(0, "queue browse browsed --offset 5 --limit 2")
+                        .err())
+                .contains("--offset 7");
+        assertThat(shell.out("queue browse browsed --selector", "n = 7"))
+                .containsOnlyOnce("message ")
+                .containsPattern("property +n=7")
+                .containsPattern("attempts +0");
+    }
+
+    @Test
+    void escapesControlCharactersInClientSuppliedText() {
+        var name = "odd\033[2J\nname";
+        fill(name, 1);
+        shell.out("send", name, "\033]0;title\007");
+
+        assertThat(shell.out("queue list odd")).isEqualTo("odd\\u001b[2J\\nname");
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(shell.out("queue list odd --table")
+                                + shell.out("queue show", name)
+                                + shell.out("queue browse", name))
+                        .contains("title")
+                        .doesNotContain("\033", "\007"));
+    }
+
+    @Test
+    void moveAndPurgeAffectOnlySelectedMessages() {
+        fill("from", 6);
+        shell.out("queue create to");
+        var id = shell.rows("queue browse from").get(0).text("msgId");
+
+        assertThat(shell.out("queue move from to --id " + id)).isEqualTo("1 moved, 0 stayed");
+        assertThat(shell.runExpecting(1, "queue move from to --id " + id).err()).contains("could not be found");
+        assertThat(shell.out("queue move from to --max 2 --json")).contains("\"moved\":2");
+        assertThat(shell.out("queue purge from --selector", "n = 4")).isEqualTo("1 deleted, 0 stayed");
+        shell.runExpecting(2, "queue purge from --selector", "");
+        shell.runExpecting(2, "queue purge from --max 0");
+        shell.atTerminal(false).runExpecting(1, "queue purge from");
+
+        awaitBodies("to", "0", "1", "2");
+        awaitBodies("from", "3", "5");
+        assertThat(shell.atTerminal(false).out("queue purge from --yes")).isEqualTo("2 deleted");
+    }
+
+    @Test
+    void redriveMovesDeadLettersAndReportsMissingSourceQueue() {
+        shell.out("queue create dead");
+        for (var queue : List.of("kept", "gone")) {
+            shell.out("queue create " + queue + " deadLetterQueueName=dead policy=0 maxReceiveCount=1");
+            shell.out("send", queue, "of-" + queue);
+            try (var jms = shell.jms(JMSContext.SESSION_TRANSACTED)) {
+                assertThat(jms.createConsumer(jms.createQueue(queue)).receive(PATIENCE.toMillis()))
+                        .isNotNull();
+                jms.rollback();
+            }
+        }
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(shell.out("queue dead-letters"))
+                        .containsPattern("dead +kept +1 ")
+                        .containsPattern("dead +gone +1 "));
+        assertThat(shell.out("queue browse dead --source kept"))
+                .contains("by kept")
+                .doesNotContain("of-gone");
+        shell.out("queue delete gone");
+
+        var outcome = shell.runExpecting(1, "queue redrive dead");
+
+        assertThat(outcome.out()).isEqualTo("1 moved, 1 stayed\n");
+        assertThat(outcome.err()).contains("gone");
+        awaitBodies("kept", "of-kept");
+        awaitBodies("dead", "of-gone");
+    }
+
+    @Test
+    void waitingMoveCommandReportsCancellation() {
+        fill("slow", 300);
+        shell.out("queue create slow-to");
+
+        var outcome = shell.onFirstWait(() -> shell.out(
+                        "queue cancel", shell.rows("queue moves slow").get(0).text("moveId")))
+                .runExpecting(1, "queue move slow slow-to --rate 1");
+
+        assertThat(outcome.err()).contains("was canceled");
+        assertThat(shell.out("queue moves slow")).contains("cancelled");
+    }
+
+    @Test
+    @Tag("slow")
+    void moveInterruptedByLeaderChangeCompletesWhenRepeated() {
+        fill("broken", 300);
+        shell.out("queue create broken-to");
+
+        var outcome = shell.onFirstWait(() -> node.restartAfter(Duration.ZERO))
+                .runExpecting(1, "queue move broken broken-to --rate 1");
+        shell.out("queue move broken broken-to");
+
+        assertThat(outcome.err()).contains("interrupted by a leader change", "repeat the command");
+        await().atMost(PATIENCE)
+                .untilAsserted(
+                        () -> assertThat(bodies("broken-to")).hasSize(300).doesNotHaveDuplicates());
+    }
+
+    private void fill(String queue, int count) {
+        try (var jms = shell.jms(JMSContext.SESSION_TRANSACTED)) {
+            for (var n = 0; n < count; n++) {
+                jms.createProducer().setProperty("n", n).send(jms.createQueue(queue), Integer.toString(n));
+            }
+            jms.commit();
+        }
+        await().atMost(PATIENCE).until(() -> bodies(queue).size() >= count);
+    }
+
+    private void awaitBodies(String queue, String... bodies) {
+        await().atMost(PATIENCE).untilAsserted(() -> assertThat(bodies(queue)).containsExactly(bodies));
+    }
+
+    private List<String> bodies(String queue) {
+        return shell.rows("queue browse --limit 1000", queue).stream()
+                .map(message -> message.text("body"))
+                .toList();
+    }
+}

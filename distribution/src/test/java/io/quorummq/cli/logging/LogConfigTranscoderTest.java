@@ -1,0 +1,48 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.logging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.apache.logging.log4j.Level;
+import org.apache.logging.log4j.core.LoggerContext;
+import org.apache.logging.log4j.core.config.properties.PropertiesConfigurationFactory;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class LogConfigTranscoderTest {
+    private static final String CONFIGURATION =
+            "rootLogger.level = WARN\r\nlogger.a.name = 队列\r\nlogger.a.level = DEBUG\r\n";
+
+    @TempDir
+    private Path directory = Path.of("");
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void readsConfigurationWithByteOrderMark(String encoding) throws IOException {
+        var file = Files.write(
+                directory.resolve("log4j2.properties"), ("\uFEFF" + CONFIGURATION).getBytes(Charset.forName(encoding)));
+
+        var source = LogConfigTranscoder.of(file).orElseThrow();
+
+        try (var context = new LoggerContext("test")) {
+            var read = new PropertiesConfigurationFactory().getConfiguration(context, source);
+            context.start(read);
+            assertThat(read.getRootLogger().getLevel()).isEqualTo(Level.WARN);
+            assertThat(read.getLoggers()).containsKey("队列");
+        }
+    }
+
+    @Test
+    void leavesPlainConfigurationToLog4j() throws IOException {
+        var file = Files.writeString(directory.resolve("log4j2.properties"), CONFIGURATION);
+
+        assertThat(LogConfigTranscoder.of(file)).isEmpty();
+        assertThat(LogConfigTranscoder.of(directory.resolve("missing"))).isEmpty();
+    }
+}

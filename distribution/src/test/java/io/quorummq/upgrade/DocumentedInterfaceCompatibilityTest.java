@@ -1,0 +1,138 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.upgrade;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import io.quorummq.Main;
+import io.quorummq.admin.AdminSettings;
+import io.quorummq.core.artemis.configuration.EngineSettings;
+import io.quorummq.core.memory.MemoryBudget;
+import io.quorummq.replication.ReplicationSettings;
+import io.quorummq.rest.transport.RestSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Tests that the commands, API calls and configuration keys documented by each earlier release still work. */
+@ParameterizedClass
+@EnumSource(ReleaseFixtures.class)
+final class DocumentedInterfaceCompatibilityTest {
+    private static final long HEAP_BYTES = 1L << 30;
+    private static final Pattern PROPERTY = Pattern.compile("\\$\\{quorummq[^}]+}");
+
+    private final ReleaseFixtures release;
+
+    DocumentedInterfaceCompatibilityTest(ReleaseFixtures release) {
+        this.release = release;
+    }
+
+    @Test
+    void allOptionsAndPublicMethodsStillExist() throws Exception {
+        var missing = lines("interface.txt");
+        missing.removeAll(PublicInterface.lines());
+
+        assertThat(missing).isEmpty();
+    }
+
+    @Test
+    void allDocumentedCommandLinesStillParse() throws IOException {
+        assertThat(lines("command-lines.txt"))
+                .allSatisfy(line -> assertThatCode(() -> Main.commandLine()
+                                .parseArgs(line.replaceFirst("quorummq ", "").split(" ")))
+                        .doesNotThrowAnyException());
+    }
+
+    @Test
+    void commandsAndRequestsHaveSameOutcomes(@TempDir Path directory) throws Exception {
+        try (var node = StoredCluster.withSystemClock(release, "one-node", directory)) {
+            var session = node.session();
+            var differences = new SoftAssertions();
+            for (var line : lines("session.txt")) {
+                var request = Session.request(line);
+                var former = words(line.substring(request.length() + " => ".length()));
+                differences
+                        .assertThat(words(session.perform(request)))
+                        .as(line)
+                        .startsWith(former.get(0))
+                        .containsAll(former);
+            }
+            differences.assertAll();
+        }
+    }
+
+    @Test
+    void allConfigurationKeysAreReadAndKeepTheirDefaults() throws IOException {
+        var differences = new SoftAssertions();
+        for (var line : lines("keys.txt")) {
+            var words = words(line);
+            var plugin = words.get(0);
+            var key = words.get(1);
+            var unset = settings(plugin, Map.of());
+            if (!words.get(2).equals("-")) {
+                differences
+                        .assertThat(settings(plugin, Map.of(key, words.get(2))))
+                        .as(line)
+                        .isEqualTo(unset);
+            }
+            differences
+                    .assertThat(settings(plugin, Map.of(key, words.get(3))))
+                    .as(line)
+                    .isNotEqualTo(unset);
+        }
+        differences.assertAll();
+    }
+
+    @Test
+    void allBrokerXmlPropertiesKeepTheirDefaults() throws IOException {
+        var today = properties(Path.of("../etc/broker.xml"));
+
+        assertThat(lines("properties.txt")).isNotEmpty().isSubsetOf(today);
+    }
+
+    /** As {@code ${quorummq.cmq.port:8080}}. */
+    private static Set<String> properties(Path brokerXml) throws IOException {
+        return PROPERTY.matcher(Files.readString(brokerXml))
+                .results()
+                .map(MatchResult::group)
+                .collect(Collectors.toSet());
+    }
+
+    private static Object settings(String plugin, Map<String, String> properties) {
+        return switch (plugin) {
+            case "QueuePlugin" -> EngineSettings.of(properties);
+            case "ReplicationPlugin" -> ReplicationSettings.of(properties, HEAP_BYTES);
+            case "AdminPlugin" -> AdminSettings.of(withHttps(properties));
+            default -> RestSettings.of(withHttps(properties), new MemoryBudget(2 * HEAP_BYTES));
+        };
+    }
+
+    /** Adds the HTTPS keys, which take effect only if all of them are set. */
+    private static Map<String, String> withHttps(Map<String, String> properties) {
+        var all = new HashMap<>(Map.of("https-port", "1443", "key-store", "a.p12", "key-store-password", "a"));
+        all.putAll(properties);
+        return all;
+    }
+
+    private static List<String> words(String line) {
+        return List.of(line.split(" +", -1));
+    }
+
+    private List<String> lines(String file) throws IOException {
+        var lines = Files.readAllLines(release.file(file));
+        lines.removeIf(line -> line.startsWith("#"));
+        return lines;
+    }
+}

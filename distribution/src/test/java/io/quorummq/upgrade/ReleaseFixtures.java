@@ -1,0 +1,48 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.upgrade;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
+/**
+ * The fixtures that make.sh recorded for each earlier release: the instance directories that the release wrote, and its
+ * commands, actions and configuration keys.
+ */
+public enum ReleaseFixtures {
+    LEVEL_1("1841587", 0),
+    LEVEL_3("1c7f8178", 16_430);
+
+    private static final Path DIRECTORY = Path.of("src/test/resources/old-release-files");
+
+    private final String commit;
+    private final int pushPort;
+
+    ReleaseFixtures(String commit, int pushPort) {
+        this.commit = commit;
+        this.pushPort = pushPort;
+    }
+
+    /** Returns the loopback port that the stored push subscription calls, or 0 if there is none. */
+    int pushPort() {
+        return pushPort;
+    }
+
+    Path file(String name) {
+        return DIRECTORY.resolve(commit).resolve(name);
+    }
+
+    /** Unpacks the instance directories of a cluster, each into a subdirectory named after its node. */
+    public void unpack(String cluster, Path directory) throws IOException, InterruptedException {
+        var tar = new ProcessBuilder("tar", "-xzf", file(cluster + ".tar.gz").toString(), "-C", directory.toString())
+                .inheritIO()
+                .start();
+        if (tar.waitFor() != 0) {
+            throw new IOException("tar cannot unpack " + cluster);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return commit;
+    }
+}

@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.bench;
+
+/** Creates the workers of a round, which all use the same protocol and broker. */
+interface BenchWorkerFactory extends AutoCloseable {
+    /** Ensures that the round's queues exist, if the protocol supports that. */
+    void prepare() throws Exception;
+
+    /** Returns a connected producer that has not been started. */
+    BenchWorker producer(int index) throws Exception;
+
+    /** Returns a connected consumer that has not been started. */
+    BenchWorker consumer(int index) throws Exception;
+
+    /** Describes what happens to unconsumed messages, as a phrase that follows the message count in the report. */
+    String describeUnconsumed();
+
+    /** Deletes the resources that {@link #prepare} created and closes the connections. */
+    @Override
+    void close();
+}

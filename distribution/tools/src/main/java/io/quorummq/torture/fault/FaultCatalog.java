@@ -1,0 +1,87 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.torture.fault;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** The catalog of all faults, in the order in which they are listed. */
+public final class FaultCatalog {
+    private static final Duration HOUR = Duration.ofHours(1);
+
+    private final List<Fault> all;
+
+    private FaultCatalog(List<Fault> all) {
+        this.all = List.copyOf(all);
+    }
+
+    /** Returns the catalog, with the given maximum time for which a fault is deliberately kept active. */
+    public static FaultCatalog upTo(Duration longest) {
+        return upTo(longest, BacklogSize.DEFAULT);
+    }
+
+    /**
+     * Returns the catalog, with the given maximum fault duration and the given backlog size for the {@code many-queues}
+     * fault.
+     */
+    public static FaultCatalog upTo(Duration longest, BacklogSize backlog) {
+        return new FaultCatalog(List.of(
+                new NoOpFault(longest),
+                new KillNodeFault(FaultTargetRole.LEADER),
+                new KillNodeFault(FaultTargetRole.FOLLOWER),
+                new KillAllFault(),
+                new PauseNodeFault(FaultTargetRole.LEADER, longest),
+                new PauseNodeFault(FaultTargetRole.FOLLOWER, longest),
+                new PartitionFault(FaultTargetRole.LEADER, PartitionFault.PartitionDirection.BOTH_WAYS, longest),
+                new PartitionFault(FaultTargetRole.LEADER, PartitionFault.PartitionDirection.INCOMING, longest),
+                new PartitionFault(FaultTargetRole.LEADER, PartitionFault.PartitionDirection.OUTGOING, longest),
+                new PartitionFault(FaultTargetRole.FOLLOWER, PartitionFault.PartitionDirection.BOTH_WAYS, longest),
+                new PartialPartitionFault(longest),
+                new NetworkBlackholeFault(),
+                new LossyNetworkFault(longest),
+                new KillStormFault(longest),
+                new CpuStarvationFault(longest.multipliedBy(10)),
+                FrozenFollowersFault.repeat(),
+                FrozenFollowersFault.twoPhase(),
+                new RollingRestartFault(),
+                new ClockJumpFault(HOUR, longest),
+                new ClockJumpFault(HOUR.negated(), longest),
+                new LeadershipTransferFault(),
+                new DiskFullFault(FaultTargetRole.LEADER, longest),
+                new DiskFullFault(FaultTargetRole.FOLLOWER, longest),
+                new FsyncErrorFault(FaultTargetRole.LEADER),
+                new FsyncErrorFault(FaultTargetRole.FOLLOWER),
+                new DiskFailureFault(),
+                new SlowFsyncFault(FaultTargetRole.LEADER),
+                new SlowFsyncFault(FaultTargetRole.FOLLOWER),
+                new BitFlipFault(BitFlipTarget.LOG),
+                new BitFlipFault(BitFlipTarget.MANIFEST),
+                new BitFlipFault(BitFlipTarget.DATA),
+                new DataWipeFault(FaultTargetRole.LEADER),
+                new DataWipeFault(FaultTargetRole.FOLLOWER),
+                new SnapshotTransferFault(),
+                new BacklogFault(longest.multipliedBy(5)),
+                new ManyQueuesFault(backlog),
+                new QueueLeakFault(),
+                new ConnectionLeakFault(),
+                new TransactionLeakFault(),
+                new PoisonMessageFault(),
+                new QueueChurnFault(longest),
+                new OperatorActionsFault(longest),
+                new PowerCutFault(PowerCutFault.AffectedNodes.LEADER),
+                new PowerCutFault(PowerCutFault.AffectedNodes.FOLLOWER),
+                new PowerCutFault(PowerCutFault.AffectedNodes.MAJORITY),
+                new PowerCutFault(PowerCutFault.AffectedNodes.ALL),
+                new PowerCutAfterVoteFault()));
+    }
+
+    /** Returns all faults. */
+    public List<Fault> all() {
+        return all;
+    }
+
+    /** Returns the fault with the given name, if any. */
+    public Optional<Fault> named(String name) {
+        return all.stream().filter(fault -> fault.name().equals(name)).findFirst();
+    }
+}

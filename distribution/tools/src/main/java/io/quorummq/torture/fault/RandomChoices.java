@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.torture.fault;
+
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/** Makes random choices that are determined by the run's seed. */
+final class RandomChoices {
+    private RandomChoices() {}
+
+    /** Returns a random element of the list. */
+    static <T> T one(RandomGenerator random, List<T> of) {
+        return of.get(random.nextInt(of.size()));
+    }
+}

@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.torture.load;
+
+/** The kinds of destinations that a load sends to. */
+public enum LoadDestinationKind {
+    QUEUES,
+    /** A topic with subscriptions of every kind, published to in large transactions and batches. */
+    TOPIC,
+    /** Both queues and the topic, as if used by independent applications. */
+    ALL;
+
+    public boolean hasQueues() {
+        return this != TOPIC;
+    }
+
+    boolean hasTopic() {
+        return this != QUEUES;
+    }
+}

@@ -1,0 +1,58 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.torture.load;
+
+import io.quorummq.endpoints.ClusterEndpoints;
+import jakarta.jms.JMSException;
+import jakarta.jms.XAConnection;
+import jakarta.jms.XASession;
+import org.apache.activemq.artemis.jms.client.ActiveMQXAConnectionFactory;
+import org.jspecify.annotations.Nullable;
+
+/** The connection and session of one client that takes part in distributed transactions. */
+final class LoadXaConnection implements AutoCloseable {
+    private final ClusterEndpoints access;
+    private final ActiveMQXAConnectionFactory factory;
+    private @Nullable XAConnection connection;
+    private @Nullable XASession session;
+
+    LoadXaConnection(ClusterEndpoints access) {
+        this.access = access;
+        this.factory = new ActiveMQXAConnectionFactory(access.coreUri());
+    }
+
+    /** Returns the session, creating it if necessary. */
+    XASession session() throws JMSException {
+        var made = session;
+        if (made == null) {
+            var credential = access.credential();
+            var opened = factory.createXAConnection(credential.secretId(), credential.secretKey());
+            connection = opened;
+            made = opened.createXASession();
+            session = made;
+        }
+        return made;
+    }
+
+    /**
+     * Closes the connection so that the next session uses a new one, because a connection that received an error may
+     * still hold its branch.
+     */
+    void disconnect() {
+        var old = connection;
+        connection = null;
+        session = null;
+        if (old != null) {
+            try {
+                old.close();
+            } catch (JMSException | RuntimeException e) {
+                // The connection is already gone, so there is nothing left to close.
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        disconnect();
+        factory.close();
+    }
+}

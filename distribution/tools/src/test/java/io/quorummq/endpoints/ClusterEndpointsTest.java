@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.endpoints;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+
+final class ClusterEndpointsTest {
+    /** Ensures that the tests use the same URLs that the manual gives to users. */
+    @Test
+    void manualDocumentsSameUrls() throws Exception {
+        var manual = Files.readString(Path.of("..", "..", "docs", "clients.md"));
+
+        assertThat(manual)
+                .contains("(tcp://n1:61616,tcp://n2:61616,tcp://n3:61616)" + ClusterEndpoints.CORE_FAILOVER + "`")
+                .contains("failover:(amqp://n1:5672,amqp://n2:5672,amqp://n3:5672)" + ClusterEndpoints.AMQP_FAILOVER
+                        + "`");
+    }
+}

@@ -1,0 +1,91 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.replication.consensus;
+
+import io.quorummq.replication.installation.LogHolds;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Purges the Raft log up to the last checkpoint or a slightly older one. Entries are retained while they are needed by
+ * a backup, by another replica that is catching up, or by this replica during a snapshot transfer. Ratis on its own
+ * would purge too rarely and too little.
+ */
+final class LogPurger {
+    private static final Logger LOG = LoggerFactory.getLogger(LogPurger.class);
+
+    private final String shard;
+    private final LongConsumer log;
+    private final LongSupplier checkpointIndex;
+    private final int keptCheckpoints;
+    private final LogHolds holds;
+    private final RatisCommittedLog entries;
+    /** The end indexes of the most recent checkpoints, oldest first. */
+    private final ArrayDeque<Long> checkpoints = new ArrayDeque<>();
+
+    private volatile boolean kept;
+    private long purgedIndex = -1;
+
+    /**
+     * Creates a purger.
+     *
+     * @param log purges all entries up to the given index
+     * @param checkpointIndex supplies the index at which the last checkpoint ends, or -1 if there is none
+     * @param keptCheckpoints the number of older checkpoints that the log still reaches back to, as long as there
+     *     is enough disk space
+     */
+    LogPurger(
+            String shard,
+            LongConsumer log,
+            LongSupplier checkpointIndex,
+            int keptCheckpoints,
+            LogHolds holds,
+            RatisCommittedLog entries) {
+        this.shard = shard;
+        this.log = log;
+        this.checkpointIndex = checkpointIndex;
+        this.keptCheckpoints = keptCheckpoints;
+        this.holds = holds;
+        this.entries = entries;
+    }
+
+    /** Suspends or resumes purging. Nothing is purged while {@code keep} is true. */
+    void keep(boolean keep) {
+        kept = keep;
+    }
+
+    /** Purges the entries that are no longer needed. Must be called periodically and after each checkpoint. */
+    synchronized void purge() {
+        var checkpoint = targetIndex();
+        try {
+            if (kept || checkpoint <= purgedIndex || !entries.canPurge()) {
+                return;
+            }
+        } catch (IOException e) {
+            LOG.warn("Shard {}: failed to purge the Raft log, will retry", shard, e);
+            return;
+        }
+        var index = holds.limit(checkpoint);
+        if (index > purgedIndex) {
+            purgedIndex = index;
+            log.accept(index);
+        }
+    }
+
+    private long targetIndex() {
+        var newest = checkpointIndex.getAsLong();
+        if (checkpoints.isEmpty() || newest > checkpoints.getLast()) {
+            checkpoints.addLast(newest);
+        }
+        if (checkpoints.size() > keptCheckpoints + 1) {
+            checkpoints.removeFirst();
+        }
+        if (holds.isDiskSpaceLow()) {
+            return newest;
+        }
+        return checkpoints.size() > keptCheckpoints ? checkpoints.getFirst() : -1;
+    }
+}

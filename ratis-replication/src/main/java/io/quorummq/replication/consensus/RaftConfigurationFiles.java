@@ -1,0 +1,194 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.replication.consensus;
+
+import io.quorummq.core.file.SyncedFiles;
+import io.quorummq.replication.identity.Member;
+import io.quorummq.replication.peer.NodeAddress;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.raftlog.LogProtoUtils;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+import org.apache.ratis.util.ProtoUtils;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads and writes the files that record a Raft group's members: the initial members, and the configuration that was
+ * last applied or received in a snapshot transfer.
+ *
+ * <p>Ratis expects the caller to supply the initial members at every start. It writes the last configuration without an
+ * fsync of the directory, and continues if the write fails or the file cannot be read. A node with a stale
+ * configuration could elect a leader with what is no longer a majority, so this class checks both.
+ */
+final class RaftConfigurationFiles {
+    private static final Logger LOG = LoggerFactory.getLogger(RaftConfigurationFiles.class);
+    private static final String FIRST = "first-members.properties";
+    private static final String APPLIED = "raft-meta.conf";
+    /**
+     * Our own copy of the configuration. Ratis moves its file into place even if the disk had no space for the
+     * contents.
+     */
+    private static final String KEPT = "raft-meta.conf.kept";
+
+    private static final String MEMBER = "member.";
+
+    private RaftConfigurationFiles() {}
+
+    /**
+     * Durably records the initial members of the group. The list is empty for a node that will be admitted to an
+     * existing group.
+     */
+    static void writeInitialMembers(Path shardDirectory, Collection<Member> members) throws IOException {
+        var text =
+                new StringBuilder("# The members this node's group was formed with; none if it was admitted later.\n");
+        for (var member : members) {
+            text.append(MEMBER)
+                    .append(member.id())
+                    .append('=')
+                    .append(member.address())
+                    .append(' ')
+                    .append(member.label())
+                    .append('\n');
+        }
+        var file = shardDirectory.resolve(FIRST);
+        SyncedFiles.replace(file, text.toString().getBytes(StandardCharsets.UTF_8));
+        SyncedFiles.syncDirectory(shardDirectory);
+    }
+
+    static boolean hasInitialMembers(Path shardDirectory) {
+        return Files.exists(shardDirectory.resolve(FIRST));
+    }
+
+    static List<Member> readInitialMembers(Path shardDirectory) throws IOException {
+        var file = shardDirectory.resolve(FIRST);
+        if (!Files.exists(file)) {
+            throw new IOException(
+                    file + " is missing: this node cannot determine the initial members of its Raft group");
+        }
+        var members = new ArrayList<Member>();
+        for (var line : Files.readAllLines(file)) {
+            if (!line.isBlank() && !line.startsWith("#")) {
+                members.add(member(file, line));
+            }
+        }
+        return members;
+    }
+
+    private static Member member(Path file, String line) throws IOException {
+        var equals = line.indexOf('=');
+        var blank = line.indexOf(' ', Math.max(0, equals));
+        if (!line.startsWith(MEMBER) || equals < 0 || blank < 0) {
+            throw new IOException(file + " has an invalid member line: " + line);
+        }
+        try {
+            var address = NodeAddress.of(line.substring(equals + 1, blank));
+            var id = UUID.fromString(line.substring(MEMBER.length(), equals));
+            return new Member(id, line.substring(blank + 1), address.host(), address.port());
+        } catch (IllegalArgumentException e) {
+            throw new IOException(file + " has an invalid member line: " + line, e);
+        }
+    }
+
+    /**
+     * Returns the last applied configuration, or empty if none has been applied yet. Throws if the file is unreadable,
+     * where Ratis would silently continue without it.
+     */
+    static Optional<List<Member>> applied(Path current) throws IOException {
+        restore(current);
+        var entry = entry(current.resolve(APPLIED));
+        return entry.map(conf -> RaftPeerConverter.members(
+                ProtoUtils.toRaftPeers(conf.getConfigurationEntry().getPeersList())));
+    }
+
+    /**
+     * Ensures that the configuration that Ratis has just written survives a power failure and a full disk. Writes the
+     * file itself if Ratis' write failed or if Ratis has since written an older configuration, which can happen because
+     * it writes from two threads.
+     */
+    static synchronized void makeDurable(Path current, LogEntryProto configuration) throws IOException {
+        if (index(current.resolve(KEPT)) < configuration.getIndex()) {
+            SyncedFiles.replace(current.resolve(KEPT), configuration.toByteArray());
+        }
+        if (index(current.resolve(APPLIED)) < configuration.getIndex()) {
+            SyncedFiles.replace(current.resolve(APPLIED), configuration.toByteArray());
+        }
+        SyncedFiles.syncDirectory(current);
+    }
+
+    /**
+     * Replaces a configuration file that Ratis has corrupted with our copy. If there is no copy, the damage is reported
+     * when the file is read.
+     */
+    private static synchronized void restore(Path current) throws IOException {
+        var kept = current.resolve(KEPT);
+        if (index(kept) > index(current.resolve(APPLIED))) {
+            LOG.warn("Restoring the damaged or outdated file {} from {}", current.resolve(APPLIED), KEPT);
+            SyncedFiles.replace(current.resolve(APPLIED), Files.readAllBytes(kept));
+            SyncedFiles.syncDirectory(current);
+        }
+    }
+
+    /** Returns the index of the entry in the file, or -1 if the file has no readable entry. */
+    private static long index(Path file) {
+        try {
+            return entry(file).map(LogEntryProto::getIndex).orElse(-1L);
+        } catch (IOException e) {
+            LOG.debug("Failed to read a Raft configuration from {}", file, e);
+            return -1;
+        }
+    }
+
+    /**
+     * Encodes the configuration for the source of a snapshot transfer to send. The result is empty while the group
+     * still has its initial configuration.
+     */
+    static byte[] encode(RaftConfiguration configuration) {
+        return configuration.getLogEntryIndex() < 0
+                ? new byte[0]
+                : LogProtoUtils.toLogEntryProto(configuration, null, configuration.getLogEntryIndex())
+                        .toByteArray();
+    }
+
+    /**
+     * Durably stores the configuration received in a snapshot transfer, unless this node has a later one. A snapshot
+     * transfer skips log entries, which may include a membership change. A node that missed the change would mistake a
+     * majority of the old group for a majority of the new one. Call this only while the group is closed on this node.
+     */
+    static void advance(Path current, ByteBuffer configuration) throws IOException {
+        if (!configuration.hasRemaining()) {
+            return;
+        }
+        LogEntryProto next;
+        try {
+            next = LogEntryProto.parseFrom(configuration.duplicate());
+        } catch (InvalidProtocolBufferException e) {
+            throw new IOException("the Raft configuration received from the snapshot source cannot be read", e);
+        }
+        makeDurable(current, next);
+    }
+
+    private static Optional<LogEntryProto> entry(Path file) throws IOException {
+        if (!Files.exists(file)) {
+            return Optional.empty();
+        }
+        try (var in = Files.newInputStream(file)) {
+            var entry = LogEntryProto.parseFrom(in);
+            if (!entry.hasConfigurationEntry()) {
+                throw new IOException(file + " is damaged: it holds no configuration");
+            }
+            return Optional.of(entry);
+        } catch (IOException e) {
+            throw new IOException("the configuration in " + file + " cannot be read: " + e.getMessage(), e);
+        }
+    }
+}

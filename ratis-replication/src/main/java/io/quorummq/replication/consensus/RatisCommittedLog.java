@@ -1,0 +1,73 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.replication.consensus;
+
+import io.quorummq.replication.store.ApplyResult;
+import io.quorummq.replication.store.Entry;
+import io.quorummq.replication.store.LogPosition;
+import io.quorummq.replication.store.Store;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads committed entries from the Ratis log, and prevents them from being purged while they are needed. */
+final class RatisCommittedLog implements CommittedLog {
+    private static final Logger LOG = LoggerFactory.getLogger(RatisCommittedLog.class);
+    /** With less free disk space than this, holds on the log are ignored. */
+    private static final long FREE_BYTES_MIN = 512L << 20;
+
+    private final Supplier<RaftLog> log;
+    private final Path directory;
+    private final AtomicInteger holds = new AtomicInteger();
+
+    RatisCommittedLog(Supplier<RaftLog> log, Path directory) {
+        this.log = log;
+        this.directory = directory;
+    }
+
+    /** Returns whether the log may be purged, because there is no hold on it or the disk is too full to retain it. */
+    boolean canPurge() throws IOException {
+        if (holds.get() == 0) {
+            return true;
+        }
+        var isShort = Files.getFileStore(directory).getUsableSpace() < FREE_BYTES_MIN;
+        if (isShort) {
+            LOG.warn("No longer retaining the Raft log for a running backup because the disk is nearly full");
+        }
+        return isShort;
+    }
+
+    @Override
+    public Hold hold() {
+        holds.incrementAndGet();
+        var held = new AtomicBoolean(true);
+        return () -> {
+            if (held.getAndSet(false)) {
+                holds.decrementAndGet();
+            }
+        };
+    }
+
+    @Override
+    public void redo(Store into, long lastIndex) throws IOException {
+        var raft = log.get();
+        for (var index = into.applied().index() + 1; index <= lastIndex; index++) {
+            var entry = raft.get(index);
+            if (entry == null) {
+                throw new IOException("entry " + index + " is no longer in the Raft log");
+            }
+            var position = new LogPosition(entry.getTerm(), index);
+            var bytes = entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer();
+            if (!entry.hasStateMachineLogEntry() || VerificationEntry.is(bytes)) {
+                into.skip(position);
+            } else if (into.apply(position, Entry.decode(bytes)) instanceof ApplyResult.Dropped dropped) {
+                LOG.debug("Entry {} is dropped in the backup copy as well: {}", index, dropped);
+            }
+        }
+    }
+}

@@ -1,0 +1,76 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.replication.consensus;
+
+import io.quorummq.replication.identity.Member;
+import io.quorummq.replication.store.LogPosition;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.ProtoUtils;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Adapts the local Ratis server to the follower's view of the group: the current leader, the members, and the end of
+ * the local log.
+ */
+final class RatisFollowerView implements LeaderFailureDetector.FollowerView {
+    private static final Logger LOG = LoggerFactory.getLogger(RatisFollowerView.class);
+
+    private final RaftServer server;
+    private final RaftServer.Division division;
+    private final Membership membership;
+
+    RatisFollowerView(RaftServer server, RaftServer.Division division, Membership membership) {
+        this.server = server;
+        this.division = division;
+        this.membership = membership;
+    }
+
+    @Override
+    public Optional<Member> leader() {
+        var info = division.getInfo();
+        var leads = info.getLeaderId();
+        if (leads == null || !info.isFollower() || !membership.includesSelf()) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(division.getRaftConf().getPeer(leads)).map(RaftPeerConverter::member);
+    }
+
+    @Override
+    public List<Member> members() {
+        return membership.members();
+    }
+
+    @Override
+    public LogPosition lastEntry() {
+        var last = division.getRaftLog().getLastEntryTermIndex();
+        return last == null ? LogPosition.START : new LogPosition(last.getTerm(), last.getIndex());
+    }
+
+    /** Starts an election with the same request that a leader sends to a follower when it transfers leadership. */
+    @Override
+    public void startElectionToReplace(Member lostLeader) {
+        var last = division.getRaftLog().getLastEntryTermIndex();
+        if (last == null) {
+            return;
+        }
+        var request = StartLeaderElectionRequestProto.newBuilder()
+                .setServerRequest(RaftRpcRequestProto.newBuilder()
+                        .setRequestorId(
+                                RaftPeerConverter.peerId(lostLeader.id()).toByteString())
+                        .setReplyId(division.getId().toByteString())
+                        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(
+                                division.getGroup().getGroupId())))
+                .setLeaderLastEntry(last.toProto())
+                .build();
+        try {
+            server.startLeaderElection(request);
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("Failed to start an early leader election; Raft will start one after the election timeout", e);
+        }
+    }
+}

@@ -1,0 +1,62 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.replication.consensus;
+
+import io.quorummq.replication.installation.LogHolds;
+import io.quorummq.replication.installation.SnapshotReceiver;
+import io.quorummq.replication.installation.SnapshotService;
+import io.quorummq.replication.leadership.LeadershipHandler;
+import io.quorummq.replication.state.ReplicatedState;
+import io.quorummq.replication.time.ClusterClock;
+import java.util.Optional;
+
+/** The resources of a shard on this node that exist regardless of whether its Raft group is open or closed. */
+record ShardResources(
+        LocalNodeContext node,
+        ShardId shard,
+        GroupDirectory directory,
+        ReplicatedState state,
+        ClusterClock clock,
+        LeadershipHandler handler,
+        ReplicationMetrics figures,
+        LogHolds holds,
+        SnapshotService snapshots,
+        LeaderFailureDetector leaderWatch,
+        Optional<SnapshotReceiver> installer) {
+    /**
+     * The minimum free disk space for serving snapshot transfers. Below it, this node neither retains log entries for
+     * others nor sends them files, because it needs the remaining space itself.
+     */
+    private static final long SNAPSHOT_FREE_BYTES_MIN = 512L << 20;
+
+    private static final int SNAPSHOT_THREADS_MAX = 2;
+
+    static ShardResources of(
+            LocalNodeContext node,
+            ShardId shard,
+            GroupDirectory directory,
+            ReplicatedState state,
+            ClusterClock clock,
+            LeadershipHandler handler) {
+        var name = shard.name();
+        var self = node.self().id();
+        var holds =
+                new LogHolds(node.nanoTicker(), () -> node.data().toFile().getUsableSpace(), SNAPSHOT_FREE_BYTES_MIN);
+        return new ShardResources(
+                node,
+                shard,
+                directory,
+                state,
+                clock,
+                handler,
+                new ReplicationMetrics(name, directory.current(), node.nanoTicker()),
+                holds,
+                new SnapshotService(
+                        name,
+                        holds,
+                        node.nanoTicker(),
+                        OnDemandExecutors.upTo(SNAPSHOT_THREADS_MAX, "snapshots-" + name)),
+                new LeaderFailureDetector(name, self, node.peers()),
+                state.replica()
+                        .map(replica -> new SnapshotReceiver(name, self, replica, node.peers(), node.nanoTicker())));
+    }
+}

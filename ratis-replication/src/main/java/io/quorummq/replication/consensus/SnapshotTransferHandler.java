@@ -1,0 +1,142 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.replication.consensus;
+
+import io.quorummq.replication.installation.SnapshotReceiver;
+import io.quorummq.replication.installation.SnapshotSource;
+import io.quorummq.replication.peer.NodeAddress;
+import io.quorummq.replication.peer.PeerRejectedException;
+import io.quorummq.replication.state.ReplicatedState;
+import io.quorummq.replication.store.DamageException;
+import io.quorummq.replication.store.SnapshotExport;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects an open Raft group to snapshot transfers. It exports this node's files to other nodes, and starts a transfer
+ * when this node needs theirs.
+ */
+final class SnapshotTransferHandler implements SnapshotSource, SnapshotReceiver.LaggingMember {
+    private final ReplicatedState state;
+    private final RaftServer.Division division;
+    private final FileStateMachine machine;
+    private final CheckpointScheduler checkpoints;
+    private final LogPurger purge;
+    private final Optional<SnapshotReceiver> installer;
+    private final Runnable reopen;
+    private volatile @Nullable NodeAddress askedBy;
+
+    /**
+     * Creates the handler.
+     *
+     * @param reopen closes the Raft group on this node and opens it again
+     */
+    SnapshotTransferHandler(
+            ReplicatedState state,
+            RaftServer.Division division,
+            FileStateMachine machine,
+            CheckpointScheduler checkpoints,
+            LogPurger purge,
+            Optional<SnapshotReceiver> installer,
+            Runnable reopen) {
+        this.state = state;
+        this.division = division;
+        this.machine = machine;
+        this.checkpoints = checkpoints;
+        this.purge = purge;
+        this.installer = installer;
+        this.reopen = reopen;
+    }
+
+    @Override
+    public SnapshotExport export(long indexMin) throws PeerRejectedException {
+        var replica = state.replica().orElseThrow(() -> new PeerRejectedException("this node keeps no files"));
+        if (!replica.damage().locations().isEmpty()) {
+            throw new PeerRejectedException("the files of this node are damaged");
+        }
+        var store = replica.store();
+        if (store.redoing()) {
+            throw new PeerRejectedException("this node is still applying its log");
+        }
+        if (store.checkpointed().index() < Math.max(0, indexMin)) {
+            checkpoints.request();
+            throw new PeerRejectedException("the last checkpoint of this node ends at " + store.checkpointed()
+                    + "; a new one has been requested");
+        }
+        return store.export();
+    }
+
+    @Override
+    public byte[] configuration() {
+        return RaftConfigurationFiles.encode(division.getRaftConf());
+    }
+
+    @Override
+    public void damaged(DamageException damage) {
+        state.replica().ifPresent(replica -> replica.damage().report(damage));
+    }
+
+    /**
+     * Handles the leader's notice that this node needs a snapshot transfer. The future fails when Ratis should repeat
+     * the notice; a null result means that no transfer is needed.
+     */
+    CompletableFuture<@Nullable TermIndex> onTransferNeeded(String leaderAddress, long firstInLog) {
+        if (!leaderAddress.isEmpty()) {
+            askedBy = NodeAddress.of(leaderAddress);
+        }
+        var askAgain = new CompletableFuture<@Nullable TermIndex>();
+        installer.ifPresent(one -> one.onSnapshotNeeded(firstInLog, this, askAgain));
+        return askAgain;
+    }
+
+    /** Notifies the installer of a leader change, after which Ratis has to be told to repeat its notice. */
+    void leaderChanged() {
+        installer.ifPresent(SnapshotReceiver::leaderChanged);
+    }
+
+    /** Lets the installer advance a pending transfer. Must be called periodically. */
+    void catchUp() {
+        installer.ifPresent(one -> one.catchUp(this, division.getRaftLog().getNextIndex() - 1));
+    }
+
+    @Override
+    public List<NodeAddress> others() {
+        var members = division.getRaftConf().getAllPeers().stream()
+                .filter(peer -> !peer.getId().equals(division.getId()))
+                .map(peer -> NodeAddress.of(peer.getAddress()));
+        return Stream.concat(Stream.ofNullable(askedBy), members).distinct().toList();
+    }
+
+    @Override
+    public long appliedIndex() {
+        return machine.getLastAppliedTermIndex().getIndex();
+    }
+
+    /**
+     * Returns the index just before the first entry in the log, or the last index applied to the files if the log is
+     * empty.
+     */
+    long indexBeforeLog() {
+        var first = division.getRaftLog().getStartIndex();
+        return first < 0 ? appliedIndex() : first - 1;
+    }
+
+    @Override
+    public void checkpoint() {
+        checkpoints.requestDeferred();
+    }
+
+    @Override
+    public void keepLog(boolean keep) {
+        purge.keep(keep);
+    }
+
+    @Override
+    public void reopen() {
+        reopen.run();
+    }
+}

@@ -1,0 +1,388 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.replication.installation;
+
+import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.replication.installation.SnapshotDownload.DownloadedSnapshot;
+import io.quorummq.replication.peer.NodeAddress;
+import io.quorummq.replication.peer.PeerClient;
+import io.quorummq.replication.peer.PeerRejectedException;
+import io.quorummq.replication.state.Replica;
+import io.quorummq.replication.store.LogPosition;
+import io.quorummq.replication.store.SnapshotImport;
+import io.quorummq.replication.store.SnapshotImport.LocalFiles;
+import io.quorummq.replication.store.StoreFailureException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Receives a snapshot of another replica's files on this node, the target. One snapshot transfer runs at a time, on a
+ * dedicated thread.
+ *
+ * <p>Ratis only signals that a transfer is needed, and is never given a finished snapshot to load. Once all files are
+ * durable, the node closes and reopens its Raft group, which is also the path that a crash at that moment would take. A
+ * leader change therefore cannot interrupt Ratis' own installation steps, several of which Ratis never resumes.
+ */
+public final class SnapshotReceiver {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotReceiver.class);
+    private static final Duration RETRY_PAUSE = Duration.ofSeconds(2);
+    private static final Duration HOLD_INTERVAL = Duration.ofSeconds(10);
+    private static final long STOP_SECONDS_MAX = 60;
+    private static final int WARNED_MAX = 100;
+    private static final long TIMER_IDLE_SECONDS_MAX = 10;
+
+    private final String shard;
+    private final UUID self;
+    private final Replica replica;
+    private final PeerClient peers;
+    private final LongSupplier nanoTicker;
+    private final ScheduledExecutorService timer;
+    private final ThreadFactory threads;
+
+    private @Nullable Thread working;
+    private @Nullable SnapshotDownload fetching;
+    private @Nullable CompletableFuture<?> asked;
+    private final Set<String> warned = new HashSet<>();
+    private boolean stopped;
+    private volatile long catchUpIndex = -1;
+    private volatile long lastHoldNanos;
+
+    /** The open Raft member that has fallen behind and needs a snapshot transfer. */
+    public interface LaggingMember {
+        /** Returns the other members, with the most promising source first. */
+        List<NodeAddress> others();
+
+        long appliedIndex();
+
+        /** Starts a checkpoint soon. Must not wait for Ratis, because its lock is held. */
+        void checkpoint();
+
+        /**
+         * Sets whether the member's log must be retained despite its own checkpoints. The log has to connect to the
+         * snapshot that is being transferred.
+         */
+        void keepLog(boolean keep);
+
+        /** Closes and reopens the member. Does nothing if it was closed in the meantime. */
+        void reopen();
+    }
+
+    public SnapshotReceiver(String shard, UUID self, Replica replica, PeerClient peers, LongSupplier nanoTicker) {
+        this.shard = shard;
+        this.self = self;
+        this.replica = replica;
+        this.peers = peers;
+        this.nanoTicker = nanoTicker;
+        var scheduler = new ScheduledThreadPoolExecutor(1, new DaemonThreadFactory("installation-timer-" + shard));
+        scheduler.setKeepAliveTime(TIMER_IDLE_SECONDS_MAX, TimeUnit.SECONDS);
+        scheduler.allowCoreThreadTimeOut(true);
+        scheduler.setRemoveOnCancelPolicy(true);
+        timer = scheduler;
+        threads = new DaemonThreadFactory("installation-" + shard);
+    }
+
+    /**
+     * Handles Raft's notice that this replica cannot continue from the leader's log, which begins at the given entry.
+     * Called with the Ratis lock held.
+     *
+     * @param askAgain is failed when Ratis should repeat the notice, and is completed immediately if no transfer is
+     *     needed; while it is incomplete, Ratis responds to the leader on our behalf
+     */
+    public synchronized void onSnapshotNeeded(long firstInLog, LaggingMember part, CompletableFuture<?> askAgain) {
+        if (part.appliedIndex() >= firstInLog) {
+            // The leader knows nothing about this member yet, or has missed its responses. Ratis tells the leader where
+            // to continue once a recent enough checkpoint exists, but does not start a checkpoint while it waits for a
+            // snapshot transfer.
+            part.checkpoint();
+            askAgain.complete(null);
+            return;
+        }
+        if (stopped) {
+            return;
+        }
+        asked = askAgain;
+        if (working == null) {
+            var thread = threads.newThread(() -> install(firstInLog - 1, part));
+            working = thread;
+            thread.start();
+        }
+    }
+
+    /**
+     * Fails the pending notice so that Ratis repeats it. Otherwise Ratis would keep waiting for the transfer that the
+     * old leader requested, regardless of what the new leader's log contains.
+     */
+    public void leaderChanged() {
+        CompletableFuture<?> answer;
+        synchronized (this) {
+            answer = asked;
+            asked = null;
+        }
+        if (answer != null) {
+            answer.completeExceptionally(new IOException("another leader was elected during a snapshot transfer"));
+        }
+    }
+
+    private void install(long indexMin, LaggingMember part) {
+        part.keepLog(true);
+        try {
+            var fetched = attempt(
+                    part::others, LocalFiles.IN_USE, indexMin, position -> part.appliedIndex() < position.index());
+            if (fetched != null) {
+                catchUpIndex = fetched.redoUntil();
+                part.reopen();
+            }
+        } catch (CancellationException e) {
+            LOG.info("Shard {}: {}", shard, e.getMessage());
+        } catch (RuntimeException | Error e) {
+            LOG.error("Shard {}: snapshot transfer failed", shard, e);
+        } finally {
+            part.keepLog(false);
+            done();
+        }
+    }
+
+    /**
+     * Tries the sources in turn, and returns null if none of them completes the transfer. After a source fails, the
+     * next one sends only the blocks that are still missing.
+     */
+    private @Nullable DownloadedSnapshot attempt(
+            Supplier<List<NodeAddress>> others,
+            LocalFiles localFiles,
+            long indexMin,
+            Predicate<LogPosition> stillWanted) {
+        DownloadedSnapshot fetched = null;
+        try {
+            fetched = downloadFromAny(others.get(), localFiles, indexMin, stillWanted);
+            return fetched;
+        } finally {
+            if (fetched == null) {
+                dropPartialDownload();
+            }
+        }
+    }
+
+    private void dropPartialDownload() {
+        try {
+            SnapshotImport.drop(replica.disk());
+        } catch (StoreFailureException e) {
+            LOG.warn("Shard {}: failed to delete the partially transferred snapshot: {}", shard, e.toString());
+        }
+    }
+
+    private @Nullable DownloadedSnapshot downloadFromAny(
+            List<NodeAddress> sources, LocalFiles localFiles, long indexMin, Predicate<LogPosition> stillWanted) {
+        for (var source : sources) {
+            var fetch = new SnapshotDownload(peers, timer, shard, self, replica.disk(), localFiles);
+            synchronized (this) {
+                if (stopped) {
+                    throw new CancellationException("the snapshot transfer was stopped");
+                }
+                fetching = fetch;
+            }
+            try {
+                var keepers =
+                        sources.stream().filter(other -> !other.equals(source)).toList();
+                var fetched = fetch.downloadFrom(source, keepers, indexMin, stillWanted);
+                synchronized (this) {
+                    warned.clear();
+                }
+                LOG.info(
+                        "Shard {}: received the snapshot at {} from {}; {} blocks were fetched",
+                        shard,
+                        fetched.position(),
+                        source,
+                        fetched.blocks());
+                return fetched;
+            } catch (PeerRejectedException | IOException e) {
+                warnOnce(source, e);
+            } catch (InterruptedException e) {
+                throw new CancellationException("the snapshot transfer was interrupted");
+            } catch (CancellationException e) {
+                throw e;
+            } catch (RuntimeException e) {
+                // The cause may be a full disk or a damaged manifest. The old files remain in place.
+                LOG.warn("Shard {}: failed to install the snapshot from {}", shard, source, e);
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Logs each distinct failure as a warning only once, because the transfer is retried every few seconds while the
+     * other nodes are down.
+     */
+    private void warnOnce(NodeAddress source, Exception failure) {
+        var line = "could not get a snapshot from " + source + ": " + failure.getMessage();
+        boolean fresh;
+        synchronized (this) {
+            fresh = warned.size() < WARNED_MAX && warned.add(line);
+        }
+        if (fresh) {
+            LOG.warn("Shard {}: {}", shard, line);
+        } else {
+            LOG.debug("Shard {}: {}", shard, line);
+        }
+    }
+
+    /** Ends the current transfer, and lets Ratis repeat its notice after a pause. */
+    private void done() {
+        CompletableFuture<?> answer;
+        synchronized (this) {
+            answer = asked;
+            asked = null;
+            fetching = null;
+            working = null;
+            notifyAll();
+        }
+        if (answer != null) {
+            retryLater(answer);
+        }
+    }
+
+    private void retryLater(CompletableFuture<?> answer) {
+        BackgroundTasks.after(
+                timer,
+                RETRY_PAUSE,
+                () -> answer.completeExceptionally(
+                        new IOException("the snapshot transfer has not succeeded yet and will be retried")));
+    }
+
+    /**
+     * Transfers a snapshot while this node's Raft group is closed, from any node that can send one, and retries until
+     * it succeeds. Only the blocks that differ are fetched. The transfer runs on a dedicated thread, and {@code then}
+     * runs on the same thread before another transfer can begin.
+     *
+     * @param limit how long to keep trying
+     * @return a future that completes after {@code then}, or fails with a {@link CancellationException} if the
+     *     transfer is stopped
+     */
+    public synchronized CompletableFuture<Void> transferWhileClosed(
+            Supplier<List<NodeAddress>> others, long indexMin, Duration limit, TransferCallback then) {
+        if (working != null) {
+            return CompletableFuture.failedFuture(new IllegalStateException("a snapshot transfer is already running"));
+        }
+        stopped = false;
+        var finished = new CompletableFuture<Void>();
+        var until = nanoTicker.getAsLong() + limit.toNanos();
+        var thread = threads.newThread(() -> {
+            Throwable failure = null;
+            try {
+                then.finish(transferWhileClosed(others, indexMin, until));
+            } catch (IOException | RuntimeException | Error e) {
+                failure = e;
+            } finally {
+                done();
+            }
+            if (failure == null) {
+                finished.complete(null);
+            } else {
+                finished.completeExceptionally(failure);
+            }
+        });
+        working = thread;
+        thread.start();
+        return finished;
+    }
+
+    /**
+     * A callback for the end of a snapshot transfer. It receives the result once the files are in place, or null if no
+     * snapshot was received.
+     */
+    public interface TransferCallback {
+        void finish(@Nullable DownloadedSnapshot fetched) throws IOException;
+    }
+
+    private @Nullable DownloadedSnapshot transferWhileClosed(
+            Supplier<List<NodeAddress>> others, long indexMin, long untilNanos) {
+        while (true) {
+            var fetched = attempt(others, LocalFiles.AT_REST, indexMin, position -> true);
+            if (fetched != null) {
+                catchUpIndex = fetched.redoUntil();
+                return fetched;
+            }
+            if (nanoTicker.getAsLong() - untilNanos >= 0) {
+                return null;
+            }
+            pause();
+        }
+    }
+
+    private synchronized void pause() {
+        var until = nanoTicker.getAsLong() + RETRY_PAUSE.toNanos();
+        try {
+            for (long left; !stopped && (left = until - nanoTicker.getAsLong()) > 0; ) {
+                TimeUnit.NANOSECONDS.timedWait(this, left);
+            }
+        } catch (InterruptedException e) {
+            throw new CancellationException("the snapshot transfer was interrupted");
+        }
+    }
+
+    /**
+     * Asks the other nodes to retain their logs while this replica replays the entries that follow a transferred
+     * snapshot.
+     */
+    public void catchUp(LaggingMember part, long lastLogIndex) {
+        if (catchUpIndex < 0) {
+            return;
+        }
+        if (part.appliedIndex() >= catchUpIndex) {
+            catchUpIndex = -1;
+        } else if (nanoTicker.getAsLong() - lastHoldNanos >= HOLD_INTERVAL.toNanos()) {
+            lastHoldNanos = nanoTicker.getAsLong();
+            SnapshotDownload.holdLogs(peers, shard, self, part.others(), lastLogIndex);
+        }
+    }
+
+    public synchronized boolean running() {
+        return working != null;
+    }
+
+    /** Allows snapshot transfers again. Called when the node opens its Raft group. */
+    public synchronized void start() {
+        stopped = false;
+    }
+
+    /**
+     * Stops the running transfer and waits for it to end, unless called from the transfer's own thread. No transfer
+     * begins until {@link #start} is called.
+     */
+    public synchronized void stop() {
+        stopped = true;
+        notifyAll();
+        if (fetching != null) {
+            fetching.cancel();
+        }
+        if (working == Thread.currentThread()) {
+            return;
+        }
+        var until = nanoTicker.getAsLong() + TimeUnit.SECONDS.toNanos(STOP_SECONDS_MAX);
+        try {
+            for (long left; working != null && (left = until - nanoTicker.getAsLong()) > 0; ) {
+                TimeUnit.NANOSECONDS.timedWait(this, left);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        if (working != null) {
+            LOG.warn("Shard {}: the snapshot transfer did not stop within {} s", shard, STOP_SECONDS_MAX);
+        }
+    }
+}

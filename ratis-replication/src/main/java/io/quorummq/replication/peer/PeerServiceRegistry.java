@@ -1,0 +1,212 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.replication.peer;
+
+import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.thread.FutureFailure;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Dispatches calls from other nodes to the registered peer services, and rejects callers from other clusters. */
+public final class PeerServiceRegistry {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerServiceRegistry.class);
+
+    /** The maximum number of concurrent calls. A waiting call holds its request in memory, but no thread. */
+    private static final int CALLS_MAX = 10_000;
+
+    private static final int SHOWN = 8;
+
+    private final UUID cluster;
+    private final Executor executor;
+    private final Map<String, PeerService> services = new ConcurrentHashMap<>();
+    private final AtomicInteger calls = new AtomicInteger();
+
+    /**
+     * Creates an empty registry.
+     *
+     * @param executor the executor on which the services are called
+     */
+    public PeerServiceRegistry(UUID cluster, Executor executor) {
+        this.cluster = cluster;
+        this.executor = executor;
+    }
+
+    /** Registers a service, which can be called from now on. */
+    public PeerServiceRegistry add(PeerService service) {
+        if (!service.name().matches("[0-9a-z-]{1,64}")) {
+            throw new IllegalArgumentException("invalid service name '" + service.name()
+                    + "'; allowed: 1 to 64 lower-case letters, digits and '-'");
+        }
+        if (services.putIfAbsent(service.name(), service) != null) {
+            throw new IllegalStateException("service " + service.name() + " is already registered");
+        }
+        return this;
+    }
+
+    UUID cluster() {
+        return cluster;
+    }
+
+    ServerServiceDefinition definition() {
+        return ServerServiceDefinition.builder(PeerProtocol.SERVICE)
+                .addMethod(PeerProtocol.CALL, this::begin)
+                .build();
+    }
+
+    private ServerCall.Listener<byte[]> begin(ServerCall<byte[], byte[]> call, Metadata headers) {
+        // Only one request is expected. Asking for two lets gRPC detect a second one.
+        call.request(2);
+        return new IncomingCall(call, headers.get(PeerProtocol.CLUSTER), headers.get(PeerProtocol.CALLED));
+    }
+
+    private CompletableFuture<byte[]> run(@Nullable String caller, @Nullable String name, byte[] request) {
+        if (!cluster.toString().equals(caller)) {
+            // Do not reveal the whole ID: without TLS, anyone who knows it can make calls.
+            return CompletableFuture.failedFuture(new PeerRejectedException(
+                    "this node belongs to cluster " + cluster.toString().substring(0, SHOWN) + "…" + ", the caller to "
+                            + (caller == null ? "none" : caller)));
+        }
+        var service = name == null ? null : services.get(name);
+        if (service == null) {
+            return CompletableFuture.failedFuture(new PeerRejectedException("this node has no service '" + name + "'"));
+        }
+        try {
+            return service.call(request);
+        } catch (RuntimeException | Error e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /**
+     * Handles one incoming call. gRPC invokes its methods sequentially on a thread that must not block. The service's
+     * response may arrive on any thread.
+     */
+    private final class IncomingCall extends ServerCall.Listener<byte[]> {
+        private final ServerCall<byte[], byte[]> call;
+        private final @Nullable String caller;
+        private final @Nullable String name;
+        private byte @Nullable [] request;
+        private @Nullable CompletableFuture<byte[]> running;
+        private boolean gone;
+
+        IncomingCall(ServerCall<byte[], byte[]> call, @Nullable String caller, @Nullable String name) {
+            this.call = call;
+            this.caller = caller;
+            this.name = name;
+        }
+
+        @Override
+        public void onMessage(byte[] message) {
+            request = message;
+        }
+
+        @Override
+        public void onHalfClose() {
+            var bytes = request;
+            request = null;
+            if (bytes == null) {
+                call.close(Status.INTERNAL.withDescription("a call without a request"), new Metadata());
+                return;
+            }
+            if (calls.incrementAndGet() > CALLS_MAX) {
+                calls.decrementAndGet();
+                refuse("this node already has " + CALLS_MAX + " calls from other nodes in progress");
+                return;
+            }
+            try {
+                executor.execute(() -> start(bytes));
+            } catch (RejectedExecutionException e) {
+                calls.decrementAndGet();
+                refuse("this node is stopping");
+            }
+        }
+
+        private void start(byte[] bytes) {
+            synchronized (this) {
+                if (gone) {
+                    calls.decrementAndGet();
+                    return;
+                }
+            }
+            var future = run(caller, name, bytes);
+            BackgroundTasks.whenDone(future, this::answer);
+            synchronized (this) {
+                running = future;
+                if (!gone) {
+                    return;
+                }
+            }
+            future.cancel(true);
+        }
+
+        private void answer(byte @Nullable [] reply, @Nullable Throwable failure) {
+            calls.decrementAndGet();
+            synchronized (this) {
+                if (gone) {
+                    return;
+                }
+            }
+            try {
+                if (failure != null || reply == null) {
+                    fail(failure);
+                } else if (reply.length > PeerProtocol.MESSAGE_BYTES_MAX) {
+                    fail(new IllegalStateException("the response of service " + name + " has " + reply.length
+                            + " bytes; the maximum is " + PeerProtocol.MESSAGE_BYTES_MAX));
+                } else {
+                    call.sendHeaders(new Metadata());
+                    call.sendMessage(reply);
+                    call.close(Status.OK, new Metadata());
+                }
+            } catch (RuntimeException e) {
+                // The connection may break at any of these steps. gRPC reports that to the caller.
+                LOG.debug("Failed to send a response of service {}", name, e);
+            }
+        }
+
+        private void fail(@Nullable Throwable failure) {
+            var cause = failure == null ? null : FutureFailure.cause(failure);
+            if (cause instanceof PeerRejectedException refusal) {
+                refuse(String.valueOf(refusal.getMessage()));
+                return;
+            }
+            LOG.warn("A call to service {} from another node failed", name, cause);
+            call.close(Status.INTERNAL.withDescription(PeerProtocol.shortened(String.valueOf(cause))), new Metadata());
+        }
+
+        private void refuse(String reason) {
+            call.close(Status.FAILED_PRECONDITION.withDescription("refused"), PeerProtocol.refusal(reason));
+        }
+
+        @Override
+        public void onCancel() {
+            CompletableFuture<byte[]> future;
+            synchronized (this) {
+                gone = true;
+                future = running;
+            }
+            if (future != null) {
+                cancel(future);
+            }
+        }
+
+        /** Cancels the future on the executor, because the service's cancellation handling may be slow. */
+        private void cancel(CompletableFuture<byte[]> future) {
+            try {
+                executor.execute(() -> future.cancel(true));
+            } catch (RejectedExecutionException e) {
+                future.cancel(true);
+            }
+        }
+    }
+}

@@ -1,9 +1,0 @@
-/* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.replication.store;
-
-/** Thrown when a disk operation fails that must not fail. This replica cannot continue, and the process must halt. */
-public final class StoreFailure extends RuntimeException {
-    StoreFailure(String what, Throwable cause) {
-        super(what + ": " + cause, cause);
-    }
-}

@@ -1,0 +1,21 @@
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>example</groupId>
+  <artifactId>cmq-sdk</artifactId>
+  <version>1</version>
+  <dependencies>
+    <dependency>
+      <groupId>com.qcloud</groupId>
+      <artifactId>cmq-http-client</artifactId>
+      <version>1.0.7</version>
+    </dependency>
+  </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <version>3.9.0</version>
+      </plugin>
+    </plugins>
+  </build>
+</project>

@@ -31,6 +31,11 @@
         <include>docs/**</include>
         <include>CHANGELOG.md</include>
       </includes>
+      <excludes>
+        <exclude>docs/examples/*/target/**</exclude>
+        <exclude>docs/examples/*/node_modules/**</exclude>
+        <exclude>docs/examples/*/package-lock.json</exclude>
+      </excludes>
     </fileSet>
     <fileSet>
       <directory>${project.basedir}/..</directory>

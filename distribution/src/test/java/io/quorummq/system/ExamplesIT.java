@@ -1,0 +1,195 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.system;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorummq.config.Port;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs copies of the programs in {@code docs/examples} against one node, with the commands of the manual. */
+final class ExamplesIT {
+    private static final Path DOCS = Path.of("..", "docs");
+    /** Long enough for Maven and npm to download the dependencies. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(4);
+    /** Only this interpreter sees Debian's Python packages. */
+    private static final String PYTHON = "/usr/bin/python3";
+
+    private static Path directory;
+    private static SingleNode node;
+
+    @BeforeAll
+    static void start(@TempDir Path temporary) throws Exception {
+        directory = temporary;
+        copyExamples();
+        node = SingleNode.in(directory);
+        node.configure("protocols=CORE,[A-Z,]+;", "protocols=CORE,AMQP,STOMP,MQTT;");
+        node.start();
+        try (var cmq = node.cmq()) {
+            cmq.createQueue("orders", Map.of()).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    @BeforeEach
+    void purgeQueue() throws Exception {
+        try (var cmq = node.cmq()) {
+            cmq.answer("PurgeQueue", Map.of("queueName", "orders"));
+        }
+    }
+
+    @Test
+    void springBootReceivesTheMessageSentFromPython() throws Exception {
+        requirePythonModule("proton");
+        Prerequisite.programs("mvn");
+        run("python", PYTHON, "send.py");
+
+        var log = directory.resolve("spring-boot.log");
+        var maven = command("spring-boot", "mvn", "-B", "-ntp", "spring-boot:run")
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        try {
+            await().atMost(TIMEOUT)
+                    .failFast(() -> assertThat(maven.isAlive()).as(read(log)).isTrue())
+                    .untilAsserted(() -> assertThat(read(log))
+                            .contains("Received: Hello from Python", "Received: Hello from Spring Boot"));
+        } finally {
+            // Maven runs the application in a child process, which would consume the messages of later tests.
+            var children = maven.descendants().toList();
+            children.forEach(ProcessHandle::destroyForcibly);
+            maven.waitFor(10, TimeUnit.SECONDS);
+            maven.destroyForcibly().waitFor();
+        }
+    }
+
+    @Test
+    void pythonSendsAndReceives() throws Exception {
+        requirePythonModule("proton");
+
+        assertThat(run("python", PYTHON, "send.py")).contains("Sent: Hello from Python");
+        assertReceivedAndAcknowledged(run("python", PYTHON, "receive.py"), "Hello from Python");
+    }
+
+    @Test
+    void nodeJsSendsAndReceives() throws Exception {
+        Prerequisite.programs("node", "npm");
+        run("nodejs", "npm", "install", "--ignore-scripts", "--no-audit", "--no-fund");
+
+        assertReceivedAndAcknowledged(run("nodejs", "node", "hello.js"), "Hello from Node.js");
+    }
+
+    @Test
+    void jmsSendsAndReceives() throws Exception {
+        assertReceivedAndAcknowledged(runJava("jms"), "Hello from JMS");
+    }
+
+    @Test
+    void cmqSdkSendsAndReceives() throws Exception {
+        assertReceivedAndAcknowledged(runJava("cmq-sdk"), "Hello from the CMQ SDK");
+    }
+
+    @Test
+    void stompSendsAndReceives() throws Exception {
+        requirePythonModule("stomp");
+
+        assertReceivedAndAcknowledged(run("stomp", PYTHON, "hello.py"), "Hello from STOMP");
+    }
+
+    @Test
+    void mqttPublishesAndReceives() throws Exception {
+        requirePythonModule("paho.mqtt.client");
+
+        assertThat(run("mqtt", PYTHON, "hello.py")).contains("Received: Hello from MQTT");
+    }
+
+    @Test
+    void managementRequestsOfTheManualSucceed() throws Exception {
+        requirePythonModule("hmac");
+        var requests = Pattern.compile("(?m)^python3 (call\\.py [^#\\n]+)")
+                .matcher(read(DOCS.resolve("reference/management-api.md")))
+                .results()
+                .map(match -> match.group(1))
+                .toList();
+
+        assertThat(requests).isNotEmpty();
+        for (var request : requests) {
+            assertThat(run("http-api", (PYTHON + " " + request).split(" +"))).contains("\"code\": 0");
+        }
+    }
+
+    private static void assertReceivedAndAcknowledged(String output, String body) throws Exception {
+        assertThat(output).contains("Received: " + body);
+        await().atMost(Duration.ofSeconds(30))
+                .pollInterval(Duration.ofSeconds(1))
+                .untilAsserted(() -> assertThat(describeQueue()).contains("\"messages\": 0,"));
+    }
+
+    private static String describeQueue() throws Exception {
+        return run("http-api", PYTHON, "call.py", "DescribeQueues", "queueName=orders");
+    }
+
+    private static String runJava(String example) throws Exception {
+        Prerequisite.programs("mvn");
+        run(example, "mvn", "-B", "-q", "dependency:copy-dependencies");
+        var java = Path.of(System.getProperty("java.home"), "bin", "java");
+        return run(example, java.toString(), "-cp", "target/dependency/*", "Hello.java");
+    }
+
+    /** Runs a command that must succeed in the directory of an example, and returns its standard output. */
+    private static String run(String example, String... arguments) throws Exception {
+        var outcome = Launcher.run(command(example, arguments), directory, TIMEOUT);
+        assertThat(outcome.exitCode()).as(outcome.out() + outcome.err()).isZero();
+        return outcome.out();
+    }
+
+    private static ProcessBuilder command(String example, String... arguments) {
+        var workingDirectory = directory.resolve("examples").resolve(example);
+        var builder = new ProcessBuilder(arguments).directory(workingDirectory.toFile());
+        var environment = builder.environment();
+        environment.put("QUORUMMQ_HOST", "127.0.0.1");
+        environment.put("QUORUMMQ_SECRET_ID", node.credential().secretId());
+        environment.put("QUORUMMQ_SECRET_KEY", node.credential().secretKey());
+        for (var port : List.of(Port.AMQP, Port.CORE, Port.CMQ)) {
+            environment.put("QUORUMMQ_" + port.name() + "_PORT", Integer.toString(node.port(port)));
+        }
+        return builder;
+    }
+
+    private static void requirePythonModule(String module) throws Exception {
+        var probe = new ProcessBuilder(PYTHON, "-c", "import " + module);
+        var hasPython = Files.isExecutable(Path.of(PYTHON));
+        if (!hasPython || !Launcher.run(probe, directory, TIMEOUT).isDone()) {
+            Prerequisite.missing(PYTHON + " with the module " + module + " is not installed");
+        }
+    }
+
+    private static void copyExamples() throws IOException {
+        try (var paths = Files.walk(DOCS.resolve("examples"))) {
+            for (var path : paths.toList()) {
+                Files.copy(path, directory.resolve(DOCS.relativize(path)));
+            }
+        }
+    }
+
+    private static String read(Path file) throws IOException {
+        return new String(Files.readAllBytes(file), UTF_8);
+    }
+}

@@ -9,14 +9,14 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Tests that the code walkthrough in docs/one-message.md refers only to files that exist. */
+/** Tests that the code walkthrough in docs/internals/message-flow.md refers only to files that exist. */
 final class CodeWalkthroughDocTest {
     private static final Path REPOSITORY = Path.of("..");
     private static final Pattern FILE = Pattern.compile("`([a-z-]+/[^`\\s]+\\.java)`");
 
     @Test
     void everyReferencedFileExists() throws Exception {
-        var page = Files.readString(REPOSITORY.resolve("docs/one-message.md"));
+        var page = Files.readString(REPOSITORY.resolve("docs/internals/message-flow.md"));
 
         var named = FILE.matcher(page)
                 .results()

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * configured in {@code broker.xml}.
  */
 class PluginIT {
-    private static final Path MANUAL = Path.of("..", "docs", "plugins.md");
+    private static final Path MANUAL = Path.of("..", "docs", "reference", "plugins.md");
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```(\\w+)\\n(.*?)^```$");
     private static final Pattern CLASS_NAME = Pattern.compile("public final class (\\w+)");
 

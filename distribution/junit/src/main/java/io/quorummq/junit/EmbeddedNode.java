@@ -77,7 +77,8 @@ final class EmbeddedNode {
             next.close(); // The node closes itself only after an exception, not after an error.
             throw new IllegalStateException(
                     "the test's class path contains a library version that is incompatible with"
-                            + " QuorumMQ; with Spring Boot, set jetty.version as described in docs/testing.md: " + e,
+                            + " QuorumMQ; with Spring Boot, set jetty.version as described in docs/clients/junit.md: "
+                            + e,
                     e);
         }
         node = next;

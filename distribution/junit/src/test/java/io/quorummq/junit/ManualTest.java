@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Verifies that the examples in docs/testing.md are taken from tests of this module. */
+/** Verifies that the examples in docs/clients/junit.md are taken from tests of this module. */
 final class ManualTest {
     @Test
     void everyExampleIsPartOfATest() throws IOException {
@@ -20,7 +20,7 @@ final class ManualTest {
         }
 
         var examples = Pattern.compile("(?s)```java\n(.*?)```")
-                .matcher(Files.readString(Path.of("../../docs/testing.md")))
+                .matcher(Files.readString(Path.of("../../docs/clients/junit.md")))
                 .results()
                 .map(found -> found.group(1));
 

@@ -11,7 +11,7 @@ final class ClusterEndpointsTest {
     /** Ensures that the tests use the same URLs that the manual gives to users. */
     @Test
     void manualDocumentsSameUrls() throws Exception {
-        var manual = Files.readString(Path.of("..", "..", "docs", "clients.md"));
+        var manual = Files.readString(Path.of("..", "..", "docs", "clients", "failover.md"));
 
         assertThat(manual)
                 .contains("(tcp://n1:61616,tcp://n2:61616,tcp://n3:61616)" + ClusterEndpoints.CORE_FAILOVER + "`")

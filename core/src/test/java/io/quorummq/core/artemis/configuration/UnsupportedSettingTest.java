@@ -159,7 +159,7 @@ final class UnsupportedSettingTest {
                     + " |");
         }
 
-        assertThat(Files.readAllLines(Path.of("..", "docs", "coming-from-artemis.md")).stream()
+        assertThat(Files.readAllLines(Path.of("..", "docs", "migration", "from-artemis.md")).stream()
                         .filter(line -> line.contains("| refused |") || line.contains("| passed over |")))
                 .containsExactlyElementsOf(rows);
     }

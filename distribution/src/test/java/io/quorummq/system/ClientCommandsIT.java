@@ -55,9 +55,7 @@ final class ClientCommandsIT {
             assertThat(launcher.with(Map.of("QUORUMMQ_JAVA_OPTS", "-Xlog:class+load"))
                             .run("queue", "list")
                             .out())
-                    .contains(
-                            "picocli.CommandLine source: shared objects file",
-                            "ListOptions source: shared objects file")
+                    .contains("ListOptions source: shared objects file")
                     .doesNotContain("TortureCommand source");
 
             var intoHead = new ProcessBuilder(

@@ -60,8 +60,6 @@ final class TemporaryInstallation implements AutoCloseable {
         var launcher = Files.createDirectory(directory.resolve("bin")).resolve("quorummq");
         Files.writeString(launcher, """
                 #!/bin/sh
-                # Nodes ask for an archive, which these would not live to use.
-                [ "$*" != class-archive ] || exit 0
                 exec %s @%s "$@"
                 """.formatted(ShellQuoter.of(java), ShellQuoter.of(arguments)));
         Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));

@@ -28,10 +28,12 @@ public final class ClassArchiveCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        return new ClassArchiveBuilder(InstallationDirectory.ofThisProcess(), home.home())
-                .launcherProcess(isClientAlone)
-                .inheritIO()
-                .start()
-                .waitFor();
+        var script = InstallationDirectory.ofThisProcess().directory().resolve("bin/quorummq");
+        var launcher = new ProcessBuilder(script.toString(), "class-archive");
+        if (isClientAlone) {
+            launcher.command().add("--client");
+        }
+        launcher.environment().put("QUORUMMQ_HOME", home.home().directory().toString());
+        return launcher.inheritIO().start().waitFor();
     }
 }

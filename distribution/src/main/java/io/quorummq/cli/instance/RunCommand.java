@@ -105,7 +105,6 @@ public final class RunCommand implements Runnable {
                 out,
                 "ready in " + millisSince(begun) + " ms (process "
                         + ProcessHandle.current().pid() + ")");
-        new ClassArchiveBuilder(InstallationDirectory.ofThisProcess(), directory).buildInBackground();
         stop.await(Long.MAX_VALUE);
     }
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * archive file or prints its arguments.
  */
 @Timeout(60)
-final class ClassArchiveBuilderTest {
+final class ClassArchiveCommandTest {
     private static final String JAVA = """
         #!/bin/sh
         for word in "$@"; do
@@ -71,7 +71,7 @@ final class ClassArchiveBuilderTest {
         assertThat(made).hasContent("commands");
         assertThat(launch("queue", "list"))
                 .contains("-XX:SharedArchiveFile=" + made, "picocli-1.jar")
-                .doesNotContain("one.jar");
+                .doesNotContain("one.jar", "BytecodeVerification");
         assertThat(launch("cluster", "add", "status")).contains("one.jar");
         assertThat(launch("run")).doesNotContain(made.toString(), "BytecodeVerification");
     }

@@ -11,9 +11,9 @@ import org.junit.jupiter.api.Test;
 final class MigrationGuideTest {
     @Test
     void theGuidePointsToTheWebConsole() {
-        assertThat(Path.of("../docs/coming-from-artemis.md"))
+        assertThat(Path.of("../docs/migration/from-artemis.md"))
                 .content(UTF_8)
-                .contains("](console.md")
+                .contains("](../operations/console.md")
                 .doesNotContainIgnoringCase("no web console");
     }
 }

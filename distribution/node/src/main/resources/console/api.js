@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
-/** A node that hangs is noticed by the questions; a purge may take long. */
+/** Queries time out quickly to detect an unresponsive node. Changes, such as a purge, may take much longer. */
 const QUESTION_MILLIS_MAX = 15_000;
 const CHANGE_MILLIS_MAX = 300_000;
 
-/** A call that was refused, or not answered: then its status is 0. */
+/** A call that was rejected or got no response. Without a response, the status is 0. */
 class CallError extends Error {
   constructor(message, status, code = 0) {
     super(message);
@@ -12,7 +12,7 @@ class CallError extends Error {
     this.code = code;
   }
 
-  /** Whether what was answered before is still the best that is known. */
+  /** Whether the failure is transient, so that the previous response is still the best available data. */
   get isPassing() {
     return this.status === 0 || this.status >= 500 || this.code === 6000;
   }
@@ -20,12 +20,15 @@ class CallError extends Error {
 
 let tenant;
 
-/** Has all calls be for this tenant; without one, for the user's own. */
+/** Sets the tenant for all calls. If it is undefined, calls apply to the user's own tenant. */
 export function actFor(name) {
   tenant = name;
 }
 
-/** Answers the members of the reply. A list is sent as name.0, name.1; what is undefined is left out. */
+/**
+ * Calls an action and returns the parsed response. Arrays are sent as name.0, name.1 and so on; undefined values are
+ * omitted.
+ */
 export async function call(action, parameters = {}) {
   const [status, text] = await post(action, formOf({ tenant, ...parameters }));
   if (status === 401 && action !== "LogIn") {
@@ -57,15 +60,15 @@ async function post(action, body) {
     });
     return [response.status, await response.text()];
   } catch {
-    throw new CallError("This node does not answer.", 0);
+    throw new CallError("This node is not responding.", 0);
   }
 }
 
-/** CMQ's wording is kept for its SDKs, and says little to people. */
+/** Rewords CMQ error texts, which the server keeps for SDK compatibility but which are hard to understand. */
 function inWords(message) {
   return message
     .replace(/^(\(\d+\) ?)+/, "")
-    .replace(/^no cam authentication/, "You lack a permission")
-    .replace(/^server internal error/, "The cluster could not answer")
-    .replace(/^(queue|topic) is not existed, or deleted/, "There is no such $1");
+    .replace(/^no cam authentication/, "Permission denied")
+    .replace(/^server internal error/, "The cluster could not process the request")
+    .replace(/^(queue|topic) is not existed, or deleted/, "The $1 does not exist");
 }

@@ -32,12 +32,12 @@ export function bytes(value) {
   return scaled(value, SIZES, "B");
 }
 
-/** Both times are the cluster's: the browser's clock may be another. */
+/** Both times must come from the cluster's clock, because the browser's clock may differ. */
 export function age(millis, nowMillis) {
   return millis ? scaled(Math.max(0, Math.round((nowMillis - millis) / 1000)), SPANS, "s") : NONE;
 }
 
-/** In the browser's zone, as 2026-05-31 08:00:00, which is how Swedish writes it. */
+/** Formats a time in the browser's time zone as 2026-05-31 08:00:00, the format of the Swedish locale. */
 export function time(millis) {
   return millis ? new Date(millis).toLocaleString("sv") : NONE;
 }
@@ -54,7 +54,10 @@ export function hexDump(octets) {
   return lines.join("\n");
 }
 
-/** Null for what is no JSON. Only white space changes: JSON.stringify would round ids beyond 2^53. */
+/**
+ * Indents JSON text, or returns null if it is not valid JSON. Only whitespace is changed, because JSON.stringify would
+ * round IDs above 2^53.
+ */
 export function indentedJson(text) {
   try {
     JSON.parse(text);

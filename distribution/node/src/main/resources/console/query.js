@@ -6,12 +6,12 @@ import { useWindowEvent } from "./route.js";
 
 const POLL_MILLIS = 2000;
 
-/** Has everything on the screen asked for again. */
+/** Reloads all queries on the current screen. */
 export function refresh() {
   dispatchEvent(new Event("refresh"));
 }
 
-/** The newest answer to an action, as { data, error }. A live one is asked again and again while the page is seen. */
+/** Returns the latest response to an action as { data, error }. A live query polls while the page is visible. */
 export function useQuery(action, parameters = {}, { live = true } = {}) {
   const question = JSON.stringify([action, parameters]);
   const [state, setState] = useState({});

@@ -2,10 +2,10 @@
 
 import { useRef } from "./lib/preact.js";
 
-/** Answers that follow each other more closely than this make a rate that jumps. */
+/** Minimum interval between samples. Shorter intervals produce erratic rates. */
 const APART_MILLIS_MIN = 1000;
 
-/** The last answers, the oldest first. */
+/** Returns the most recent responses, oldest first. */
 export function useHistory(answer, lengthMax) {
   const history = useRef([]);
   const last = history.current.at(-1);
@@ -15,14 +15,14 @@ export function useHistory(answer, lengthMax) {
   return history.current;
 }
 
-/** How fast a total grew. Null where that is unknown, as when a new leader has begun to count anew. */
+/** Returns the rate of a counter, or null if it is unknown, for example after a new leader reset the counter. */
 export function perSecond(before, after, total) {
   const grown = after?.[total] - before?.[total];
   const millis = after?.timeMillis - before?.timeMillis;
   return grown >= 0 && millis > 0 ? (grown * 1000) / millis : null;
 }
 
-/** For a list: gives the rate of a row's total, where rows are told apart by the member `key`. */
+/** Returns a function that computes the rate of a counter in a list row. The member `key` identifies a row. */
 export function useRowRates(answer, list, key) {
   const history = useHistory(answer, 2);
   return (row, total) => {

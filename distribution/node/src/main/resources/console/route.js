@@ -2,7 +2,7 @@
 
 import { useLayoutEffect, useState } from "./lib/preact.js";
 
-/** The address of a screen. Names are parameters, so that any name can be one. */
+/** Returns the URL of a screen. Names are passed as query parameters so that they can contain any character. */
 export function link(screen, parameters = {}) {
   const query = new URLSearchParams(Object.entries(parameters).filter(([, value]) => value)).toString();
   return query ? `#/${screen}?${query}` : `#/${screen}`;
@@ -13,7 +13,7 @@ export function route() {
   return { screen, parameters: Object.fromEntries(new URLSearchParams(query)) };
 }
 
-/** Keeps a search or a page in the address, without a further step in the history. */
+/** Stores the search or page in the URL without adding a browser history entry. */
 export function refine(changes) {
   const { screen, parameters } = route();
   location.replace(link(screen, { ...parameters, ...changes }));

@@ -35,7 +35,7 @@ function focusSearch(event) {
   }
 }
 
-/** What is around every screen. */
+/** The layout shared by all screens: header, navigation and notices. */
 export function Shell({ session, onLogOut }) {
   const { screen: path, parameters } = useRoute();
   const screen = SCREENS.find((one) => one.path === path && (one.title || parameters.name)) ?? SCREENS[0];

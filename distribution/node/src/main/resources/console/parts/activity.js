@@ -15,7 +15,7 @@ const RATES = {
 };
 const DEPTHS = { Visible: (now) => now.visible, Leased: (now) => now.leased, Delayed: (now) => now.delayed };
 
-/** The counts of one queue or of all, and how they have gone since the screen was opened. */
+/** Shows the counts of one queue or all queues, and their history since the screen was opened. */
 export function Activity({ counts, charts = true }) {
   const history = useHistory(counts, SAMPLES_MAX);
   const tiles = {
@@ -28,7 +28,7 @@ export function Activity({ counts, charts = true }) {
   };
   const both = html`
     <div class="columns">
-      <${Chart} title="Messages a second" history=${history} lines=${RATES} />
+      <${Chart} title="Messages per second" history=${history} lines=${RATES} />
       <${Chart} title="Depth" history=${history} lines=${DEPTHS} />
     </div>`;
   return html`<${Facts} look="tiles" of=${tiles} />${charts && both}`;

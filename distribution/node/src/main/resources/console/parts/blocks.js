@@ -17,16 +17,16 @@ export function Card({ title, children }) {
   return html`<section class="card stack">${title && html`<h2>${title}</h2>`}${children}</section>`;
 }
 
-/** Shows what its child, a function, makes of a query's answer, once there is one. */
+/** Shows a query's loading or error state, and renders its data with the child function once available. */
 export function Answered({ query: { data, error }, children }) {
-  // A node that is gone is told once, above the screen.
+  // An unreachable node is reported only once, at the top of the screen.
   const isTold = error?.status === 0 && data;
   return html`
     <${Problem} error=${!isTold && error} />
     ${data ? children(data) : !error && html`<p class="empty">Loading…</p>`}`;
 }
 
-/** Names with their values. */
+/** A list of name-value pairs. */
 export function Facts({ of, look = "facts" }) {
   const fact = ([name, value]) => html`<div><dt>${name}</dt><dd>${value === "" ? NONE : value}</dd></div>`;
   return html`<dl class=${look}>${Object.entries(of).map(fact)}</dl>`;

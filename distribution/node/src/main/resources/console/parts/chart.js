@@ -12,7 +12,7 @@ const TONES = ["accent", "good", "warn"];
 const COMPACT = new Intl.NumberFormat("en", { notation: "compact", maximumFractionDigits: 2 });
 
 function options(element, lines, onPoint) {
-  // A canvas knows no CSS variables: the legend's marks and the element itself have the theme's colours.
+  // A canvas cannot use CSS variables, so read the theme colors from the legend markers and the element itself.
   const colour = (n) => getComputedStyle(element.nextSibling.children[n], "::before").backgroundColor;
   const axis = {
     stroke: () => getComputedStyle(element).color,
@@ -46,7 +46,10 @@ function options(element, lines, onPoint) {
   };
 }
 
-/** Up to three lines over time; each is a name with a function of a sample and the one before it. */
+/**
+ * A time-series chart of up to three lines. `lines` maps each name to a function of the current and the previous
+ * sample.
+ */
 export function Chart({ title, history, lines }) {
   const element = useRef();
   const plot = useRef();

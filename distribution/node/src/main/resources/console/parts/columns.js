@@ -4,7 +4,7 @@ import { age, time } from "../format.js";
 import { badge } from "./blocks.js";
 import { figures } from "./table.js";
 
-/** Of a list of queues or topics. */
+/** Columns shared by the queue and topic lists. */
 export function countColumns(nowMillis, rate, incomingTotal) {
   return [
     figures("Messages", (row) => row.messages, "messages"),
@@ -18,11 +18,11 @@ export function countColumns(nowMillis, rate, incomingTotal) {
   ];
 }
 
-/** Of a list of connections or consumers. */
+/** Columns shared by the connection and consumer lists. */
 export const CLIENT_COLUMNS = [
   { title: "User", cell: (row) => row.user, look: "name" },
   { title: "Protocol", cell: (row) => badge(row.protocol) },
-  { title: "From", cell: (row) => row.remoteAddress },
-  { title: "Client id", cell: (row) => row.clientId, look: "text" },
+  { title: "Remote address", cell: (row) => row.remoteAddress },
+  { title: "Client ID", cell: (row) => row.clientId, look: "text" },
   { title: "Since", cell: (row) => time(row.sinceMillis) },
 ];

@@ -6,7 +6,7 @@ import { link } from "../route.js";
 import { openDialog } from "./dialog.js";
 import { Field } from "./form.js";
 
-/** Asks for a new "Queue" or "Topic", as the actions spell it. */
+/** Opens the dialog that creates a queue or topic. `what` is "Queue" or "Topic", as in the action names. */
 export function askToCreate(what) {
   const noun = what.toLowerCase();
   openDialog({
@@ -14,14 +14,14 @@ export function askToCreate(what) {
     submit: "Create",
     body: html`
       <${Field} label="Name" name="name" required />
-      <${Field} label="Rules" name="verb" as="select">
-        <option value="Declare">As JMS makes it: any name, settings of broker.xml</option>
-        <option value="Create">As CMQ makes it: with its limits and retention</option>
+      <${Field} label="Type" name="verb" as="select">
+        <option value="Declare">JMS: any name, settings from broker.xml</option>
+        <option value="Create">CMQ: with CMQ limits and retention</option>
       <//>`,
     perform: async ({ name, verb }) => {
       const { created } = await call(verb + what, { [`${noun}Name`]: name });
       location.assign(link(noun, { name }));
-      return created === 0 ? `${name} was there already.` : `Created ${name}.`;
+      return created === 0 ? `${name} already exists.` : `Created ${name}.`;
     },
   });
 }

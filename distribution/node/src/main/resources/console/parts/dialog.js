@@ -7,8 +7,8 @@ import { Form } from "./form.js";
 import { tell } from "./notices.js";
 
 /**
- * Opens { title, body } in place of any other dialog. With `submit`, a button's text, it is a form: `perform` gets
- * its values, and may answer a sentence that says what was done.
+ * Opens the dialog { title, body }, replacing any open dialog. If `submit` (the button label) is set, the dialog is a
+ * form: `perform` receives its values and may return a confirmation message.
  */
 export function openDialog(dialog) {
   dispatchEvent(new CustomEvent("dialog", { detail: dialog }));

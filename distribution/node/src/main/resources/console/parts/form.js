@@ -3,7 +3,7 @@
 import { html, useLayoutEffect, useRef, useState } from "../lib/preact.js";
 import { Problem } from "./notices.js";
 
-/** An input with its label. What was typed stays, however often the screen is drawn again. */
+/** A labeled input that keeps the typed text when the screen is rendered again. */
 export function Field({ label, hint, as = "input", initial, children, ...attributes }) {
   const input = useRef();
   useLayoutEffect(() => {
@@ -19,7 +19,7 @@ export function Field({ label, hint, as = "input", initial, children, ...attribu
     </label>`;
 }
 
-/** Hands its values to `onSubmit`, once at a time, and shows why that failed. */
+/** A form that passes its values to `onSubmit`, prevents concurrent submissions and shows any error. */
 export function Form({ submit, danger, onSubmit, onCancel, look = "stack", children }) {
   const [{ isBusy, error }, setState] = useState({});
   const submitted = async (event) => {

@@ -10,13 +10,13 @@ import { Table } from "./table.js";
 const PAGE_ROWS = 50;
 const TYPING_MILLIS = 200;
 
-/** The page of a list that the address asks for. */
+/** Returns the search, sort and paging parameters from the URL. */
 export function page() {
   const { search, offset, sort } = route().parameters;
   return { searchWord: search, offset: Number(offset) || 0, limit: PAGE_ROWS, sort };
 }
 
-/** Searched, sorted and cut by the server. */
+/** Queries a list that the server filters, sorts and paginates. */
 export function useList(action, parameters) {
   return useQuery(action, { ...page(), ...parameters });
 }
@@ -58,11 +58,11 @@ export function Pager({
   );
 }
 
-/** A table with search and pages; its rows are the member `list` of the answer. */
+/** A table with search and pagination. Its rows come from the member `list` of the response. */
 export function List({ title, query, list, empty, ...table }) {
   const { searchWord, offset } = page();
   const rows = (data) => html`
-    <${Table} ...${table} rows=${data[list]} empty=${searchWord || offset ? "Nothing matches." : empty} />
+    <${Table} ...${table} rows=${data[list]} empty=${searchWord || offset ? "No results found." : empty} />
     <${Pager} offset=${offset} shown=${data[list].length} total=${data.totalCount} />`;
   return html`
     <${Card} title=${title}>

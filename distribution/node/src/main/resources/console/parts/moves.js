@@ -14,21 +14,21 @@ const ENDED_SHOWN_MAX = 2;
 const TONES = { running: "accent", done: "good", failed: "bad" };
 const KINDS = {
   redrive: {
-    verb: "Put back",
+    verb: "Redrive",
     action: "MoveMessages",
-    effect: "Each goes back to the queue that gave it up, once.",
-    to: "their origin",
+    effect: "Each message is returned to its source queue exactly once.",
+    to: "source queue",
   },
   move: {
     verb: "Move",
     action: "MoveMessages",
-    effect: "Each arrives in the other queue once, as a new message.",
+    effect: "Each message arrives in the target queue exactly once, as a new message.",
     hasTarget: true,
   },
   discard: {
     verb: "Discard",
     action: "DiscardMessages",
-    effect: "They are deleted for good.",
+    effect: "The messages are permanently deleted.",
     to: "discarded",
     danger: true,
   },
@@ -41,16 +41,16 @@ function askToMove({ verb, action, effect, hasTarget, danger }, what, selection)
     danger,
     body: html`
       <p>From <b>${selection.queueName}</b>. ${effect}</p>
-      ${hasTarget && html`<${Field} label="To queue" name="targetQueue" required />`}
-      <${Field} label="Messages a second" name="rate" type="number" min="1" max="100000" initial="1000" required />
-      <${Field} label="At most" name="maxMessages" type="number" min="1" placeholder="all" />`,
+      ${hasTarget && html`<${Field} label="Target queue" name="targetQueue" required />`}
+      <${Field} label="Messages per second" name="rate" type="number" min="1" max="100000" initial="1000" required />
+      <${Field} label="Maximum messages" name="maxMessages" type="number" min="1" placeholder="all" />`,
     perform: async (values) => {
       await call(action, { ...selection, ...values });
     },
   });
 }
 
-/** What can be done with a selection of messages, which `what` puts in words. */
+/** The actions for a selection of messages. `what` describes the selection to the user. */
 export function MoveButtons({ what, selection, areDead }) {
   const kinds = Object.values(KINDS).filter((kind) => areDead || kind !== KINDS.redrive);
   const button = (kind) => html`
@@ -70,15 +70,15 @@ const COLUMNS = [
   { title: "State", cell: (move) => html`${badge(move.state, TONES[move.state])} ${move.problem}`, look: "text" },
   figures("Moved", (move) => move.moved),
   figures("Skipped", (move) => move.skipped),
-  { title: "By", cell: (move) => move.user, look: "text" },
-  { title: "Begun", cell: (move) => time(move.startedMillis) },
+  { title: "Started by", cell: (move) => move.user, look: "text" },
+  { title: "Started", cell: (move) => time(move.startedMillis) },
   {
     cell: (move) => move.state === "running" && html`<button onClick=${() => stop(move)}>Stop</button>`,
     look: "buttons",
   },
 ];
 
-/** The moves that run and the last that ended, of one queue or of all. The screen is refreshed when one ends. */
+/** Lists running and recently finished moves of one queue or all queues. Refreshes the screen when one ends. */
 export function Moves({ queueName }) {
   const { data } = useQuery("DescribeMoves");
   const moves = data?.moveList.filter((move) => !queueName || move.queueName === queueName) ?? [];

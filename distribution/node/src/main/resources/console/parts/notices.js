@@ -6,7 +6,7 @@ import { useWindowEvent } from "../route.js";
 const TOAST_MILLIS = 6000;
 const THIS_MACHINE = /^(0\.0\.0\.0|\[::1?]|127\.[\d.]+|localhost)$/;
 
-/** Says for a moment what was done. */
+/** Briefly shows a confirmation message. */
 export function tell(text) {
   dispatchEvent(new CustomEvent("toast", { detail: { text } }));
 }
@@ -25,7 +25,10 @@ export function Problem({ error }) {
   return error && html`<p class="notice bad" role="alert">${error.message}</p>`;
 }
 
-/** A node says where it listens, which may be "everywhere"; and a cookie is of one spelling of a host. */
+/**
+ * Returns the console URL of a node. A wildcard or loopback host is replaced, because the node reports its bind address
+ * and the session cookie is valid for only one host name.
+ */
 function consoleOf(node) {
   const url = new URL(node.console);
   if (THIS_MACHINE.test(url.hostname)) {
@@ -40,12 +43,12 @@ function NodeGone({ nodes }) {
   const others = nodes.filter((node) => node.console?.startsWith("http") && consoleOf(node).host !== location.host);
   return html`
     <p class="notice bad row" role="alert">
-      <span>This node does not answer. What you see is old; the page keeps trying.</span>
-      ${others.map((node) => html`<a href=${consoleOf(node).href}>Go on at ${node.id}</a>`)}
+      <span>This node is not responding. The data shown is out of date. Retrying automatically.</span>
+      ${others.map((node) => html`<a href=${consoleOf(node).href}>Switch to ${node.id}</a>`)}
     </p>`;
 }
 
-/** Says so when this node is gone, when nobody leads, and when another one does. */
+/** Shows a notice when this node is unreachable, when there is no leader, or when the leader has changed. */
 export function ClusterNotice({ cluster }) {
   const shard = cluster.data?.shards[0];
   const leader = shard?.replicas.find((node) => node.id === shard.leader && node.role === "leader")?.id;
@@ -53,7 +56,7 @@ export function ClusterNotice({ cluster }) {
   const [change, setChange] = useState(null);
   useEffect(() => {
     if (leader && known.current && leader !== known.current) {
-      setChange(`${leader} leads now, in place of ${known.current}.`);
+      setChange(`The leader changed from ${known.current} to ${leader}.`);
     }
     known.current = leader ?? known.current;
   }, [leader]);
@@ -63,7 +66,7 @@ export function ClusterNotice({ cluster }) {
   if (shard && !leader) {
     return html`
       <p class="notice warn" role="alert">
-        No node leads at the moment. Queues are served again when a majority has elected one.
+        The cluster has no leader. Queues are unavailable until a majority of the nodes elects one.
       </p>`;
   }
   return (

@@ -4,7 +4,7 @@ import { NONE, number } from "../format.js";
 import { html } from "../lib/preact.js";
 import { refine, route } from "../route.js";
 
-/** A column of figures; `sort` is what the server calls its order. */
+/** A numeric column. `sort` is the name of the server's sort key. */
 export function figures(title, value, sort) {
   return { title, cell: (row) => number(value(row)), look: "figure", sort };
 }
@@ -26,7 +26,7 @@ function cellOf({ title, cell, look = "" }, row) {
   return html`<td class="${look} ${isNothing ? "muted" : ""}" data-title=${title}>${value}</td>`;
 }
 
-/** Columns are { title, cell(row), look }. With `keyOf`, the focus stays in its row when rows change places. */
+/** Columns are { title, cell(row), look }. With `keyOf`, the focus stays in its row when rows are reordered. */
 export function Table({ columns, rows, keyOf, empty }) {
   if (rows.length === 0) {
     return html`<p class="empty">${empty}</p>`;

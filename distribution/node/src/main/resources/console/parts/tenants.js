@@ -4,7 +4,10 @@ import { html, useEffect, useState } from "../lib/preact.js";
 
 const KEY = "tenant";
 
-/** The tenant whose things are shown, and how to choose another. A reload keeps it: else the same link would be another queue. */
+/**
+ * Returns the selected tenant and a function that changes it. The selection survives a reload, because the same URL
+ * would otherwise refer to a different queue.
+ */
 export function useTenant(session) {
   const key = `${KEY} ${session.user}`;
   const [tenant, setTenant] = useState(sessionStorage.getItem(key) ?? session.tenant);
@@ -16,7 +19,7 @@ export function useTenant(session) {
   return [tenant, choose];
 }
 
-/** Is there only for who may see several. */
+/** The tenant selector, shown only to users who can access more than one tenant. */
 export function TenantFilter({ tenant, onChoice }) {
   const [known, setKnown] = useState([]);
   useEffect(() => {

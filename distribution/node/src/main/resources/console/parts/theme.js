@@ -5,7 +5,7 @@ import { html } from "../lib/preact.js";
 const page = document.documentElement;
 page.style.colorScheme = localStorage.getItem("theme") ?? "";
 
-/** Back at the system's choice, the page follows the system again. */
+/** Toggles the theme. If the new theme matches the system preference, the page follows the system again. */
 function toggle() {
   const system = matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "light";
   const next = (page.style.colorScheme || system) === "dark" ? "light" : "dark";
@@ -15,5 +15,5 @@ function toggle() {
 }
 
 export function ThemeSwitch() {
-  return html`<button onClick=${toggle} aria-label="Dark or light" title="Dark or light">◐</button>`;
+  return html`<button onClick=${toggle} aria-label="Toggle theme" title="Toggle theme">◐</button>`;
 }

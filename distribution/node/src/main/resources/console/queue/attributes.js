@@ -9,18 +9,18 @@ import { Field, Form } from "../parts/form.js";
 import { useQuery } from "../query.js";
 
 const NUMBERS = {
-  visibilityTimeout: "Lease of a receive, seconds",
-  pollingWaitSeconds: "Wait of a receive, seconds",
-  msgRetentionSeconds: "Retention, seconds",
-  rewindSeconds: "Kept for a rewind, seconds",
-  maxMsgHeapNum: "Most messages",
-  maxMsgSize: "Largest message, bytes",
-  maxQps: "Most sends a second",
-  maxBps: "Most bytes a second",
+  visibilityTimeout: "Visibility timeout (seconds)",
+  pollingWaitSeconds: "Long polling wait (seconds)",
+  msgRetentionSeconds: "Retention (seconds)",
+  rewindSeconds: "Rewind window (seconds)",
+  maxMsgHeapNum: "Maximum messages",
+  maxMsgSize: "Maximum message size (bytes)",
+  maxQps: "Maximum sends per second",
+  maxBps: "Maximum bytes per second",
 };
-const POLICY = { maxReceiveCount: "Give up after receives", maxTimeToLive: "Or give up after seconds" };
+const POLICY = { maxReceiveCount: "Dead-letter after (receives)", maxTimeToLive: "Or dead-letter after (seconds)" };
 
-/** As the form has them: texts, empty for what is not set. */
+/** Converts attributes to form values. All values are strings, and unset attributes are empty. */
 function valuesOf(attributes) {
   const policy = JSON.parse(attributes.deadLetterPolicy ?? "{}");
   return Object.fromEntries([
@@ -34,13 +34,13 @@ function valuesOf(attributes) {
   ]);
 }
 
-/** A policy is set as a whole. */
+/** Builds the complete dead-letter policy, because its fields cannot be set individually. */
 function policyOf({ deadLetterQueueName, maxReceiveCount, maxTimeToLive }) {
   if (!deadLetterQueueName && !maxReceiveCount && !maxTimeToLive) {
     return { deadLetterPolicy: "none" };
   }
   if (!deadLetterQueueName || Boolean(maxReceiveCount) === Boolean(maxTimeToLive)) {
-    throw new Error("Name a dead-letter queue and either receives or seconds, or leave all three empty.");
+    throw new Error("Enter a dead-letter queue and either a receive count or a time limit, or leave all three empty.");
   }
   return { deadLetterQueueName, policy: maxReceiveCount ? 0 : 1, maxReceiveCount, maxTimeToLive };
 }
@@ -48,14 +48,14 @@ function policyOf({ deadLetterQueueName, maxReceiveCount, maxTimeToLive }) {
 async function preview(queueName, before, after) {
   const changed = Object.keys(after).filter((name) => after[name] !== before[name]);
   if (changed.length === 0) {
-    throw new Error("Nothing was changed.");
+    throw new Error("There are no changes to preview.");
   }
   const parameterOf = (name) =>
     name in POLICY || name === "deadLetterQueueName" ? policyOf(after) : { [name]: after[name] || "none" };
   const changes = Object.assign({ queueName }, ...changed.map(parameterOf));
   const { tooOldMsgNum } = await call("PreviewQueueAttributes", changes);
   const facts = changed.map((name) => [name, `${before[name] || "none"} → ${after[name] || "none"}`]);
-  const loss = html`<p class="notice bad">At least ${count(tooOldMsgNum, "message")} will be too old and leave at once.</p>`;
+  const loss = html`<p class="notice bad">At least ${count(tooOldMsgNum, "message")} will exceed the new age limit and be removed from the queue immediately.</p>`;
   openDialog({
     title: `Change ${queueName}`,
     submit: "Save",
@@ -76,7 +76,7 @@ function AttributeForm({ queueName }) {
       <${Form} submit="Preview…" onSubmit=${(after) => preview(queueName, values, after)}>
         <div class="columns">
           ${Object.entries(NUMBERS).map(field)}
-          <${Field} label="Dead-letter queue" name="deadLetterQueueName" placeholder="as broker.xml says"
+          <${Field} label="Dead-letter queue" name="deadLetterQueueName" placeholder="default from broker.xml"
             initial=${values.deadLetterQueueName} />
           ${Object.entries(POLICY).map(field)}
           <${Field} label="Trace" name="trace" as="select" initial=${values.trace}>
@@ -98,9 +98,9 @@ export function Attributes({ queue }) {
     "Last-value key": queue.lastValueKey,
     "Non-destructive": yesOrNo(queue.nonDestructive),
     Exclusive: yesOrNo(queue.exclusive),
-    "Most consumers": queue.maxConsumers < 0 ? "no limit" : queue.maxConsumers,
+    "Maximum consumers": queue.maxConsumers < 0 ? "no limit" : queue.maxConsumers,
   };
-  const fixed = html`<p>CMQ's actions do not know this queue. The address settings of broker.xml hold for it.</p>`;
+  const fixed = html`<p>This queue is not accessible through the CMQ API. The address settings in broker.xml apply to it.</p>`;
   return html`
     <${Card} title="Attributes">${queue.queueId ? html`<${AttributeForm} queueName=${queue.queueName} />` : fixed}<//>
     <${Card} title="Definition"><${Facts} of=${definition} /><//>`;

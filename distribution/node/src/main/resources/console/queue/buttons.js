@@ -22,7 +22,7 @@ function askToPurge({ queueName, messages }) {
     title: `Purge ${queueName}`,
     submit: "Purge",
     danger: true,
-    body: html`<p>This deletes all that it has, now ${count(messages, "message")}, for good. The queue stays.</p>`,
+    body: html`<p>This permanently deletes all messages in the queue (currently ${count(messages, "message")}). The queue itself is kept.</p>`,
     perform: () => call("PurgeQueue", { queueName }).then(({ msgCount }) => `Purged ${count(msgCount, "message")}.`),
   });
 }
@@ -32,7 +32,7 @@ function askToDelete({ queueName, messages }) {
     title: `Delete ${queueName}`,
     submit: "Delete",
     danger: true,
-    body: html`<p>This deletes the queue with its ${count(messages, "message")}, for good.</p>`,
+    body: html`<p>This permanently deletes the queue and its ${count(messages, "message")}.</p>`,
     perform: async () => {
       await call("RemoveQueue", { queueName });
       location.assign(link("queues"));
@@ -47,12 +47,12 @@ async function previewRewind(queueName, since) {
   openDialog({
     title: `Rewind ${queueName} to ${time(rewind.startConsumeTime * 1000)}`,
     submit: "Rewind",
-    body: html`<p>${count(msgCount, "message")} will come again. The queue has ${count(consumers, "consumer")}.</p>`,
+    body: html`<p>${count(msgCount, "message")} will be redelivered. The queue has ${count(consumers, "consumer")}.</p>`,
     perform: () => call("RewindQueue", rewind).then(() => `Rewound ${queueName}.`),
   });
 }
 
-/** There for a queue that keeps what was consumed. */
+/** Shown only for queues that retain consumed messages. */
 function RewindButton({ queueName, timeMillis }) {
   const { data } = useQuery("GetQueueAttributes", { queueName }, { live: false });
   const ago = (seconds) => time(timeMillis - seconds * 1000);
@@ -60,8 +60,8 @@ function RewindButton({ queueName, timeMillis }) {
     openDialog({
       title: `Rewind ${queueName}`,
       submit: "Preview",
-      body: html`<${Field} label="Deliver again what was sent since" name="since" type="datetime-local" step="1" required
-        initial=${ago(Math.min(600, data.rewindSeconds / 2))} hint="Back to ${ago(data.rewindSeconds)} at most." />`,
+      body: html`<${Field} label="Redeliver messages sent since" name="since" type="datetime-local" step="1" required
+        initial=${ago(Math.min(600, data.rewindSeconds / 2))} hint="Earliest possible time: ${ago(data.rewindSeconds)}." />`,
       perform: ({ since }) => previewRewind(queueName, since),
     });
   return data?.rewindSeconds > 0 && html`<button onClick=${ask}>Rewind…</button>`;

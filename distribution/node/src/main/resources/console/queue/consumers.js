@@ -8,11 +8,11 @@ import { figures } from "../parts/table.js";
 const COLUMNS = [
   ...CLIENT_COLUMNS,
   { title: "Selector", cell: (row) => row.selector, look: "text" },
-  figures("Holds", (row) => row.held),
+  figures("Unacknowledged", (row) => row.held),
 ];
 
 export function Consumers({ queue: { queueName } }) {
   const query = useList("DescribeConsumers", { queueName });
   return html`<${List} title="Consumers" query=${query} list="consumerList" columns=${COLUMNS}
-    empty="No consumer is connected." />`;
+    empty="No consumers are connected." />`;
 }

@@ -11,13 +11,16 @@ import { useQuery } from "../query.js";
 
 const BODY_LENGTH_MAX = 65_536;
 const HISTORY = [
-  { title: "Given up by", cell: (row) => row.queueName, look: "name" },
+  { title: "Source queue", cell: (row) => row.queueName, look: "name" },
   { title: "Reason", cell: (row) => row.reason, look: "text" },
-  { title: "At", cell: (row) => time(row.timeMillis) },
+  { title: "Time", cell: (row) => time(row.timeMillis) },
   figures("Attempts", (row) => row.attempts),
 ];
 
-/** Of a dead letter, those that made it one: where it is kept, nobody has received it. */
+/**
+ * Returns the number of delivery attempts. For a dead letter, these are the attempts in its source queue, because it
+ * has not been received from the dead-letter queue.
+ */
 export function attemptsOf({ attempts, sourceQueue, history }) {
   return (sourceQueue && history?.at(-1)?.attempts) || attempts;
 }
@@ -35,7 +38,7 @@ function Body({ message: { body, bodyEncoding, bodyCut } }) {
       ${name}
     </button>`;
   return html`
-    <div class="row"><h3 class="grow">${bodyCut ? "Beginning of the body" : "Body"}</h3>${Object.keys(views).map(button)}</div>
+    <div class="row"><h3 class="grow">${bodyCut ? "Body (truncated)" : "Body"}</h3>${Object.keys(views).map(button)}</div>
     <pre tabindex="0" class=${view === "Hex" ? "" : "wrap"}>${views[view]}</pre>`;
 }
 
@@ -58,7 +61,7 @@ function Message({ place, listed }) {
     areDead=${Boolean(message.sourceQueue)} />`;
   return html`
     <${Problem} error=${error} />
-    ${data?.msgList.length === 0 && html`<p class="notice">It was not found again: this is what the list had.</p>`}
+    ${data?.msgList.length === 0 && html`<p class="notice">The message could not be found again. Showing the data from the list.</p>`}
     <${Body} message=${message} />
     <div class="columns">
       <section><h3>Headers</h3><${Facts} of=${headers} /></section>
@@ -68,7 +71,7 @@ function Message({ place, listed }) {
     ${place.state === "visible" && buttons}`;
 }
 
-/** Shows all of a message of a list; `place` is { queueName, state }. */
+/** Opens the details of a listed message. `place` is { queueName, state }. */
 export function openMessage(place, listed) {
   openDialog({
     title: `Message ${listed.msgId}`,

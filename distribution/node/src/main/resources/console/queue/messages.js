@@ -17,12 +17,12 @@ const PREVIEW_LENGTH = 120;
 function columnsOf(selection, state, areDead) {
   const open = (message) => openMessage({ queueName: selection.queueName, state }, message);
   const origin = {
-    title: "Given up by",
+    title: "Source queue",
     cell: (row) => row.sourceQueue && `${row.sourceQueue}: ${row.reason}`,
     look: "text",
   };
   return [
-    { title: "Id", cell: (row) => html`<button class="plain link" onClick=${() => open(row)}>${row.msgId}</button>` },
+    { title: "ID", cell: (row) => html`<button class="plain link" onClick=${() => open(row)}>${row.msgId}</button>` },
     {
       title: "Body",
       cell: (row) => (row.bodyEncoding === "text" ? html`<code class="cut">${row.body}</code>` : badge("binary")),
@@ -54,19 +54,17 @@ function Rows({ messages, selection, state }) {
     return html`<${Table} columns=${columns} rows=${messages} empty="No ${state} messages found." />`;
   }
   const all =
-    selection.selector || selection.sourceQueue || selection.reason
-      ? "all messages that match"
-      : "all visible messages";
+    selection.selector || selection.sourceQueue || selection.reason ? "all matching messages" : "all visible messages";
   const what = msgId.length > 0 ? count(msgId.length, "selected message") : all;
   return html`
     <div class="row end">
-      <span class="muted">With ${what}:</span>
+      <span class="muted">Apply to ${what}:</span>
       <${MoveButtons} what=${what} selection=${{ ...selection, msgId }} areDead=${areDead} />
     </div>
     <${Table} columns=${[tickColumn(ids, msgId, setTicked), ...columns]} rows=${messages} keyOf=${(row) => row.msgId} />`;
 }
 
-/** Not live: rows hold still while somebody reads and selects them. */
+/** Does not poll, so that rows do not move while the user reads and selects them. */
 function Page({ selection, state }) {
   const { offset } = page();
   const query = useQuery(
@@ -74,7 +72,7 @@ function Page({ selection, state }) {
     { ...selection, state, offset, limit: PAGE_ROWS, bodyLength: PREVIEW_LENGTH },
     { live: false },
   );
-  const unfinished = html`<p class="notice">Only the head of the queue was searched. More may match further on.</p>`;
+  const unfinished = html`<p class="notice">Only the head of the queue was searched. Later messages may also match.</p>`;
   const rows = ({ msgList, more }) => html`
     ${more === 1 && msgList.length < PAGE_ROWS && unfinished}
     <${Rows} messages=${msgList} selection=${selection} state=${state} />
@@ -95,7 +93,7 @@ export function Messages({ queue: { queueName }, parameters }) {
     <${Card}>
       <${Form} look="filters" submit="Browse" onSubmit=${browse}>
         <${Field} label="Selector" name="selector" type="search" initial=${selector} placeholder="region = 'eu'" />
-        <${Field} label="Given up by" name="sourceQueue" initial=${sourceQueue} />
+        <${Field} label="Source queue" name="sourceQueue" initial=${sourceQueue} />
         <${Field} label="Reason" name="reason" initial=${reason} />
         <${Field} label="State" name="state" as="select" initial=${state}>
           <option value="visible">visible</option>

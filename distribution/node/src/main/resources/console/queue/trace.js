@@ -10,7 +10,7 @@ import { link, refine } from "../route.js";
 
 const TONES = { delivered: "accent", deleted: "good", returned: "warn", expired: "bad", "dead-lettered": "bad" };
 const COLUMNS = [
-  { title: "At", cell: (event) => `${time(event.timeMillis)}.${String(event.timeMillis).slice(-3)}` },
+  { title: "Time", cell: (event) => `${time(event.timeMillis)}.${String(event.timeMillis).slice(-3)}` },
   { title: "Stage", cell: (event) => badge(event.stage, TONES[event.stage]) },
   { title: "Message", cell: (event) => event.msgId },
   { title: "Client", cell: (event) => event.client, look: "text" },
@@ -28,12 +28,12 @@ export function Trace({ queue: { queueName }, parameters }) {
   const events = ({ eventList, droppedEvents, nextCursor }) => html`
     ${droppedEvents > 0 && html`<p class="notice warn">${count(droppedEvents, "event")} could not be recorded.</p>`}
     <${Table} columns=${COLUMNS} rows=${eventList}
-      empty=${nextCursor ? "None so far." : "No events. They are recorded while Trace is on, under Attributes."} />
+      empty=${nextCursor ? "No events found so far." : "No events. To record events, turn on Trace in the Attributes tab."} />
     ${nextCursor && html`<a href=${link("queue", { ...parameters, cursor: nextCursor })}>Later events</a>`}`;
   return html`
     <${Card}>
       <${Form} look="filters" submit="Search" onSubmit=${search}>
-        <${Field} label="Id or JMSMessageID" name="msgId" type="search" initial=${msgId} />
+        <${Field} label="Message ID or JMSMessageID" name="msgId" type="search" initial=${msgId} />
         <${Field} label="Since" name="since" type="datetime-local" initial=${since} />
       <//>
       <${Answered} query=${query}>${events}<//>

@@ -15,6 +15,6 @@ const COLUMNS = [
 export function Connections() {
   const query = useList("DescribeConnections");
   return html`
-    <${Heading} title="Connections" about="Clients of the leader. Callers of the HTTP API are not among them." />
-    <${List} query=${query} list="connectionList" columns=${COLUMNS} empty="There is no connection that you may see." />`;
+    <${Heading} title="Connections" about="Clients connected to the leader. HTTP API clients are not listed." />
+    <${List} query=${query} list="connectionList" columns=${COLUMNS} empty="No connections are visible to you." />`;
 }

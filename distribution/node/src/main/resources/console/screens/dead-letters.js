@@ -11,7 +11,7 @@ const lettersOf = ({ queueName, sourceQueue, reason }) =>
   link("queue", { name: queueName, tab: "messages", sourceQueue, reason });
 
 function buttons({ queueName, sourceQueue, reason, count: letters }) {
-  const what = `all of this group, now ${count(letters, "dead letter")} of ${sourceQueue}`;
+  const what = `this group (currently ${count(letters, "dead letter")} from ${sourceQueue})`;
   // An empty parameter selects everything, which would be more than this group.
   return (
     sourceQueue &&
@@ -21,14 +21,14 @@ function buttons({ queueName, sourceQueue, reason, count: letters }) {
 }
 
 const COLUMNS = [
-  { title: "Origin", cell: (group) => queueLink(group.sourceQueue), look: "name" },
+  { title: "Source queue", cell: (group) => queueLink(group.sourceQueue), look: "name" },
   { title: "Reason", cell: (group) => group.reason, look: "text" },
   {
     title: "Dead letters",
     cell: (group) => html`<a href=${lettersOf(group)}>Browse ${number(group.count)}</a>`,
     look: "figure",
   },
-  { title: "Kept in", cell: (group) => queueLink(group.queueName), look: "text" },
+  { title: "Dead-letter queue", cell: (group) => queueLink(group.queueName), look: "text" },
   { title: "First", cell: (group) => time(group.firstMillis) },
   { title: "Last", cell: (group) => time(group.lastMillis) },
   { cell: buttons, look: "buttons" },
@@ -38,7 +38,7 @@ export function DeadLetters() {
   const query = useList("DescribeDeadLetters");
   const isCounting = query.data?.counting === 1;
   return html`
-    <${Heading} title="Dead letters" about="What queues have given up, by origin and reason.">
+    <${Heading} title="Dead letters" about="Dead-lettered messages, grouped by source queue and reason.">
       ${isCounting && badge("still counting", "accent")}
     <//>
     <${Moves} />

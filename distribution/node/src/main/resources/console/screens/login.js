@@ -20,6 +20,6 @@ export function Login({ notice, onLogIn }) {
           <${Field} label="Key (secretKey)" name="key" type="password" autocomplete="current-password" required />
         <//>
       <//>
-      <p class="muted">The first credential is in <code>etc/credential</code> of the node's home.</p>
+      <p class="muted">The initial credential is in <code>etc/credential</code> in the node's instance directory.</p>
     </main>`;
 }

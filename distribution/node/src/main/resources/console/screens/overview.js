@@ -7,7 +7,7 @@ import { Answered, badge, Card, Facts, Heading, queueLink } from "../parts/block
 import { useQuery } from "../query.js";
 import { link } from "../route.js";
 
-/** Under load some entries are always on their way. */
+/** Replication lag up to this limit is not reported, because some entries are always in flight under load. */
 const LAG_ENTRIES_MAX = 10_000;
 const DISK_USED_MAX = 0.9;
 const TONES = { leader: "accent", follower: "good", unknown: "bad" };
@@ -16,7 +16,7 @@ const diskUsed = (node) => 1 - node.diskFreeBytes / node.diskTotalBytes;
 
 function troublesOf(node) {
   if (node.role === "unknown") {
-    return [html`<span title=${node.state}>${node.id} does not answer at ${node.address}.</span>`];
+    return [html`<span title=${node.state}>${node.id} is unreachable at ${node.address}.</span>`];
   }
   return [
     node.state !== "ok" && `${node.id}: ${node.state}.`,
@@ -29,13 +29,13 @@ function deadLettersIn({ msgCount, counting }) {
   const atLeast = counting ? "At least " : "";
   return (
     msgCount > 0 &&
-    html`${atLeast}<a href=${link("dead-letters")}>${count(msgCount, "dead letter")}</a> to put back or discard.`
+    html`${atLeast}<a href=${link("dead-letters")}>${count(msgCount, "dead letter")}</a> to redrive or discard.`
   );
 }
 
 function Attention({ status, overview }) {
   const dead = useQuery("DescribeDeadLetters", { limit: 1 });
-  const unattended = (name) => html`${queueLink(name)} has no consumer, and messages older than five minutes.`;
+  const unattended = (name) => html`${queueLink(name)} has messages older than five minutes and no consumer.`;
   const items = [
     ...status.shards[0].replicas.flatMap(troublesOf),
     ...status.warnings,
@@ -57,11 +57,11 @@ function nodeCard(node) {
   const lag = `${number(node.lagEntries)} ${node.lagEntries === 1 ? "entry" : "entries"}, ${bytes(node.lagBytes)}`;
   const facts = {
     Address: node.address,
-    Behind: node.lagEntries < 0 ? NONE : lag,
+    Lag: node.lagEntries < 0 ? NONE : lag,
     Disk: node.diskTotalBytes ? `${bytes(node.diskFreeBytes)} free of ${bytes(node.diskTotalBytes)}` : NONE,
     Heap: node.heapMaxBytes ? `${bytes(node.heapLiveBytes)} used of ${bytes(node.heapMaxBytes)}` : NONE,
   };
-  const role = badge(node.role === "unknown" ? "away" : node.role, TONES[node.role]);
+  const role = badge(node.role === "unknown" ? "unreachable" : node.role, TONES[node.role]);
   const alarm = ["throttling", "rejecting"].includes(node.memoryAlarm) ? badge("memory alarm", "bad") : "";
   return html`
     <${Card} title=${html`${node.id} ${role} ${alarm}`}>

@@ -29,7 +29,7 @@ function Found({ queue, timeMillis, parameters }) {
     <${Heading} title=${name} about=${queue.kind === "subscription" ? topic : queue.kind}>
       <${QueueButtons} queue=${queue} timeMillis=${timeMillis} />
     <//>
-    <nav class="tabs" aria-label="Views of the queue">${tabs.map(entry)}</nav>
+    <nav class="tabs" aria-label="Queue views">${tabs.map(entry)}</nav>
     <${Activity} counts=${{ ...queue, timeMillis }} charts=${open === TABS[0]} />
     <${open.view} queue=${queue} parameters=${parameters} />`;
 }
@@ -39,6 +39,6 @@ export function Queue({ parameters }) {
   const shown = ({ queueList: [queue], timeMillis }) =>
     queue
       ? html`<${Found} queue=${queue} timeMillis=${timeMillis} parameters=${parameters} />`
-      : html`<${Heading} title=${parameters.name} about="There is no such queue, or you may not see it." />`;
+      : html`<${Heading} title=${parameters.name} about="The queue does not exist, or you lack permission to view it." />`;
   return html`<${Answered} query=${query}>${shown}<//>`;
 }

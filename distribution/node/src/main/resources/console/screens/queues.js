@@ -9,7 +9,7 @@ import { useRowRates } from "../rates.js";
 
 const nameOf = (queue) => html`${queueLink(queue.queueName)} ${queue.kind !== "queue" && badge(queue.kind)}`;
 
-/** All queues, or those of a topic. */
+/** Lists all queues, or the queues of one topic. */
 export function QueueList({ topicName, ...list }) {
   const query = useList("DescribeQueues", { topicName });
   const rate = useRowRates(query.data, "queueList", "queueName");
@@ -23,5 +23,5 @@ export function QueueList({ topicName, ...list }) {
 export function Queues() {
   return html`
     <${Heading} title="Queues"><button class="primary" onClick=${() => askToCreate("Queue")}>New queue…</button><//>
-    <${QueueList} empty="There is no queue that you may see." />`;
+    <${QueueList} empty="No queues are visible to you." />`;
 }

@@ -21,9 +21,9 @@ function CmqSubscriptions({ topicName }) {
   const [offset, setOffset] = useState(0);
   const query = useQuery("ListSubscriptionByTopic", { topicName, offset, limit: page().limit });
   const rows = ({ subscriptionList, totalCount }) => html`
-    <${Table} columns=${COLUMNS} rows=${subscriptionList} empty="There are none." />
+    <${Table} columns=${COLUMNS} rows=${subscriptionList} empty="No subscriptions." />
     <${Pager} offset=${offset} shown=${subscriptionList.length} total=${totalCount} onTurn=${setOffset} />`;
-  return html`<${Card} title="Subscriptions made by CMQ"><${Answered} query=${query}>${rows}<//><//>`;
+  return html`<${Card} title="CMQ subscriptions"><${Answered} query=${query}>${rows}<//><//>`;
 }
 
 export function Topic({ parameters: { name } }) {
@@ -31,6 +31,6 @@ export function Topic({ parameters: { name } }) {
   const isKnownToCmq = data?.topicList.some((topic) => topic.topicName === name && topic.topicId);
   return html`
     <${Heading} title=${name} about="topic" />
-    <${QueueList} title="Queues of subscribers" topicName=${name} empty="There are none." />
+    <${QueueList} title="Subscriber queues" topicName=${name} empty="No subscriber queues." />
     ${isKnownToCmq && html`<${CmqSubscriptions} topicName=${name} />`}`;
 }

@@ -24,5 +24,5 @@ export function Topics() {
   return html`
     <${Heading} title="Topics"><button class="primary" onClick=${() => askToCreate("Topic")}>New topic…</button><//>
     <${List} query=${query} list="topicList" columns=${columns} keyOf=${(row) => row.topicName}
-      empty="There is no topic that you may see." />`;
+      empty="No topics are visible to you." />`;
 }

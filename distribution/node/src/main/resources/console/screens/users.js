@@ -17,7 +17,7 @@ const withCommas = (roles = "") =>
 
 function rolesField(roles) {
   return html`<${Field} label="Roles" name="roles" initial=${roles.join(", ")}
-    hint="As broker.xml names them, with commas between. quorummq-admin may do everything." />`;
+    hint="Comma-separated role names from broker.xml. quorummq-admin has all permissions." />`;
 }
 
 function askToAdd(hasPermissions) {
@@ -25,7 +25,7 @@ function askToAdd(hasPermissions) {
     title: "New user",
     submit: "Add",
     body: html`
-      <${Field} label="Name" name="user" placeholder="made up for you"
+      <${Field} label="Name" name="user" placeholder="generated if empty"
         hint="Only names that begin with AKID can sign HTTP requests." />
       ${hasPermissions && rolesField([])}`,
     perform: async (values) => {
@@ -33,7 +33,7 @@ function askToAdd(hasPermissions) {
       const facts = { User: html`<code>${user}</code>`, Key: html`<code>${key}</code>` };
       openDialog({
         title: "Copy the key now",
-        body: html`<p>The console never shows it again.</p><${Facts} of=${facts} />`,
+        body: html`<p>The console will not show it again.</p><${Facts} of=${facts} />`,
       });
     },
   });
@@ -43,7 +43,7 @@ function askForRoles({ user, roles }) {
   openDialog({
     title: `Roles of ${user}`,
     submit: "Save",
-    body: html`${rolesField(roles)}<p>Without a role it may do nothing. Connections that lose one are closed.</p>`,
+    body: html`${rolesField(roles)}<p>A user without roles has no permissions. Removing a role closes the user's connections.</p>`,
     perform: (values) =>
       call("SetRoles", { user, roles: withCommas(values.roles) }).then(() => `Saved the roles of ${user}.`),
   });
@@ -54,17 +54,17 @@ function askToRemove({ user }) {
     title: `Remove ${user}`,
     submit: "Remove",
     danger: true,
-    body: html`<p>Its connections and sessions end at once.</p>`,
+    body: html`<p>The user's connections and sessions are closed immediately.</p>`,
     perform: () => call("RemoveUser", { user }).then(() => `Removed ${user}.`),
   });
 }
 
 function rolesOf({ roles, unlimited }) {
-  const without = unlimited ? badge("none given: may do everything", "warn") : "none";
+  const without = unlimited ? badge("no roles: unrestricted access", "warn") : "none";
   return roles.length === 0 ? without : html`<div class="row">${roles.map((role) => badge(role))}</div>`;
 }
 
-/** Credentials are one small file, which comes whole. */
+/** Filters and paginates in the browser, because all credentials are in one small file that is returned whole. */
 function pageOf({ userList }, tenant) {
   const { searchWord = "", offset, limit } = page();
   const found = userList
@@ -88,8 +88,8 @@ export function Users({ session, tenant }) {
   ];
   const about =
     data?.hasPermissions === false
-      ? "broker.xml has no <security-settings>, so every user may do everything."
-      : "The same credentials for all protocols. broker.xml says what each role may do.";
+      ? "broker.xml has no <security-settings>, so every user has unrestricted access."
+      : "Credentials are valid for all protocols. broker.xml defines the permissions of each role.";
   return html`
     <${Heading} title="Users" about=${about}>
       ${data && html`<button class="primary" onClick=${() => askToAdd(data.hasPermissions)}>New user…</button>`}

@@ -104,8 +104,8 @@ final class ConsoleIT {
                 .awaitText("com.acme.shipping", "reminders 12 0 12")
                 .awaitNoText("– – –")
                 .screenshot("queues");
-        browser.click("orders").awaitText("CORE", "warehouse").click("Dark or light");
-        watchCharts().screenshot("queue").click("Dark or light");
+        browser.click("orders").awaitText("CORE", "warehouse").click("Toggle theme");
+        watchCharts().screenshot("queue").click("Toggle theme");
         browser.click("Topics").awaitText("prices 2").awaitNoText("– – –").screenshot("topics");
         browser.click("prices").awaitText("warehouse.labels", "to-orders").screenshot("topic");
         browser.click("Connections").awaitText("Sessions", "warehouse").screenshot("connections");
@@ -119,9 +119,9 @@ final class ConsoleIT {
         browser.click("Topics")
                 .click("New topic…")
                 .fill("name", "news")
-                .choose("As CMQ")
+                .choose("CMQ:")
                 .click("Create")
-                .awaitText("Subscriptions made by CMQ");
+                .awaitText("CMQ subscriptions");
     }
 
     /**
@@ -168,7 +168,7 @@ final class ConsoleIT {
                 .click("Delete")
                 .awaitText("Deleted org.scratch.")
                 .fill("search", "scratch")
-                .awaitText("Nothing matches.");
+                .awaitText("No results found.");
 
         assertThat(logs()).containsPattern("audit.*operator.*PurgeQueue.*org.scratch");
     }
@@ -199,7 +199,7 @@ final class ConsoleIT {
                 .awaitCondition("document.forms[0].deadLetterQueueName.value === 'reminders'");
         browser.click("Rewind…")
                 .click("Preview")
-                .awaitText("1 message will come again")
+                .awaitText("1 message will be redelivered")
                 .click("Rewind")
                 .awaitText("Rewound");
 
@@ -249,11 +249,11 @@ final class ConsoleIT {
         browser.click("Discard…").click("Discard").awaitText("discarded done 1");
 
         browser.click("Dead letters")
-                .click("Browse 21", "Put back…")
+                .click("Browse 21", "Redrive…")
                 .fill("rate", "1")
-                .click("Put back");
+                .click("Redrive");
         browser.awaitText("running").screenshot("dead-letters").click("Stop").awaitText("cancelled");
-        browser.click("com.acme.payments", "Put back…").click("Put back");
+        browser.click("com.acme.payments", "Redrive…").click("Redrive");
         awaitBodies("com.acme.payments", bodies.subList(3, 24));
         assertThat(shop.bodies("com.acme.shipping")).isEmpty();
     }
@@ -265,12 +265,12 @@ final class ConsoleIT {
                 .loggedIn(cluster.access().credential());
         logIn(follower(), OPERATOR)
                 .click("Dead letters")
-                .click("Browse 60", "Put back…")
+                .click("Browse 60", "Redrive…")
                 .fill("rate", "10");
 
         var begun = colleague.call(
                 "MoveMessages", Map.of("queueName", "DLQ", "sourceQueue", "com.acme.refunds", "rate", "10"));
-        browser.click("Put back").awaitText("Moves");
+        browser.click("Redrive").awaitText("Moves");
         await().atMost(TestCluster.PATIENCE)
                 .until(() -> !colleague.call("DescribeMoves", Map.of()).body().contains("running"));
 
@@ -325,7 +325,7 @@ final class ConsoleIT {
                 .screenshot("users");
 
         logIn(follower(), helpdesk).click("Queues").awaitText("reminders").awaitNoText("orders", "Users");
-        browser.click("reminders").click("Purge…").click("Purge").awaitText("You lack a permission");
+        browser.click("reminders").click("Purge…").click("Purge").awaitText("Permission denied");
         ConsoleClient.of(leader().at(Port.ADMIN)).loggedIn(OPERATOR).call("RemoveUser", Map.of("user", "helpdesk"));
 
         browser.awaitText("Your session has ended.");
@@ -380,12 +380,12 @@ final class ConsoleIT {
         var first = leader();
         logIn(first, OPERATOR).awaitText(first.label() + " leader");
         first.kill();
-        browser.awaitText("This node does not answer.");
+        browser.awaitText("This node is not responding.");
         var second = cluster.awaitOtherLeader(first, TestCluster.PATIENCE);
         var last = follower();
 
-        browser.click("Go on at " + last.label())
-                .awaitText(first.label() + " away", second.label() + " leader", "7 dead letters")
+        browser.click("Switch to " + last.label())
+                .awaitText(first.label() + " unreachable", second.label() + " leader", "7 dead letters")
                 .screenshot("failover");
         browser.click("Queues")
                 .click("reminders")
@@ -395,19 +395,19 @@ final class ConsoleIT {
                 .click("Dead letters")
                 .awaitText("Browse 7");
         browser.click("Connections")
-                .awaitText("There is no connection")
+                .awaitText("No connections")
                 .click("Users")
                 .awaitText("quorummq-admin");
 
         last.command("cluster", "transfer", last.label());
-        browser.awaitText(last.label() + " leads now, in place of " + second.label());
+        browser.awaitText("The leader changed from " + second.label() + " to " + last.label());
         second.kill();
-        browser.awaitText("No node leads at the moment.");
-        logIn(last, OPERATOR).awaitText(second.label() + " away", "a majority of the nodes is missing");
+        browser.awaitText("The cluster has no leader.");
+        logIn(last, OPERATOR).awaitText(second.label() + " unreachable", "a majority of the nodes is missing");
 
         first.start();
         browser.awaitText("Delayed 12")
-                .awaitNoText("No node leads")
+                .awaitNoText("The cluster has no leader")
                 .click("Log out")
                 .awaitText("Log in");
     }

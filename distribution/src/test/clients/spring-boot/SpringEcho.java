@@ -51,7 +51,7 @@ public class SpringEcho {
         open.countDown();
     }
 
-    /** Creates the connection factory as described in docs/clients.md. */
+    /** Creates the connection factory as described in docs/clients/spring-boot.md. */
     @Bean
     @ConditionalOnProperty("quorummq.uri")
     static ConnectionFactory connectionFactory(

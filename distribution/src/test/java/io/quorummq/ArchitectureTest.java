@@ -19,7 +19,7 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Enforces the dependency rules of the whole product that docs/architecture.md describes. */
+/** Enforces the dependency rules of the whole product that docs/internals/architecture.md describes. */
 final class ArchitectureTest {
     private static final String[] ARTEMIS_SERVER = {
         "org.apache.activemq.artemis.core.server..",

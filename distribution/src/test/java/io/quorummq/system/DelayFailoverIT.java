@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tests that delayed messages, of which only a few fit in memory, reach clients of all protocols on time and never
- * early. Leaders and the whole cluster are killed while the messages are sent and while they become due. docs/bench.md
- * has the command for a longer run.
+ * early. Leaders and the whole cluster are killed while the messages are sent and while they become due.
+ * docs/internals/load-generator.md has the command for a longer run.
  */
 @Tag("fault")
 final class DelayFailoverIT {

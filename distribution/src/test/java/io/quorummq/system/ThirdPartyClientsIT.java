@@ -98,7 +98,7 @@ final class ThirdPartyClientsIT {
         }
     }
 
-    /** Uses the setting that docs/clients.md recommends. */
+    /** Uses the setting that docs/clients/spring-boot.md recommends. */
     @Test
     void springBootApplicationReceivesLargeMessagesWithJmsTemplate() throws Exception {
         var program = ExternalClientProgram.compiled("spring-boot", directory, adapter());

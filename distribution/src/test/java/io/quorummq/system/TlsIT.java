@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests TLS for CMQ, AMQP and Core as described in docs/clients.md, with a self-signed certificate. */
+/** Tests TLS for CMQ, AMQP and Core as described in docs/security/tls.md, with a self-signed certificate. */
 @Timeout(90)
 final class TlsIT {
     private static final String PASSWORD = "changeit1";

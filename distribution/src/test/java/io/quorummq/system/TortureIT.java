@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the user-facing torture command with every fault that it supports and verifies that all guarantees hold.
- * docs/reliability.md describes longer runs. Faults that require root are skipped with a prominent log message if it is
- * unavailable, except in CI.
+ * docs/internals/fault-testing.md describes longer runs. Faults that require root are skipped with a prominent log
+ * message if it is unavailable, except in CI.
  */
 @Tag("fault")
 @Tag("torture")

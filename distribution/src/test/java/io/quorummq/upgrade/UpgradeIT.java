@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tests a rolling upgrade with nodes of the old release and the current version side by side, following
- * docs/operations.md.
+ * docs/operations/upgrades.md.
  */
 @Tag("fault")
 final class UpgradeIT {

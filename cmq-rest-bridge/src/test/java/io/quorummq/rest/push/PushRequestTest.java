@@ -97,8 +97,8 @@ final class PushRequestTest {
     }
 
     /**
-     * Checks the example in docs/push.md, which was computed with standard tools: printf '77.1800000000.hello' |
-     * openssl dgst -sha256 -hmac my-key -binary | base64.
+     * Checks the example in docs/features/http-push.md, which was computed with standard tools: printf
+     * '77.1800000000.hello' | openssl dgst -sha256 -hmac my-key -binary | base64.
      */
     @ParameterizedTest
     @CsvSource({"my-key", "whsec_bXkta2V5"})

@@ -14,7 +14,7 @@ public record ClusterEndpoints(List<URI> cmq, List<String> core, List<String> am
      * URL options that make the Artemis client try each node in turn until it finds the leader; with reconnectAttempts
      * it would only retry the failed node. An interrupted call fails after ten seconds instead of thirty, and an
      * unresponsive node is abandoned after four to nine seconds instead of a minute. The same options are documented in
-     * docs/clients.md.
+     * docs/clients/failover.md.
      */
     public static final String CORE_FAILOVER = "?reconnectAttempts=0&failoverAttempts=-1"
             + "&useTopologyForLoadBalancing=false&initialConnectAttempts=100&retryInterval=50&callTimeout=10000"

@@ -14,7 +14,7 @@ public record LogPosition(long term, long index) {
         }
     }
 
-    /** What {@link #decode} reads. */
+    /** Encodes this position for {@link #decode}. */
     public byte[] encode() {
         return ByteBuffer.allocate(2 * Long.BYTES).putLong(term).putLong(index).array();
     }

@@ -63,7 +63,7 @@ public final class SourceBrokerLocator {
                     || Files.exists(directory.resolve("kahadb"))) {
                 throw new ConfigurationException(
                         directory + " belongs to ActiveMQ Classic, which uses a different storage format. Move its"
-                                + " messages with a bridge; see docs/coming-from-artemis.md");
+                                + " messages with a bridge; see docs/migration/from-artemis.md");
             }
             throw new ConfigurationException(directory + " does not contain an Artemis broker" + ALLOWED);
         }

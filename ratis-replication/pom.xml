@@ -122,7 +122,7 @@
                 <include>io/quorummq/core/artemis/engine/PagingBudgetTest.java</include>
                 <include>io/quorummq/core/artemis/engine/RestartTest.java</include>
                 <include>io/quorummq/core/artemis/engine/RewindModelTest.java</include>
-                <include>io/quorummq/core/artemis/engine/RewindOperationTest.java</include>
+                <include>io/quorummq/core/artemis/engine/RewindTest.java</include>
                 <include>io/quorummq/core/artemis/engine/SendOnceTest.java</include>
                 <include>io/quorummq/core/artemis/engine/TopicTest.java</include>
               </includes>

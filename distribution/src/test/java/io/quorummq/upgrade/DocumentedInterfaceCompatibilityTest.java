@@ -102,7 +102,7 @@ final class DocumentedInterfaceCompatibilityTest {
         assertThat(lines("properties.txt")).isNotEmpty().isSubsetOf(today);
     }
 
-    /** As {@code ${quorummq.cmq.port:8080}}. */
+    /** Returns the names of placeholders such as {@code ${quorummq.cmq.port:8080}}. */
     private static Set<String> properties(Path brokerXml) throws IOException {
         return PROPERTY.matcher(Files.readString(brokerXml))
                 .results()

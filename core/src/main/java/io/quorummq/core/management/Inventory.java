@@ -45,7 +45,7 @@ public interface Inventory {
         }
     }
 
-    /** A connection. */
+    /** A client connection with its numbers of sessions and consumers. */
     record ConnectionSummary(String id, ClientInfo peer, int sessions, int consumers) {}
 
     /** A consumer and the number of unacknowledged messages that it holds. */

@@ -8,9 +8,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a name means to a caller of CMQ. What reads or sends forgives letter case, as CMQ does. What deletes, clears or changes takes
- * the exact name unless the queue {@linkplain Broker#isCaseInsensitive cannot be mistaken} for one of JMS or AMQP. A name for which one call says "exists"
- * (4460/10210) is never one for which another says "does not exist" (4440/10100).
+ * Resolves the queue names in CMQ requests. Reading and sending ignore letter case, as CMQ does. Deleting, clearing and
+ * changing require the exact name, unless the queue {@linkplain Broker#isCaseInsensitive cannot be mistaken} for a JMS
+ * or AMQP queue. If one action reports that a name exists (4460/10210), no other action reports that it does not exist
+ * (4440/10100).
  */
 final class QueueNameResolver {
     private QueueNameResolver() {}

@@ -49,7 +49,7 @@ public final class BackgroundTasks {
                 () -> guarded(work), pause.toNanos(), pause.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** Once. */
+    /** Runs the task once after the given delay. */
     public static void after(ScheduledExecutorService timer, Duration pause, Runnable work) {
         var unused = timer.schedule(() -> guarded(work), pause.toNanos(), TimeUnit.NANOSECONDS);
     }

@@ -243,7 +243,7 @@ final class EngineServer extends TenantSessionServer {
         return getPostOffice() == null ? null : super.locateQueue(name);
     }
 
-    /** As {@link #locateQueue(SimpleString)}. */
+    /** Returns null while there is no post office, like {@link #locateQueue(SimpleString)}. */
     @Override
     public @Nullable AddressInfo getAddressInfo(SimpleString address) {
         return getPostOffice() == null ? null : super.getAddressInfo(address);

@@ -39,7 +39,7 @@ final class QueuePurger {
     private final ClearedMessages cleared;
     private final XaBranchTracker branches;
 
-    /** Artemis' own. */
+    /** Artemis' own deletion of the messages that match a filter. */
     interface Deletion {
         int of(Filter matching) throws Exception;
     }

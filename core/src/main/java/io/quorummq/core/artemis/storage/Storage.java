@@ -23,7 +23,7 @@ public interface Storage {
      */
     StorageManager storageManager(Engine engine);
 
-    /** Pages. */
+    /** Creates the factory for page files. */
     PagingStoreFactory pagingStoreFactory(Engine engine);
 
     /**

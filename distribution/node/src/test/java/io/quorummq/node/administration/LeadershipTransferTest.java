@@ -18,7 +18,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** What "n1 leads" means. */
+/** Tests when a leadership transfer is reported as complete. */
 final class LeadershipTransferTest {
     private static final Member N1 = new Member(UUID.randomUUID(), "n1", "127.0.0.1", 7400);
 

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * resumes automatically when space is freed.
  */
 @Tag("fault")
-class DiskFullFaultIT {
+class DiskFullIT {
     private static final int DISK_MEGABYTES = 900;
     private static final long RESERVE_BYTES = 64L << 20;
     private static final long BELOW_FIRST_MARK_BYTES = 200L << 20;

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Tests that a replay redelivers consumed messages in order and exactly once, using 1 MB pages. */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
-class RewindOperationTest {
+class RewindTest {
     private static final String PAGES = "<page-size-bytes>1M</page-size-bytes>";
     private static final String FILLING = "x".repeat(100_000);
 

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that a user with few permissions cannot take over the half messages, queue names or client IDs of others. */
 @Tag("slow")
-final class MqttSessionOwnershipPolicyTest extends SharedNodeTestBase {
+final class OwnershipTest extends SharedNodeTestBase {
     private static final String SETTINGS = """
             <security-settings>
               <security-setting match="#">

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that ActiveMQ Classic applications can share queues with clients of every other protocol. */
-final class OpenWireMessageValidatorTest {
+final class OpenWireMessagesTest {
     @RegisterExtension
     static final SharedOpenWireNode NODE = new SharedOpenWireNode();
 

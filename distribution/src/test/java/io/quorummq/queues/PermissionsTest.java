@@ -74,7 +74,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(OrderAnnotation.class)
-final class AuthorizationPolicyTest {
+final class PermissionsTest {
     private static final String KEY = "key";
     private static final long PATIENCE = 10_000;
     /**

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a message, frame or selector that is unsafe to decode harms neither the node nor other messages. */
-final class PoisonMessageFaultTest {
+final class PoisonMessageTest {
     private static final Duration WAIT = Duration.ofSeconds(20);
     private static final byte[] DURABLE = hex("005370c0020141");
     private static final byte[] TEXT = hex(VALUE + "a1026f6b");

@@ -42,7 +42,7 @@ final class RetentionChangeCheck {
         if (agreed.isEmpty()) {
             err.println(cost.get());
         } else if (!agreed.get()) {
-            throw new IllegalStateException("queue " + queue + " was not changed");
+            throw new IllegalStateException("canceled; queue " + queue + " was not changed");
         }
     }
 

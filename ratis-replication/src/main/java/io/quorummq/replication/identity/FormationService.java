@@ -13,8 +13,9 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 
 /**
- * The peer service that approves and records the formation of other members. It must be available from before this node
- * has its own identity until the node stops.
+ * Approves and records the first start ("formation") of each other initial member, so that a member that lost its data
+ * cannot rejoin as if it were new. This peer service must be available from before this node has its own identity until
+ * the node stops.
  */
 public final class FormationService implements PeerService {
     static final String NAME = "formation";

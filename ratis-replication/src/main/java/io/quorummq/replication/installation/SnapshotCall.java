@@ -117,7 +117,8 @@ enum SnapshotCall {
         for (var i = 0; i < count; i++) {
             var block = new Block(new FileId(in.getLong()), in.getInt(), in.getInt());
             if (block.number() < 0 || block.length() < 0 || block.length() > BATCH_BYTES_MAX) {
-                throw new IllegalArgumentException("no such block: " + block);
+                throw new IllegalArgumentException("malformed snapshot request: " + block
+                        + " has a negative number or a length outside 0 to " + BATCH_BYTES_MAX);
             }
             blocks.add(block);
         }

@@ -58,7 +58,8 @@ public final class VoteDurability {
                     "cannot make the Raft vote durable: this version of Ratis stores it differently", e);
         }
         if (storage.getMetadataFile() != durable) {
-            throw new IllegalStateException("Ratis does not use the durable vote file");
+            throw new IllegalStateException(
+                    "cannot make the Raft vote durable: use the version of Ratis that is shipped with QuorumMQ");
         }
         sync.run();
     }

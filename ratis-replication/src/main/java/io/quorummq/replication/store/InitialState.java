@@ -95,7 +95,7 @@ public final class InitialState {
         var image = manifest.files().get((int) (block.file().value() - FileId.FIRST.value()));
         var content = contents.get(block.file());
         if (content == null) {
-            throw new IllegalArgumentException("there is no file " + block.file());
+            throw new IllegalArgumentException("file " + block.file() + " is not among the files being imported");
         }
         var bytes = ByteBuffer.allocate(block.length());
         fill(content, (long) block.number() * blockSums.blockBytes(), block.length(), bytes);

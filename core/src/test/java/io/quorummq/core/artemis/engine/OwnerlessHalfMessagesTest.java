@@ -43,7 +43,7 @@ final class OwnerlessHalfMessagesTest {
             now(halves.confirm(ownerless.get(1), USER, false));
 
             assertThatThrownBy(() -> now(halves.confirm(owned.get(0), USER, true)))
-                    .hasMessageContaining("a half message that this SecretId sent");
+                    .hasMessageContaining("sent by this SecretId");
             assertThat(engine.take("half", 1)).containsExactly("committed");
             assertThat(halves.count()).isEqualTo(1);
         }

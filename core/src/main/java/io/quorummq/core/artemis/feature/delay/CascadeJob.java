@@ -13,9 +13,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves the messages of a coarse bucket to fine buckets before they are due. It works page by page, so that the pages
- * can be deleted one at a time. Messages that are already due, because no broker was running to move them, go directly
- * to their queues.
+ * Moves delayed messages from a coarse bucket (an hour or a day of due times) to fine buckets (one minute each) before
+ * they are due. It works page by page, so that the pages can be deleted one at a time. Messages that are already due,
+ * because no broker was running to move them, go directly to their queues.
  */
 final class CascadeJob implements DelayJob {
     private static final int BATCH_MESSAGES = 256;

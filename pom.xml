@@ -46,7 +46,7 @@
     <protonj2.version>1.0.0</protonj2.version>
     <qpid-jms.version>2.10.0</qpid-jms.version>
     <jakarta-jms.version>3.1.0</jakarta-jms.version>
-    <!-- javax.jms, which OpenWire needs beside jakarta.jms: Maven keeps one version of an artifact, so this one is never a dependency -->
+    <!-- OpenWire needs javax.jms alongside jakarta.jms. Maven resolves only one version of an artifact, so this version is never declared as a dependency. -->
     <javax-jms.version>2.0.3</javax-jms.version>
     <slf4j.version>2.0.18</slf4j.version>
     <log4j.version>2.26.1</log4j.version>
@@ -59,7 +59,7 @@
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
     <cmq-sdk.version>1.0.7</cmq-sdk.version>
-    <!-- RerunGuard of test-support, on which every module depends, limits reruns to failures of the environment. -->
+    <!-- RerunGuard in test-support, on which every module depends, limits reruns to failures caused by the environment. -->
     <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
     <failsafe.rerunFailingTestsCount>1</failsafe.rerunFailingTestsCount>
     <!-- Failsafe does not read skipTests. -->
@@ -69,7 +69,7 @@
     <test.jvm.options>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx1g -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.options>
     <!-- The profile "faults" includes these tests. -->
     <slow.tests.excluded>fault</slow.tests.excluded>
-    <!-- The profile "coverage" puts its agent here. -->
+    <!-- The profile "coverage" sets this to its Java agent. -->
     <argLine></argLine>
   </properties>
 
@@ -90,7 +90,7 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <!-- Artemis' own version; Qpid JMS and native transports would bring older parts of it beside the new ones -->
+        <!-- The version that Artemis uses. Otherwise Qpid JMS and the native transports would mix in older Netty modules. -->
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
         <version>${netty.version}</version>
@@ -176,7 +176,7 @@
         <version>${artemis.version}</version>
         <exclusions>
           <exclusion>
-            <!-- it needs no class of it, and the one for jakarta.jms has the same names -->
+            <!-- OpenWire uses none of its classes, and their names clash with those of the jakarta.jms client. -->
             <groupId>org.apache.artemis</groupId>
             <artifactId>artemis-jms-client</artifactId>
           </exclusion>
@@ -396,7 +396,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <!-- The compiler that makes the fastest code would take more time than it saves. Some tests block in the common pool. -->
+            <!-- The optimizing JIT compiler would cost more time than it saves. Some tests block in the common pool. -->
             <argLine>@{argLine} ${test.jvm.options} --add-opens=java.base/java.util=ALL-UNNAMED -Djava.util.concurrent.ForkJoinPool.common.parallelism=64</argLine>
             <trimStackTrace>false</trimStackTrace>
             <additionalClasspathDependencies>
@@ -407,8 +407,8 @@
               </additionalClasspathDependency>
             </additionalClasspathDependencies>
             <properties>
-              <!-- A test that hangs fails instead of holding up the build. Most wait for clocks, disks and elections, so several
-                   classes are run at a time, in one JVM, which loads and compiles the engine once. -->
+              <!-- A test that hangs fails instead of holding up the build. Most tests wait for clocks, disks and elections, so several
+                   classes run concurrently in one JVM, which loads and compiles the engine only once. -->
               <configurationParameters>
                 junit.jupiter.execution.timeout.default = 4 m
                 junit.jupiter.execution.parallel.enabled = true
@@ -479,7 +479,7 @@
         <version>1.8.0</version>
         <configuration>
           <flattenMode>resolveCiFriendliesOnly</flattenMode>
-          <!-- Also for this parent, whose unresolved version the assembly plugin could not read. -->
+          <!-- Also applies to this parent POM, because the assembly plugin cannot read its unresolved version. -->
           <updatePomFile>true</updatePomFile>
           <outputDirectory>${project.build.directory}</outputDirectory>
         </configuration>
@@ -505,7 +505,7 @@
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <!-- else each place that joins texts has classes made when it first runs: while a node starts or takes over -->
+            <!-- Otherwise each string concatenation generates classes on first use, which slows down startup and failover. -->
             <arg>-XDstringConcat=inline</arg>
             <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.*</arg>
           </compilerArgs>
@@ -526,7 +526,7 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <!-- In tests only what is certainly wrong: to look for all else takes longer than to compile them. -->
+              <!-- For tests, check only for definite errors. The other checks would take longer than the compilation itself. -->
               <compilerArgs combine.self="override">
                 <arg>-Xlint:all,-processing,-classfile,-options,-serial</arg>
                 <arg>-Werror</arg>
@@ -602,7 +602,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- Worth their time, but not at every step of one's work. -->
+            <!-- Valuable tests that are too slow to run after every change. -->
             <id>slow-tests</id>
             <goals>
               <goal>test</goal>
@@ -627,7 +627,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- How much the unit tests reach: target/site/jacoco of each module. -->
+      <!-- Measures unit test coverage. Reports are in target/site/jacoco of each module. -->
       <id>coverage</id>
       <build>
         <plugins>
@@ -642,7 +642,7 @@
                   <goal>prepare-agent</goal>
                 </goals>
                 <configuration>
-                  <!-- Not the libraries' classes, of which there are many more. -->
+                  <!-- Excludes library classes, which far outnumber ours. -->
                   <includes>
                     <include>io.quorummq.*</include>
                   </includes>

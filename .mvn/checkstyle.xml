@@ -1,6 +1,6 @@
 <?xml version="1.0"?>
 <!DOCTYPE module PUBLIC "-//Checkstyle//DTD Checkstyle Configuration 1.3//EN" "https://checkstyle.org/dtds/configuration_1_3.dtd">
-<!-- Sizes and habits only; the formatter and the compiler's own checks decide the rest. -->
+<!-- Checks only size limits and coding conventions. The formatter and the compiler's checks cover the rest. -->
 <module name="Checker">
   <property name="severity" value="error"/>
   <property name="fileExtensions" value="java"/>
@@ -9,11 +9,11 @@
   </module>
   <module name="RegexpSingleline">
     <property name="format" value="Thread\.sleep|TimeUnit\.[A-Z]+\.sleep"/>
-    <property name="message" value="wait for a condition or a clock, never sleep"/>
+    <property name="message" value="Do not sleep. Wait for a condition or use a clock."/>
   </module>
   <module name="RegexpSingleline">
     <property name="format" value="System\.(out|err)\.print"/>
-    <property name="message" value="commands print through their own writer, the rest logs"/>
+    <property name="message" value="Do not print to the standard streams. Use the writer of the command, or a logger."/>
   </module>
   <module name="TreeWalker">
     <module name="MethodLength">

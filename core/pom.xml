@@ -42,7 +42,7 @@
       <artifactId>opentelemetry-exporter-otlp</artifactId>
       <exclusions>
         <exclusion>
-          <!-- Java's own HTTP client does, without Kotlin -->
+          <!-- The JDK's HTTP client is sufficient and does not require Kotlin. -->
           <groupId>io.opentelemetry</groupId>
           <artifactId>opentelemetry-exporter-sender-okhttp</artifactId>
         </exclusion>

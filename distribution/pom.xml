@@ -71,7 +71,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- for its STOMP client, which needs only activemq-client -->
+      <!-- Used for its STOMP client, which needs only activemq-client. -->
       <groupId>org.apache.activemq</groupId>
       <artifactId>activemq-stomp</artifactId>
       <version>6.3.3</version>
@@ -107,7 +107,7 @@
       <version>4.53.0</version>
       <scope>test</scope>
     </dependency>
-    <!-- What the first release used and today's does not: tests run it beside nodes of today. -->
+    <!-- Libraries that only the first release used. Tests run that release alongside current nodes. -->
     <dependency>
       <groupId>org.eclipse.jetty.ee10</groupId>
       <artifactId>jetty-ee10-servlet</artifactId>
@@ -131,7 +131,7 @@
       <artifactId>archunit</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- class paths of their own for tests: nothing of them comes onto ours, they only are made first -->
+    <!-- Separate class paths for tests. These dependencies only set the build order and add nothing to our class path. -->
     <dependency>
       <groupId>io.quorummq.clients</groupId>
       <artifactId>cmq-sdk</artifactId>
@@ -180,7 +180,7 @@
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
           <execution>
-            <!-- jars of an earlier build must not stay on the class path; a running node keeps the deleted ones open -->
+            <!-- Removes the jars of earlier builds from the class path. A running node keeps the deleted files open. -->
             <id>assembled-directory</id>
             <goals>
               <goal>clean</goal>
@@ -270,7 +270,7 @@
             <configuration>
               <excludedGroups>${system.tests.excluded}</excludedGroups>
               <forkCount>2</forkCount>
-              <!-- By the names they happen to have the longest do not come last. -->
+              <!-- With the current class names, this order keeps the slowest tests from running last. -->
               <runOrder>reversealphabetical</runOrder>
             </configuration>
           </execution>
@@ -287,7 +287,7 @@
 
   <profiles>
     <profile>
-      <!-- The tarball and the Debian package, which the launcher of a source checkout does without. -->
+      <!-- Builds the tarball and the Debian package, which the launcher of a source checkout does not need. -->
       <id>packages</id>
       <activation>
         <property>
@@ -435,7 +435,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Breaks whole clusters in every way. -->
+      <!-- Runs the fault-injection tests against complete clusters. -->
       <id>faults</id>
       <properties>
         <system.tests.excluded>torture</system.tests.excluded>
@@ -447,7 +447,7 @@
             <artifactId>maven-failsafe-plugin</artifactId>
             <executions>
               <execution>
-                <!-- Alone on the machine: it measures, and asks for service within a time. -->
+                <!-- Runs on its own, because it takes measurements and requires recovery within a time limit. -->
                 <id>torture</id>
                 <goals>
                   <goal>integration-test</goal>
@@ -463,7 +463,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Whoever skips the tests has no jars of them either. -->
+      <!-- The test jars are not built when maven.test.skip is set. -->
       <id>test-doubles</id>
       <activation>
         <property>

@@ -1,10 +1,10 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  The configuration of a QuorumMQ node: a normal Apache Artemis file. What Artemis documents may be added here:
-  addresses, address settings, diverts, bridges, acceptors with TLS, broker plugins (their jars go into lib/).
+  The configuration of a QuorumMQ node, in the standard Apache Artemis format. You can add what Artemis documents:
+  addresses, address settings, diverts, bridges, acceptors with TLS, broker plugins (put their jars in lib/).
 
   ${name:default} is replaced by the system property of that name (quorummq run -Dname=value), or by the environment
-  variable that is spelled QUORUMMQ_CORE_PORT for quorummq.core.port. Directories are relative to the home.
+  variable (QUORUMMQ_CORE_PORT for quorummq.core.port). Directories are relative to the instance directory.
 -->
 <configuration xmlns="urn:activemq" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="urn:activemq /schema/artemis-configuration.xsd">
   <core xmlns="urn:activemq:core" xsi:schemaLocation="urn:activemq:core ">
@@ -13,7 +13,7 @@
     <security-enabled>true</security-enabled>
     <jmx-management-enabled>false</jmx-management-enabled>
 
-    <!-- These files are replicated: their names are those in the log, not on the disk. The file size of the journal is fixed. -->
+    <!-- These files are replicated, so the paths are names in the replicated log, not on disk. The journal file size cannot be changed. -->
     <journal-type>NIO</journal-type>
     <bindings-directory>data/bindings</bindings-directory>
     <journal-directory>data/journal</journal-directory>
@@ -26,14 +26,14 @@
     <journal-compact-min-files>5</journal-compact-min-files>
 
     <!--
-      Below this many free bytes on the disk of data/ sends are refused; receives and deletes go on. Below half of it the
-      node takes no part until there is room. A file data/reserve of a quarter of it is given up before.
+      Sends are rejected when the disk that holds data/ has less free space than this; receives and deletes continue. Below half of
+      this value, the node deletes data/reserve (a quarter of this value) and, if that is not enough, leaves replication until space is freed.
     -->
     <min-disk-free>256M</min-disk-free>
     <disk-scan-period>500</disk-scan-period>
 
     <acceptors>
-      <!-- Core (Artemis JMS clients) and AMQP on one port. An address that others can reach should ask for TLS here.
+      <!-- Core (Artemis JMS clients) and AMQP on one port. Enable TLS here if other machines can reach this port.
            To serve other clients too, add STOMP, MQTT or OPENWIRE to protocols. stompPrefixes enables /queue/ and /topic/ for STOMP. -->
       <acceptor name="core">tcp://${quorummq.host:127.0.0.1}:${quorummq.core.port:61616}?protocols=CORE,AMQP;stompPrefixes=true;useEpoll=true;tcpSendBufferSize=1048576;tcpReceiveBufferSize=1048576;connectionsAllowed=10000;amqpCredits=1000;amqpLowCredits=300;amqpMinLargeMessageSize=102400</acceptor>
       <acceptor name="amqp">tcp://${quorummq.host:127.0.0.1}:${quorummq.amqp.port:5672}?protocols=AMQP;useEpoll=true;tcpSendBufferSize=1048576;tcpReceiveBufferSize=1048576;connectionsAllowed=10000;amqpCredits=1000;amqpLowCredits=300;amqpMinLargeMessageSize=102400</acceptor>
@@ -47,7 +47,7 @@
         <auto-create-addresses>true</auto-create-addresses>
       </address-setting>
       <address-setting match="#">
-        <!-- A sender that names a new address meets a queue, never a topic without subscribers. -->
+        <!-- Sending to an unknown address creates a queue, never a topic without subscribers. -->
         <default-address-routing-type>ANYCAST</default-address-routing-type>
         <default-queue-routing-type>ANYCAST</default-queue-routing-type>
         <auto-create-addresses>true</auto-create-addresses>
@@ -58,7 +58,7 @@
         <expiry-address>ExpiryQueue</expiry-address>
         <redelivery-delay>0</redelivery-delay>
         <max-delivery-attempts>10</max-delivery-attempts>
-        <!-- Upper limits for one address. It pages earlier when the memory budget of the node is short: see docs/sizing.md. -->
+        <!-- Limits per address. Paging starts earlier when the node's memory budget runs low: see docs/deployment/sizing.md. -->
         <max-size-bytes>20M</max-size-bytes>
         <max-size-messages>20000</max-size-messages>
         <page-size-bytes>10M</page-size-bytes>
@@ -83,9 +83,9 @@
     </addresses>
 
     <broker-plugins>
-      <!-- The queue features that all protocols share; docs/operations.md lists the keys. -->
+      <!-- Queue features shared by all protocols. See docs/reference/configuration.md for the keys. -->
       <broker-plugin class-name="io.quorummq.core.artemis.QueuePlugin"/>
-      <!-- The replicated store; etc/cluster.properties says where the nodes are. -->
+      <!-- Replicated storage. The cluster's nodes are listed in etc/cluster.properties. -->
       <broker-plugin class-name="io.quorummq.replication.ReplicationPlugin">
         <property key="port" value="${quorummq.raft.port:}"/>
         <property key="election-timeout-millis" value="${quorummq.raft.election.timeout.millis:500}"/>
@@ -95,14 +95,14 @@
       <broker-plugin class-name="io.quorummq.rest.CmqBridge">
         <property key="host" value="${quorummq.host:127.0.0.1}"/>
         <property key="port" value="${quorummq.cmq.port:8080}"/>
-        <!-- Where topics may push to beside public addresses, as 10.20.0.0/16, 192.168.1.7 -->
+        <!-- Networks that topics may push to in addition to public IP addresses, for example 10.20.0.0/16, 192.168.1.7 -->
         <property key="push-allowed-networks" value="${quorummq.push.allowed.networks:}"/>
-        <!-- An outbound proxy for pushes, as http://proxy.example:3128, and the networks that are reached without it -->
+        <!-- An outbound proxy for HTTP push, for example http://proxy.example:3128, and the networks that bypass it -->
         <property key="push-proxy" value="${quorummq.push.proxy:}"/>
         <property key="push-proxy-bypass-networks" value="${quorummq.push.proxy.bypass.networks:}"/>
       </broker-plugin>
-      <!-- Health and metrics, without a login: keep it on loopback or behind a firewall.
-           The console is here too; off loopback it needs https-port and a PKCS12 key store. -->
+      <!-- Health checks and metrics need no login, so keep this port on loopback or behind a firewall.
+           The console is served here too. Remote access to it requires https-port and a PKCS12 key store. -->
       <broker-plugin class-name="io.quorummq.admin.AdminPlugin">
         <property key="host" value="${quorummq.admin.host:127.0.0.1}"/>
         <property key="port" value="${quorummq.admin.port:9090}"/>

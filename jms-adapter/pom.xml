@@ -61,7 +61,7 @@
             <configuration>
               <rules>
                 <bannedDependencies>
-                  <message>jms-adapter speaks to the broker over the wire: nothing of the engine may reach applications</message>
+                  <message>jms-adapter is a network client and must not add broker dependencies to applications</message>
                   <excludes>
                     <exclude>org.apache.artemis:*:*:*:compile</exclude>
                     <exclude>org.apache.artemis:*:*:*:runtime</exclude>

@@ -87,9 +87,9 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Elections go by time: a JVM for each class that runs, so that none holds up the nodes of another. -->
+          <!-- Elections depend on timing, so each running test class gets its own JVM and cannot delay the nodes of another. -->
           <forkCount>6</forkCount>
-          <!-- By the names they happen to have the longest do not come last. -->
+          <!-- With the current class names, this order keeps the slowest tests from running last. -->
           <runOrder>alphabetical</runOrder>
           <properties>
             <configurationParameters>junit.jupiter.execution.timeout.default = 4 m</configurationParameters>
@@ -97,7 +97,7 @@
         </configuration>
         <executions>
           <execution>
-            <!-- The engine's own promises once more, over replicated files. -->
+            <!-- Runs the engine's contract tests again on replicated files. -->
             <id>engine-over-replicated-files</id>
             <goals>
               <goal>test</goal>

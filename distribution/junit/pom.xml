@@ -20,19 +20,19 @@
       <version>${project.version}</version>
       <exclusions>
         <exclusion>
-          <!-- how its tests log is the application's choice -->
+          <!-- The application chooses the logging backend for its tests. -->
           <groupId>org.apache.logging.log4j</groupId>
           <artifactId>log4j-slf4j2-impl</artifactId>
         </exclusion>
       </exclusions>
     </dependency>
     <dependency>
-      <!-- named here, so that it is nearer to an application than the older version that OpenWire asks for -->
+      <!-- Declared directly, so that Maven prefers it to the older version that OpenWire depends on. -->
       <groupId>jakarta.jms</groupId>
       <artifactId>jakarta.jms-api</artifactId>
     </dependency>
     <dependency>
-      <!-- javax.jms for OpenWire, under a name that can stand beside the one above -->
+      <!-- javax.jms for OpenWire, under coordinates that do not conflict with the dependency above. -->
       <groupId>javax.jms</groupId>
       <artifactId>javax.jms-api</artifactId>
       <version>2.0.1</version>
@@ -67,7 +67,7 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <!-- for the nodes of a cluster, which log as in production -->
+            <!-- The logging backend for cluster nodes, which log as in production. -->
             <id>log-binding</id>
             <goals>
               <goal>copy</goal>
@@ -90,7 +90,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- these tests have what an application's have, and no more -->
+          <!-- These tests get the same class path as an application's tests, with no additions. -->
           <additionalClasspathDependencies combine.self="override"/>
         </configuration>
       </plugin>

@@ -62,7 +62,7 @@
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
     </dependency>
-    <!-- The console's charts, and Preact with its templates; ConsoleFiles names these versions. -->
+    <!-- The console's chart library, and Preact with its template library. ConsoleFiles refers to these versions. -->
     <dependency>
       <groupId>org.webjars.npm</groupId>
       <artifactId>uplot</artifactId>
@@ -94,7 +94,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- the doubles of this module's tests, for those of the command line -->
+        <!-- Packages this module's test doubles for the command-line tests. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
@@ -111,7 +111,7 @@
 
   <profiles>
     <profile>
-      <!-- Formatter and linter of the console's scripts and styles; other builds need no npm. -->
+      <!-- Checks formatting and lints the console's scripts and styles. Only this profile requires npm. -->
       <id>faults</id>
       <build>
         <plugins>

@@ -18,7 +18,7 @@
   </dependencies>
 
   <build>
-    <!-- The launcher of a source checkout rebuilds the product when anything in a src/main directory changes. -->
+    <!-- Not in src/main, because any change there makes the launcher of a source checkout rebuild the product. -->
     <sourceDirectory>src/fixtures/java</sourceDirectory>
     <resources>
       <resource>

@@ -72,7 +72,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- the doubles of this module's tests, for those of the command line -->
+        <!-- Packages this module's test doubles for the command-line tests. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>

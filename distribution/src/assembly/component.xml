@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- What is in the product: the launcher, the jars, the templates of a home, the manual, and what installs and monitors it. -->
+<!-- Contents of the distribution: launcher, jars, instance directory templates, manual, and deployment and monitoring files. -->
 <component xmlns="http://maven.apache.org/ASSEMBLY-COMPONENT/2.2.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/ASSEMBLY-COMPONENT/2.2.0 http://maven.apache.org/xsd/component-2.2.0.xsd">
   <fileSets>
     <fileSet>

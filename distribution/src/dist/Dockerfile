@@ -1,5 +1,5 @@
-# In the unpacked tarball: docker build -t quorummq .
-# Any base with Java 17 or newer, bash and useradd will do.
+# Build from the unpacked tarball: docker build -t quorummq .
+# The base image must provide Java 17 or newer, bash and useradd.
 ARG BASE=eclipse-temurin:17-jre
 FROM ${BASE}
 
@@ -13,7 +13,7 @@ RUN groupadd --gid 10001 quorummq \
     && ln -s /opt/quorummq/bin/quorummq /usr/local/bin/quorummq \
     && quorummq class-archive
 
-# The home lies below the volume, whose root may belong to somebody else and hold lost+found.
+# The instance is in a subdirectory of the volume, whose root may have another owner and contain lost+found.
 ENV QUORUMMQ_HOME=/var/lib/quorummq/node \
     QUORUMMQ_HOST=0.0.0.0 \
     QUORUMMQ_ADMIN_HOST=0.0.0.0 \

@@ -3,7 +3,7 @@ kind: Kustomization
 resources:
   - quorummq.yaml
 images:
-  # Where you have pushed the image of ../Dockerfile, and its tag.
+  # Set the name and tag under which you pushed the image built from ../Dockerfile.
   - name: quorummq
     newName: quorummq
     newTag: local

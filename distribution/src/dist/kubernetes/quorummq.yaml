@@ -1,13 +1,13 @@
-# Three nodes of QuorumMQ. They need the secrets that make-secrets writes: see docs/install.md.
+# A three-node QuorumMQ cluster. Requires the secrets written by make-secrets: see docs/deployment/containers.md.
 apiVersion: v1
 kind: Service
 metadata:
-  # A name for each pod: for the other nodes, and for JMS and AMQP clients, which try all three to find the leader.
+  # Gives each pod a DNS name, used by the other nodes and by JMS and AMQP clients, which try all three to find the leader.
   name: quorummq-nodes
   labels: {app.kubernetes.io/name: quorummq}
 spec:
   clusterIP: None
-  # No node is ready before it has found the others.
+  # Nodes must be able to find each other before they can become ready.
   publishNotReadyAddresses: true
   selector: {app.kubernetes.io/name: quorummq}
   ports:
@@ -44,11 +44,11 @@ metadata:
   labels: {app.kubernetes.io/name: quorummq}
 spec:
   serviceName: quorummq-nodes
-  # The members are those of make-secrets: another number here does not change them.
+  # Cluster membership is defined by make-secrets. Changing this number does not add or remove members.
   replicas: 3
-  # The first pod alone would never be ready. Updates still go pod by pod.
+  # Start all pods together, because one pod alone never becomes ready. Updates still restart one pod at a time.
   podManagementPolicy: Parallel
-  # Time to catch up before an update takes the next pod.
+  # Gives a restarted node time to catch up before a rolling update restarts the next pod.
   minReadySeconds: 30
   selector:
     matchLabels: {app.kubernetes.io/name: quorummq}
@@ -56,7 +56,7 @@ spec:
     metadata:
       labels: {app.kubernetes.io/name: quorummq}
     spec:
-      # They would be variables QUORUMMQ_..., which a node takes for settings.
+      # Service links would define QUORUMMQ_* environment variables, which a node would interpret as settings.
       enableServiceLinks: false
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: 120
@@ -97,7 +97,7 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 5
             failureThreshold: 60
-          # Not /health/ready: a restart does not help a node that waits for the others.
+          # Do not use /health/ready here: restarting does not help a node that is waiting for the other nodes.
           livenessProbe:
             httpGet: {path: /health/live, port: admin}
             timeoutSeconds: 5
@@ -106,7 +106,7 @@ spec:
             httpGet: {path: /health/ready, port: admin}
             periodSeconds: 5
             timeoutSeconds: 5
-          # No limit of CPU: a throttled leader misses its heartbeats.
+          # No CPU limit, because a throttled leader misses its heartbeats.
           resources:
             requests: {cpu: "1", memory: 2Gi}
             limits: {memory: 2Gi}

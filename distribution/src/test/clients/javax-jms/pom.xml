@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  The class path of an application that still speaks javax.jms, through either client. It inherits nothing of ours, so
-  that it gets what such an application gets.
+  The class path of an application that still uses javax.jms, with either client. This POM does not inherit from ours,
+  so it resolves the same dependencies as such an application.
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>

@@ -1,8 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  The class path of a Spring Boot application with Boot's own Artemis starter, and with what our connection factory
-  needs; the test adds the jar of the factory itself. It inherits nothing of ours, so that it gets what such an
-  application gets.
+  The class path of a Spring Boot application with Boot's own Artemis starter, and the dependencies of our connection
+  factory. The test adds the jar of the factory itself. This POM does not inherit from ours, so it resolves the same
+  dependencies as such an application.
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>

@@ -103,7 +103,7 @@ final class DebianPackageIT {
         machine.run(
                 "quorummq create cluster --nodes 2 --tls; cp -a cluster/n1 broken; echo '<' >broken/etc/broker.xml");
 
-        assertThat(machine.attempt("quorummq-use-instance cluster").err()).contains("is no instance");
+        assertThat(machine.attempt("quorummq-use-instance cluster").err()).contains("not an instance");
         assertThat(machine.attempt("quorummq-use-instance /var/lib/quorummq/node")
                         .err())
                 .contains("started before");

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A disk whose fsync is slow or fails, or whose power is cut at the worst moment, for one process: loaded by LD_PRELOAD, it stands
- * before the C library's fsync, fdatasync and rename. Only files below TORTURE_DATA are meant. What to do stands in files of the
- * directory TORTURE_ORDERS:
- *   delay  microseconds that each fsync takes longer
- *   fail   the one fsync of the Raft log that removes it fails
- *   cut    the one rename to a vote ("raft-meta") that removes it cuts the power of the file system so many microseconds later
+ * Injects disk faults into one process: slow or failing fsync calls, and power loss at the worst moment. Loaded with LD_PRELOAD,
+ * it intercepts the C library's fsync, fdatasync and rename. Only files under TORTURE_DATA are affected. Faults are requested
+ * through control files in the directory TORTURE_ORDERS:
+ *   delay  contains the number of microseconds added to each fsync
+ *   fail   the next fsync of the Raft log removes this file and fails
+ *   cut    the next rename to the vote file ("raft-meta") removes this file, and the file system loses power after the
+ *          number of microseconds that the file contained
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -21,7 +22,7 @@
 #include <time.h>
 #include <unistd.h>
 
-/* EXT4_IOC_SHUTDOWN; the flag says that not even the journal is written. */
+/* EXT4_IOC_SHUTDOWN; with this flag, not even the file system journal is flushed. */
 #define CUT_POWER _IOR('X', 125, uint32_t)
 #define WITHOUT_JOURNAL 2
 

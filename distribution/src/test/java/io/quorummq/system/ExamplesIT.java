@@ -27,15 +27,17 @@ final class ExamplesIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
     /** Only this interpreter sees Debian's Python packages. */
     private static final String PYTHON = "/usr/bin/python3";
+    /** Reduces the CPU time of Maven and of the Java examples, which run for only a few seconds. */
+    private static final String JAVA_OPTIONS = "-XX:TieredStopAtLevel=1";
 
     private static Path directory;
-    private static SingleNode node;
+    private static SingleNodeCluster node;
 
     @BeforeAll
     static void start(@TempDir Path temporary) throws Exception {
         directory = temporary;
         copyExamples();
-        node = SingleNode.in(directory);
+        node = SingleNodeCluster.in(directory);
         node.configure("protocols=CORE,[A-Z,]+;", "protocols=CORE,AMQP,STOMP,MQTT;");
         node.start();
         try (var cmq = node.cmq()) {
@@ -51,18 +53,26 @@ final class ExamplesIT {
     @BeforeEach
     void purgeQueue() throws Exception {
         try (var cmq = node.cmq()) {
-            cmq.answer("PurgeQueue", Map.of("queueName", "orders"));
+            cmq.callAndWait("PurgeQueue", Map.of("queueName", "orders"));
         }
     }
 
     @Test
     void springBootReceivesTheMessageSentFromPython() throws Exception {
         requirePythonModule("proton");
-        Prerequisite.programs("mvn");
+        TestPrerequisites.programs("mvn");
         run("python", PYTHON, "send.py");
 
         var log = directory.resolve("spring-boot.log");
-        var maven = command("spring-boot", "mvn", "-B", "-ntp", "spring-boot:run")
+        // Uses the plugin versions of this build, so that Maven does not download a second version of each.
+        var maven = command(
+                        "spring-boot",
+                        "mvn",
+                        "-B",
+                        "-ntp",
+                        "-Dmaven-compiler-plugin.version=3.16.0",
+                        "-Dmaven-resources-plugin.version=3.5.0",
+                        "spring-boot:run")
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
@@ -71,6 +81,8 @@ final class ExamplesIT {
                     .failFast(() -> assertThat(maven.isAlive()).as(read(log)).isTrue())
                     .untilAsserted(() -> assertThat(read(log))
                             .contains("Received: Hello from Python", "Received: Hello from Spring Boot"));
+            // The listener prints before it acknowledges. Killing it in between would redeliver to the next test.
+            awaitEmptyQueue();
         } finally {
             // Maven runs the application in a child process, which would consume the messages of later tests.
             var children = maven.descendants().toList();
@@ -90,7 +102,7 @@ final class ExamplesIT {
 
     @Test
     void nodeJsSendsAndReceives() throws Exception {
-        Prerequisite.programs("node", "npm");
+        TestPrerequisites.programs("node", "npm");
         run("nodejs", "npm", "install", "--ignore-scripts", "--no-audit", "--no-fund");
 
         assertReceivedAndAcknowledged(run("nodejs", "node", "hello.js"), "Hello from Node.js");
@@ -135,10 +147,13 @@ final class ExamplesIT {
         }
     }
 
-    private static void assertReceivedAndAcknowledged(String output, String body) throws Exception {
+    private static void assertReceivedAndAcknowledged(String output, String body) {
         assertThat(output).contains("Received: " + body);
+        awaitEmptyQueue();
+    }
+
+    private static void awaitEmptyQueue() {
         await().atMost(Duration.ofSeconds(30))
-                .pollInterval(Duration.ofSeconds(1))
                 .untilAsserted(() -> assertThat(describeQueue()).contains("\"messages\": 0,"));
     }
 
@@ -147,7 +162,7 @@ final class ExamplesIT {
     }
 
     private static String runJava(String example) throws Exception {
-        Prerequisite.programs("mvn");
+        TestPrerequisites.programs("mvn");
         run(example, "mvn", "-B", "-q", "dependency:copy-dependencies");
         var java = Path.of(System.getProperty("java.home"), "bin", "java");
         return run(example, java.toString(), "-cp", "target/dependency/*", "Hello.java");
@@ -155,7 +170,7 @@ final class ExamplesIT {
 
     /** Runs a command that must succeed in the directory of an example, and returns its standard output. */
     private static String run(String example, String... arguments) throws Exception {
-        var outcome = Launcher.run(command(example, arguments), directory, TIMEOUT);
+        var outcome = DistributionLauncher.run(command(example, arguments), directory, TIMEOUT);
         assertThat(outcome.exitCode()).as(outcome.out() + outcome.err()).isZero();
         return outcome.out();
     }
@@ -164,6 +179,7 @@ final class ExamplesIT {
         var workingDirectory = directory.resolve("examples").resolve(example);
         var builder = new ProcessBuilder(arguments).directory(workingDirectory.toFile());
         var environment = builder.environment();
+        environment.merge("JAVA_TOOL_OPTIONS", JAVA_OPTIONS, (inherited, added) -> inherited + " " + added);
         environment.put("QUORUMMQ_HOST", "127.0.0.1");
         environment.put("QUORUMMQ_SECRET_ID", node.credential().secretId());
         environment.put("QUORUMMQ_SECRET_KEY", node.credential().secretKey());
@@ -176,8 +192,8 @@ final class ExamplesIT {
     private static void requirePythonModule(String module) throws Exception {
         var probe = new ProcessBuilder(PYTHON, "-c", "import " + module);
         var hasPython = Files.isExecutable(Path.of(PYTHON));
-        if (!hasPython || !Launcher.run(probe, directory, TIMEOUT).isDone()) {
-            Prerequisite.missing(PYTHON + " with the module " + module + " is not installed");
+        if (!hasPython || !DistributionLauncher.run(probe, directory, TIMEOUT).isSuccess()) {
+            TestPrerequisites.missing(PYTHON + " with the module " + module + " is not installed");
         }
     }
 

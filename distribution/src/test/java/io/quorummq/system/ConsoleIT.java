@@ -394,10 +394,7 @@ final class ConsoleIT {
                 .awaitText("prices")
                 .click("Dead letters")
                 .awaitText("Browse 7");
-        browser.click("Connections")
-                .awaitText("No connections")
-                .click("Users")
-                .awaitText("quorummq-admin");
+        browser.click("Connections").awaitText("No connections").click("Users").awaitText("quorummq-admin");
 
         last.command("cluster", "transfer", last.label());
         browser.awaitText("The leader changed from " + second.label() + " to " + last.label());

@@ -35,7 +35,10 @@ public final class BackgroundTasks {
     public static void logFailure(CompletionStage<?> stage, String what) {
         whenDone(stage, (done, failure) -> {
             if (failure != null) {
-                log().warn("Task {} failed: {}", what, FutureFailure.cause(failure).toString());
+                log().warn(
+                                "Task {} failed: {}",
+                                what,
+                                FutureFailure.cause(failure).toString());
             }
         });
     }

@@ -122,7 +122,11 @@ public final class MessageEvictor {
         try {
             return queue.purge().deleteIfCleared(ref, false) || evictIfRequired(ref);
         } catch (Throwable e) {
-            LOG.error("Queue {}: failed to remove message {}. It stays in the queue.", queue.getName(), ref.getMessageID(), e);
+            LOG.error(
+                    "Queue {}: failed to remove message {}. It stays in the queue.",
+                    queue.getName(),
+                    ref.getMessageID(),
+                    e);
             return false;
         }
     }

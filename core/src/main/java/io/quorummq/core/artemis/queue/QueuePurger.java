@@ -67,9 +67,8 @@ final class QueuePurger {
      */
     int delete(@Nullable Filter filter, AckReason reason, Deletion waiting) throws Exception {
         if (filter == null) {
-            cleared
-                    .markAllCleared(); // Prevents messages that are released in the meantime from being moved to a
-                                       // bucket.
+            cleared.markAllCleared(); // Prevents messages that are released in the meantime from being moved to a
+            // bucket.
         }
         // Buckets come first, because messages that become due in the meantime move from their bucket into the queue.
         var count = filter == null ? clearBuckets() : deleteInBuckets(filter);

@@ -127,8 +127,8 @@ public final class TraceCommand implements Callable<Integer> {
             err.println(
                     attributes.number("trace") == 1
                             ? "no events"
-                            : "no events: tracing is disabled; enable it with 'quorummq %s set %s"
-                                    + " trace=1'".formatted(isTopic ? "topic" : "queue", name));
+                            : ("no events: tracing is disabled; enable it with 'quorummq %s set %s" + " trace=1'")
+                                    .formatted(isTopic ? "topic" : "queue", name));
         }
         err.flush();
     }

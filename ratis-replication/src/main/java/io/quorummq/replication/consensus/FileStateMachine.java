@@ -56,6 +56,7 @@ final class FileStateMachine extends BaseStateMachine {
     private final AtomicLong installationAsked = new AtomicLong(-1);
     private volatile boolean closing;
     private volatile @Nullable Path currentDirectory;
+    private volatile long keptConfigurationIndex = -1;
     private long lastConfigurationTerm;
 
     /**
@@ -88,11 +89,14 @@ final class FileStateMachine extends BaseStateMachine {
         VoteDurability.install(storage, (reason, failure) -> halt.halt(HaltHandler.LOG_FAILED, reason, failure));
         var current = storage.getStorageDir().getCurrentDir().toPath();
         currentDirectory = current;
+        keptConfigurationIndex = RaftConfigurationFiles.keptIndex(current);
         getLifeCycle()
                 .startAndTransition(
                         () -> {
                             load();
                             recovery.dropCoveredLog(current, getLastAppliedTermIndex());
+                            recovery.reconcileConfiguration(
+                                    current, getLastAppliedTermIndex().getIndex());
                         },
                         IOException.class);
     }
@@ -139,6 +143,7 @@ final class FileStateMachine extends BaseStateMachine {
         var data = entry.getStateMachineLogEntry().getLogData();
         Message reply;
         try {
+            discardConfigurationAt(entry.getIndex());
             reply = apply(entry.getIndex(), entry.getTerm(), EntryBytes.of(data));
             recovery.applied(entry.getIndex(), entry.getTerm());
         } catch (IOException | RuntimeException | Error e) {
@@ -149,6 +154,14 @@ final class FileStateMachine extends BaseStateMachine {
         checkpoints.applied(data.size());
         events.applied(entry.getIndex(), data.size());
         return CompletableFuture.completedFuture(reply);
+    }
+
+    /** Discards a configuration from a snapshot notice if a data entry was committed in its place. */
+    private void discardConfigurationAt(long index) throws IOException {
+        var directory = currentDirectory;
+        if (index == keptConfigurationIndex && directory != null) {
+            RaftConfigurationFiles.discardUncommitted(directory, index);
+        }
     }
 
     private Message apply(long index, long term, ByteBuffer entry) throws IOException {
@@ -221,6 +234,7 @@ final class FileStateMachine extends BaseStateMachine {
                                 .setIndex(index)
                                 .setConfigurationEntry(configuration)
                                 .build());
+                keptConfigurationIndex = RaftConfigurationFiles.keptIndex(directory);
             } catch (IOException e) {
                 halt.halt(
                         HaltHandler.LOG_FAILED,

@@ -89,6 +89,18 @@ final class LogRecovery {
     }
 
     /**
+     * Repairs a stored configuration that conflicts with the log. Must be called before Ratis reads the log. An obsolete
+     * log is no conflict: it is deleted, and the stored configuration stands for the entries that were skipped.
+     *
+     * @throws ConfigurationRepairedException after a repair, because Ratis has already read the old configuration
+     */
+    void reconcileConfiguration(Path directory, long appliedIndex) throws IOException {
+        if (!over && RaftConfigurationFiles.resolveConflict(directory, log, appliedIndex)) {
+            throw new ConfigurationRepairedException(shard);
+        }
+    }
+
+    /**
      * Checks whether another leader has truncated the log, which can happen until all entries that were in the log at
      * startup have been applied again.
      */

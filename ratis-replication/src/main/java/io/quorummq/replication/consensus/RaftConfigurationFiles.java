@@ -116,13 +116,93 @@ final class RaftConfigurationFiles {
      * it writes from two threads.
      */
     static synchronized void makeDurable(Path current, LogEntryProto configuration) throws IOException {
-        if (index(current.resolve(KEPT)) < configuration.getIndex()) {
-            SyncedFiles.replace(current.resolve(KEPT), configuration.toByteArray());
-        }
-        if (index(current.resolve(APPLIED)) < configuration.getIndex()) {
-            SyncedFiles.replace(current.resolve(APPLIED), configuration.toByteArray());
+        for (var file : List.of(current.resolve(KEPT), current.resolve(APPLIED))) {
+            var index = index(file);
+            if (index < configuration.getIndex()
+                    || (index == configuration.getIndex() && !holds(file, configuration))) {
+                SyncedFiles.replace(file, configuration.toByteArray());
+            }
         }
         SyncedFiles.syncDirectory(current);
+    }
+
+    private static boolean holds(Path file, LogEntryProto configuration) throws IOException {
+        return entry(file).filter(stored -> isSame(stored, configuration)).isPresent();
+    }
+
+    /** Compares as Ratis does. The term is ignored, because a snapshot notice or transfer does not carry it. */
+    private static boolean isSame(LogEntryProto one, LogEntryProto other) {
+        return LogProtoUtils.toRaftConfiguration(one).equals(LogProtoUtils.toRaftConfiguration(other));
+    }
+
+    /** Returns the index of the configuration in our own copy, or -1 if there is none. */
+    static long keptIndex(Path current) {
+        return index(current.resolve(KEPT));
+    }
+
+    /**
+     * Handles a committed data entry at the index of our copy, which proves that the copy was never committed. If Ratis
+     * has since written a configuration with a lower index, that one replaces the copy. Otherwise the copy would be
+     * restored over it at the next start, when the log may no longer show the conflict.
+     */
+    static synchronized void discardUncommitted(Path current, long dataIndex) throws IOException {
+        var applied = index(current.resolve(APPLIED));
+        if (keptIndex(current) == dataIndex && applied >= 0 && applied < dataIndex) {
+            SyncedFiles.replace(current.resolve(KEPT), Files.readAllBytes(current.resolve(APPLIED)));
+            SyncedFiles.syncDirectory(current);
+        }
+    }
+
+    /**
+     * Replaces the stored configuration if the log has a different entry at its index, and returns whether it did. Such
+     * a configuration came from a snapshot notice or transfer. The log must continue from the replicated state, so that
+     * no entry was skipped and the log determines the members, as it would have without the notice. The log itself is
+     * never changed, because it may be the newer of the two.
+     *
+     * <p>Ratis' file is changed last, so the conflict is found again after a crash.
+     *
+     * @param appliedIndex the last entry in the replicated state
+     */
+    static synchronized boolean resolveConflict(Path current, RaftLogValidator.Extent log, long appliedIndex)
+            throws IOException {
+        var stored = entry(current.resolve(APPLIED)).orElse(null);
+        if (stored == null || !log.contains(stored.getIndex())) {
+            return false;
+        }
+        var logged = log.configurations().get(stored.getIndex());
+        if (logged != null && isSame(stored, logged)) {
+            return false;
+        }
+        LOG.warn(
+                "Replacing the Raft configuration in {} because the log has a different entry at index {}",
+                current.resolve(APPLIED),
+                stored.getIndex());
+        var replacement = replacement(stored, log, appliedIndex);
+        for (var file : List.of(current.resolve(KEPT), current.resolve(APPLIED))) {
+            if (replacement.isPresent()) {
+                SyncedFiles.replace(file, replacement.get().toByteArray());
+            } else {
+                Files.deleteIfExists(file);
+            }
+            SyncedFiles.syncDirectory(current);
+        }
+        return true;
+    }
+
+    /**
+     * Returns the last applied configuration, or empty if that is the initial one. If it has been purged from the log,
+     * the stored configuration is moved to just before the log, where every configuration in the log overrides it. The
+     * initial members are no substitute, because they may all have been replaced.
+     */
+    private static Optional<LogEntryProto> replacement(
+            LogEntryProto stored, RaftLogValidator.Extent log, long appliedIndex) {
+        var applied = log.configurations().floorEntry(appliedIndex);
+        if (applied != null) {
+            return Optional.of(applied.getValue());
+        }
+        return log.first() == 0
+                ? Optional.empty()
+                : Optional.of(stored.toBuilder().setIndex(log.first() - 1).build());
     }
 
     /**
@@ -174,7 +254,10 @@ final class RaftConfigurationFiles {
         } catch (InvalidProtocolBufferException e) {
             throw new IOException("the Raft configuration received from the snapshot source cannot be read", e);
         }
-        makeDurable(current, next);
+        // The source may be a follower with an outdated log, so it does not win at the same index.
+        if (next.getIndex() != keptIndex(current)) {
+            makeDurable(current, next);
+        }
     }
 
     private static Optional<LogEntryProto> entry(Path file) throws IOException {

@@ -50,13 +50,28 @@ final class RaftLogValidator {
 
     /**
      * The contents of the log: the indexes of its first and last entry, the offset at which a torn tail was truncated,
-     * if any, and the terms keyed by their first index.
+     * if any, the terms keyed by their first index, and the configuration entries keyed by their index.
      */
-    record Extent(long first, long last, OptionalLong cutAt, NavigableMap<Long, Long> terms) {
+    record Extent(
+            long first,
+            long last,
+            OptionalLong cutAt,
+            NavigableMap<Long, Long> terms,
+            NavigableMap<Long, LogEntryProto> configurations) {
         static final Extent EMPTY = new Extent(-1, -1, OptionalLong.empty(), Collections.emptyNavigableMap());
 
         Extent {
             terms = Collections.unmodifiableNavigableMap(new TreeMap<>(terms));
+            configurations = Collections.unmodifiableNavigableMap(new TreeMap<>(configurations));
+        }
+
+        /** Describes a log without configuration entries. */
+        Extent(long first, long last, OptionalLong cutAt, NavigableMap<Long, Long> terms) {
+            this(first, last, cutAt, terms, Collections.emptyNavigableMap());
+        }
+
+        boolean contains(long index) {
+            return !isEmpty() && index >= first && index <= last;
         }
 
         boolean isEmpty() {
@@ -69,7 +84,7 @@ final class RaftLogValidator {
          */
         boolean contradicts(long index, long term) {
             var known = terms.floorEntry(index);
-            return !isEmpty() && index >= first && index <= last && known != null && known.getValue() != term;
+            return contains(index) && known != null && known.getValue() != term;
         }
     }
 
@@ -83,6 +98,7 @@ final class RaftLogValidator {
     static Extent repair(Path logDirectory) throws IOException {
         var extent = Extent.EMPTY;
         var terms = new TreeMap<Long, Long>();
+        var configurations = new TreeMap<Long, LogEntryProto>();
         for (var segment : segments(logDirectory)) {
             if (!extent.isEmpty() && segment.start() != extent.last() + 1) {
                 throw new CorruptLogException(
@@ -93,6 +109,7 @@ final class RaftLogValidator {
             }
             var scan = new SegmentScanner(segment, Files.readAllBytes(segment.file()), terms);
             scan.run();
+            configurations.putAll(scan.configurations);
             var cut = OptionalLong.empty();
             if (scan.damage != null) {
                 cut = OptionalLong.of(scan.truncateOrThrow());
@@ -100,7 +117,8 @@ final class RaftLogValidator {
                 throw new CorruptLogException(segment.file(), scan.position, "it ends at index " + scan.last);
             }
             sync(segment.file());
-            extent = new Extent(extent.first() < 0 ? segment.start() : extent.first(), scan.last, cut, terms);
+            extent = new Extent(
+                    extent.first() < 0 ? segment.start() : extent.first(), scan.last, cut, terms, configurations);
         }
         if (!extent.isEmpty()) {
             SyncedFiles.syncDirectory(logDirectory);
@@ -156,9 +174,10 @@ final class RaftLogValidator {
         private final Segment segment;
         private final byte[] bytes;
         private final NavigableMap<Long, Long> terms;
+        private final NavigableMap<Long, LogEntryProto> configurations = new TreeMap<>();
         private int position;
         private long last;
-        private long termRead;
+        private LogEntryProto entryRead = LogEntryProto.getDefaultInstance();
         private @Nullable String damage;
 
         SegmentScanner(Segment segment, byte[] bytes, NavigableMap<Long, Long> terms) {
@@ -183,8 +202,11 @@ final class RaftLogValidator {
                 }
                 position += length;
                 last++;
-                if (terms.isEmpty() || terms.lastEntry().getValue() != termRead) {
-                    terms.put(last, termRead);
+                if (terms.isEmpty() || terms.lastEntry().getValue() != entryRead.getTerm()) {
+                    terms.put(last, entryRead.getTerm());
+                }
+                if (entryRead.hasConfigurationEntry()) {
+                    configurations.put(last, entryRead);
                 }
             }
             if (!onlyZerosFrom(position)) {
@@ -263,7 +285,7 @@ final class RaftLogValidator {
             try {
                 var entry = LogEntryProto.parseFrom(ByteBuffer.wrap(bytes, offset + lengthBytes, body));
                 var index = entry.getIndex();
-                termRead = entry.getTerm();
+                entryRead = entry;
                 return index >= indexMin && index <= indexMax ? lengthBytes + body + CHECKSUM_BYTES : -1;
             } catch (InvalidProtocolBufferException e) {
                 LOG.debug(

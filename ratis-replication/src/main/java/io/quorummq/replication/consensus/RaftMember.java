@@ -143,6 +143,10 @@ public final class RaftMember implements AutoCloseable {
             opened.start();
         } catch (CompletionException e) {
             opened.close();
+            if (ConfigurationRepairedException.isCauseOf(e)) {
+                openNow(formation);
+                return;
+            }
             var missing = MissingEntriesException.in(e);
             var others = directory.others(contents);
             if (missing.isPresent() && installer.isPresent() && !isReceivingSnapshot() && !others.isEmpty()) {

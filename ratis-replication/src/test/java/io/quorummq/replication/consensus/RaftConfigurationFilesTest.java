@@ -10,6 +10,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -95,6 +98,47 @@ final class RaftConfigurationFilesTest {
         assertThatThrownBy(() -> RaftConfigurationFiles.advance(directory, ByteBuffer.wrap(new byte[] {-1, -1, -1})))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("cannot be read");
+    }
+
+    @Test
+    void laterConfigurationAtSameIndexAlsoReplacesCopy() throws Exception {
+        RaftConfigurationFiles.makeDurable(directory, configuration(7, N1, N2));
+        RaftConfigurationFiles.makeDurable(directory, configuration(7, N1));
+
+        Files.write(directory.resolve("raft-meta.conf"), new byte[0]);
+
+        assertThat(RaftConfigurationFiles.applied(directory).orElseThrow()).containsExactly(N1);
+    }
+
+    @Test
+    void conflictIsResolvedWithLastAppliedConfiguration() throws Exception {
+        RaftConfigurationFiles.makeDurable(directory, configuration(9, N1, N2));
+        var log = log(configuration(6, N1), configuration(9, N2));
+
+        assertThat(RaftConfigurationFiles.resolveConflict(directory, log, 8)).isTrue();
+
+        assertThat(RaftConfigurationFiles.applied(directory).orElseThrow()).containsExactly(N1);
+        assertThat(RaftConfigurationFiles.resolveConflict(directory, log, 8)).isFalse();
+    }
+
+    @Test
+    void conflictingConfigurationMovesBeforeLogIfAppliedOneWasPurged() throws Exception {
+        RaftConfigurationFiles.makeDurable(directory, configuration(9, N1, N2));
+        var log = log(configuration(9, N2));
+
+        assertThat(RaftConfigurationFiles.resolveConflict(directory, log, 8)).isTrue();
+
+        assertThat(RaftConfigurationFiles.applied(directory).orElseThrow()).containsExactly(N1, N2);
+        assertThat(RaftConfigurationFiles.keptIndex(directory)).isEqualTo(log.first() - 1);
+        assertThat(RaftConfigurationFiles.resolveConflict(directory, log, 8)).isFalse();
+    }
+
+    private static RaftLogValidator.Extent log(LogEntryProto... configurations) {
+        var byIndex = new TreeMap<Long, LogEntryProto>();
+        for (var configuration : configurations) {
+            byIndex.put(configuration.getIndex(), configuration);
+        }
+        return new RaftLogValidator.Extent(5, 10, OptionalLong.empty(), new TreeMap<>(Map.of(5L, 1L)), byIndex);
     }
 
     private static ByteBuffer bytes(LogEntryProto configuration) {

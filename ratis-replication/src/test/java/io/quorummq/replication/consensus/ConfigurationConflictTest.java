@@ -1,0 +1,164 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.replication.consensus;
+
+import static io.quorummq.replication.consensus.PeerRequests.Transport.LINK;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorummq.replication.consensus.MockPeers.Leader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Restarts a node whose stored configuration differs from the log entry at the same index. */
+@Tag("slow")
+final class ConfigurationConflictTest {
+    @TempDir
+    Path directory;
+
+    private MockedPeersFixture node;
+    private Leader first;
+    private ModelEntry common;
+
+    @BeforeEach
+    void open() throws IOException {
+        var neverElects = TestCluster.settings().withElectionTimeouts(Duration.ofMinutes(5), Duration.ofMinutes(10));
+        node = new MockedPeersFixture(directory, neverElects, 0);
+        first = elect(node.mocks().emptyLog());
+        common = first.write();
+        send(first, node.mocks().emptyLog());
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        node.close();
+    }
+
+    @Test
+    void noticeConflictsWithConfigurationInLog() throws IOException {
+        first.changeMembers();
+        send(first, common);
+        var second = elect(common);
+        notice(second, second.changeMembers());
+        second.commit();
+
+        assertRestartsWith(first.log());
+
+        send(second, common);
+        assertRestartsWith(second.log());
+    }
+
+    @Test
+    void dataEntryReplacesConfigurationOfNotice() throws IOException {
+        notice(first, first.changeMembers());
+        var second = elect(common);
+        second.write();
+        send(second, common);
+
+        assertRestartsWith(second.log());
+    }
+
+    @Test
+    void otherConfigurationReplacesConfigurationOfNotice() throws IOException {
+        notice(first, first.changeMembers());
+        var second = elect(common);
+        second.changeMembers();
+        send(second, common);
+
+        assertRestartsWith(second.log());
+    }
+
+    @Test
+    void transferredConfigurationConflictsWithLog() throws IOException {
+        first.changeMembers();
+        send(first, common);
+        node.raft().close();
+
+        transfer(elect(common).changeMembers());
+
+        assertRestartsWith(first.log());
+    }
+
+    @Test
+    void repairIsRepeatedAfterCrashBetweenItsTwoFiles() throws IOException {
+        first.changeMembers();
+        send(first, common);
+        var second = elect(common);
+        notice(second, second.changeMembers());
+        node.raft().close();
+
+        Files.delete(current().resolve("raft-meta.conf.kept"));
+
+        assertRestartsWith(first.log());
+    }
+
+    @Test
+    void configurationAheadOfLogIsKept() throws IOException {
+        var change = first.changeMembers();
+        notice(first, change);
+
+        node.raft().close();
+        node.reopen();
+
+        assertThat(node.raft().membership().members()).isEqualTo(change.members());
+    }
+
+    /** The files must be right without the log, which may be purged before the next start. */
+    @Test
+    void committedDataEntryDiscardsConfigurationOfNotice() throws IOException {
+        first.write();
+        notice(first, first.changeMembers());
+        var second = elect(common);
+        var change = second.changeMembers();
+        var last = second.write();
+        second.commit();
+
+        send(second, common);
+
+        await().atMost(TestCluster.PATIENCE).until(() -> node.applied().equals(last.position()));
+        assertThat(RaftConfigurationFiles.applied(current())).contains(change.members());
+    }
+
+    private void assertRestartsWith(ModelEntry log) throws IOException {
+        node.raft().close();
+        node.reopen();
+        assertThat(node.raft().membership().members()).isEqualTo(log.members());
+        assertThat(node.endRound().log()).isSameAs(log);
+    }
+
+    private void transfer(ModelEntry configuration) throws IOException {
+        var withoutTerm = configuration.toProto().toBuilder().clearTerm().build();
+        RaftConfigurationFiles.advance(current(), ByteBuffer.wrap(withoutTerm.toByteArray()));
+    }
+
+    private Path current() throws IOException {
+        try (var files = Files.walk(directory)) {
+            return files.filter(file -> file.endsWith("raft-meta"))
+                    .findFirst()
+                    .orElseThrow()
+                    .getParent();
+        }
+    }
+
+    private Leader elect(ModelEntry log) {
+        return node.mocks().elect(node.mocks().peers().get(0), 0, log);
+    }
+
+    /** Sends the notice that every joining node receives, which starts no transfer. */
+    private void notice(Leader leader, ModelEntry configuration) throws IOException {
+        node.requests().notifySnapshot(leader.member(), leader.term(), 0, configuration);
+    }
+
+    private void send(Leader leader, ModelEntry previous) throws IOException {
+        assertThat(node.requests().append(LINK, leader.entriesAfter(previous)).getResult())
+                .isEqualTo(AppendResult.SUCCESS);
+    }
+}

@@ -12,6 +12,7 @@ import io.quorummq.replication.store.SimulatedDisk;
 import io.quorummq.replication.store.StoreSettings;
 import io.quorummq.replication.time.ClusterClock;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +31,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class FileStateMachineTest {
     private final List<String> halts = new ArrayList<>();
@@ -124,6 +126,22 @@ final class FileStateMachineTest {
 
         assertThat(isOver(files, Map.of(8L, 3L))).isTrue();
         assertThat(isOver(files, Map.of(8L, 3L, 10L, 5L))).isFalse();
+        files.close();
+    }
+
+    @Test
+    void obsoleteLogDoesNotOverrideTransferredConfiguration(@TempDir Path directory) throws Exception {
+        var files = new StoreState("0", new SimulatedDisk(), StoreSettings.DEFAULT);
+        files.recover(-1);
+        files.skip(new LogPosition(5, 10));
+        files.checkpoint().get(10, TimeUnit.SECONDS);
+        RaftConfigurationFiles.makeDurable(directory, RaftConfigurationFilesTest.configuration(9));
+        var recovery = recovery(
+                files, new RaftLogValidator.Extent(8, 15, OptionalLong.empty(), new TreeMap<>(Map.of(8L, 3L))));
+
+        recovery.reconcileConfiguration(directory, recovery.recover().index());
+
+        assertThat(RaftConfigurationFiles.keptIndex(directory)).isEqualTo(9);
         files.close();
     }
 

@@ -145,7 +145,7 @@ final class RaftConfigurationFilesTest {
         return ByteBuffer.wrap(configuration.toByteArray());
     }
 
-    private static LogEntryProto configuration(long index, Member... members) {
+    static LogEntryProto configuration(long index, Member... members) {
         return LogEntryProto.newBuilder()
                 .setTerm(1)
                 .setIndex(index)

@@ -65,6 +65,25 @@ final class ReplicaRepairTest {
     }
 
     @Test
+    void nodeWhoseStoredConfigurationConflictsWithLogOpensAndCatchesUp() throws Exception {
+        var leader = cluster.form().leader();
+        replicas.fill(leader, 20);
+        replicas.assertReplicasIdentical();
+        var follower = cluster.othersThan(leader).get(0);
+        var index = follower.raft.status().appliedIndex();
+        follower.raft.close();
+        RaftConfigurationFiles.makeDurable(
+                follower.log(), RaftConfigurationFilesTest.configuration(index, follower.member, leader.member));
+
+        follower.raft.open(RaftMember.StartupMode.RESTART);
+
+        assertThat(follower.raft.membership().members()).hasSize(3);
+        replicas.fill(cluster.leader(), 20);
+        replicas.assertReplicasIdentical();
+        assertThat(follower.halts).isEmpty();
+    }
+
+    @Test
     void nodeOfflineForSecondsReceivesLogAfterSnapshot() throws Exception {
         var keepsItsLog = TestCluster.settings().withLog(64 << 10, 8 << 10, 1_000, 1L << 30);
         cluster = replicas.cluster(keepsItsLog).form();

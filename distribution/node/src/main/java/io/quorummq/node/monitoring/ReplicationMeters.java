@@ -36,6 +36,12 @@ public final class ReplicationMeters {
 
     /** Registers the meters. Values that are not available yet are reported as NaN. */
     public void bindTo(MeterRegistry registry) {
+        bindRaftMeters(registry);
+        bindStorageMeters(registry);
+        bindNodeMeters(registry);
+    }
+
+    private void bindRaftMeters(MeterRegistry registry) {
         gauge(registry, "quorummq.raft.term", "Raft's term", ReplicationMetricsSnapshot::term);
         gauge(
                 registry,
@@ -77,6 +83,9 @@ public final class ReplicationMeters {
                 "quorummq.raft.commit.seconds.max",
                 "Longest time from submission to commit of a Raft log entry",
                 one -> seconds(one.commitNanosMax()));
+    }
+
+    private void bindStorageMeters(MeterRegistry registry) {
         counter(
                 registry,
                 "quorummq.raft.fsyncs",
@@ -112,6 +121,9 @@ public final class ReplicationMeters {
                 "quorummq.raft.log.bytes",
                 "Size of the Raft log on disk",
                 ReplicationMetricsSnapshot::logBytes);
+    }
+
+    private void bindNodeMeters(MeterRegistry registry) {
         Gauge.builder(
                         "quorummq.activation.seconds",
                         () -> shard.leaderBroker().lastActivation().toNanos() / NANOS_PER_SECOND)

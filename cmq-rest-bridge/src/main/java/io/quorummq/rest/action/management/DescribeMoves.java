@@ -8,7 +8,7 @@ import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
 import java.util.concurrent.CompletionStage;
 
-/** Lists moves and their progress. */
+/** Lists the jobs that move messages between queues, and their progress. */
 public final class DescribeMoves implements Action {
 
     @Override

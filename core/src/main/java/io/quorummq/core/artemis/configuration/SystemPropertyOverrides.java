@@ -7,8 +7,8 @@ import java.util.List;
 import org.apache.activemq.artemis.core.config.Configuration;
 
 /**
- * Finds the system properties that Artemis applies to its configuration when it starts. By then the node has already checked the
- * configuration and decided whether to enforce permissions.
+ * Warns about system properties that Artemis applies to its configuration when it starts. By then the node has already
+ * checked the configuration and decided whether to enforce permissions.
  */
 public final class SystemPropertyOverrides {
     private SystemPropertyOverrides() {}

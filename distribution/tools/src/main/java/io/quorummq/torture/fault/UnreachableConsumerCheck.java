@@ -15,8 +15,8 @@ import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 
 /**
- * Core and AMQP consumers that become unreachable after they have prefetched messages. Those messages must soon be
- * redelivered to other consumers.
+ * Checks that messages prefetched by Core and AMQP consumers are soon redelivered to other consumers when the first
+ * ones become unreachable.
  */
 final class UnreachableConsumerCheck {
     private static final int MESSAGES = 20;

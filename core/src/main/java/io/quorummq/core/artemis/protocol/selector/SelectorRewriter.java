@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Rewrites JMS selectors for Artemis' parser. JMS allows any Java identifier as a property name, but Artemis accepts
- * non-ASCII names only in double quotes.
+ * non-ASCII names only in double quotes. Comparisons of the delivery mode are made to test the mode that the producer
+ * chose.
  */
 public final class SelectorRewriter {
     private static final Pattern ASCII = Pattern.compile("\\p{ASCII}*");

@@ -45,9 +45,8 @@ final class PartitionFault implements Fault {
         ground.note(node.label());
         ground.markDisruption();
         cut.apply(node.network());
-        ground
-                .markDisruption(); // Requests that were served before the partition was complete do not prove
-                                   // availability.
+        // Requests that were served before the partition was complete do not prove availability.
+        ground.markDisruption();
         ground.awaitService();
         FaultWaits.until(
                 ground,

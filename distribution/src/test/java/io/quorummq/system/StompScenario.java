@@ -34,8 +34,9 @@ final class StompScenario implements FailoverScenario {
     @Override
     public void prepare(LocalNode leader) throws Exception {
         var auto = subscribe(leader, AUTO);
-        auto.send(AUTO, "consumed");
-        assertThat(auto.bodies(1)).containsExactly("consumed");
+        // The broker acknowledges a message after writing it, so UNSUBSCRIBE can overtake the last acknowledgement.
+        auto.send(AUTO, "consumed", "last");
+        assertThat(auto.bodies(2)).containsExactly("consumed", "last");
         auto.confirm("UNSUBSCRIBE id:1");
         auto.send(AUTO, "waiting");
 
@@ -72,7 +73,7 @@ final class StompScenario implements FailoverScenario {
 
     @Override
     public void verify(LocalNode newLeader) throws Exception {
-        assertThat(drain(newLeader, AUTO, AUTO)).containsExactly("waiting");
+        assertThat(drain(newLeader, AUTO, AUTO)).isIn(List.of("waiting"), List.of("last", "waiting"));
         assertThat(drain(newLeader, CUMULATIVE, CUMULATIVE)).containsExactly("unsettled");
         assertThat(drain(newLeader, INDIVIDUAL, INDIVIDUAL)).containsExactly("unsettled", "nacked");
         assertThat(drain(newLeader, INPUT, INPUT)).containsExactly("aborted", "open");

@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the overload faults of {@code torture}. Unlike those of {@link TortureIT}, they tolerate a busy machine, so they
- * run in parallel with the other system tests. The limits are derived from the heap, so half the default heap reaches
- * them with half the work.
+ * run in parallel with the other system tests. They need the default heap: with 128 MB, the transactions that the
+ * limits allow can raise the memory alarm on a busy machine.
  */
 @Tag("fault")
 final class TortureOverloadIT {
@@ -38,9 +38,8 @@ final class TortureOverloadIT {
                         "--faults=" + String.join(",", FAULTS),
                         "--rate=40",
                         "--election-timeout=3000",
-                        "--heap=128m",
                         "--backlog-queues=12",
-                        "--backlog-queue-size=12M",
+                        "--backlog-queue-size=24M",
                         "--directory=" + directory.resolve("cluster"));
 
         LOG.info("{}", outcome.out());

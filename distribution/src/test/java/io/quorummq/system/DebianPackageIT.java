@@ -51,7 +51,7 @@ final class DebianPackageIT {
         // Reads the files from the package, because dpkg may be configured not to install documentation.
         machine.run("dpkg-deb --extract quorummq.deb files");
         assertThat(machine.run("cd files/usr/share/doc/quorummq; cat copyright; zcat changelog.gz NEWS.gz"))
-                .contains("common-licenses/Apache-2.0", "quorummq (", "# Changes");
+                .contains("common-licenses/Apache-2.0", "quorummq (", "# Changelog");
         configurationIsInEtc();
     }
 

@@ -5,9 +5,9 @@ import io.quorummq.core.file.OwnerOnlyFiles;
 import io.quorummq.core.file.SyncedFiles;
 import io.quorummq.replication.consensus.RaftMember.StartupMode;
 import io.quorummq.replication.identity.Member;
+import io.quorummq.replication.installation.SnapshotDownload.DownloadedSnapshot;
 import io.quorummq.replication.peer.NodeAddress;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -134,8 +134,9 @@ final class GroupDirectory {
         return first;
     }
 
-    /** Adopts the configuration received in a snapshot transfer, unless it is older than the current one. */
-    void advance(ByteBuffer configuration) throws IOException {
-        RaftConfigurationFiles.advance(current(), configuration);
+    /** Replaces the stored configuration with the one received in a snapshot transfer. */
+    void adoptConfiguration(DownloadedSnapshot snapshot) throws IOException {
+        RaftConfigurationFiles.adoptTransferred(
+                current(), snapshot.configuration(), snapshot.position().index());
     }
 }

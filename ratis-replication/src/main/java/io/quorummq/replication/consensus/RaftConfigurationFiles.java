@@ -240,11 +240,19 @@ final class RaftConfigurationFiles {
     }
 
     /**
-     * Durably stores the configuration received in a snapshot transfer, unless this node has a later one. A snapshot
-     * transfer skips log entries, which may include a membership change. A node that missed the change would mistake a
-     * majority of the old group for a majority of the new one. Call this only while the group is closed on this node.
+     * Durably replaces the stored configuration with the one received in a snapshot transfer. A transfer skips log
+     * entries, which may include a membership change. A node that missed the change would mistake a majority of the old
+     * group for a majority of the new one.
+     *
+     * <p>The stored configuration is replaced even if its index is higher, because it may come from a snapshot notice
+     * and never have been committed. No committed configuration is lost: the source knows those up to the snapshot, and
+     * later ones are read from the log.
+     *
+     * <p>A configuration that follows the snapshot is stored at the snapshot's index. Otherwise Ratis would discard it
+     * at the next append and use the initial members.
      */
-    static void advance(Path current, ByteBuffer configuration) throws IOException {
+    static synchronized void adoptTransferred(Path current, ByteBuffer configuration, long snapshotIndex)
+            throws IOException {
         if (!configuration.hasRemaining()) {
             return;
         }
@@ -254,10 +262,13 @@ final class RaftConfigurationFiles {
         } catch (InvalidProtocolBufferException e) {
             throw new IOException("the Raft configuration received from the snapshot source cannot be read", e);
         }
-        // The source may be a follower with an outdated log, so it does not win at the same index.
-        if (next.getIndex() != keptIndex(current)) {
-            makeDurable(current, next);
-        }
+        var bytes = next.toBuilder()
+                .setIndex(Math.min(next.getIndex(), snapshotIndex))
+                .build()
+                .toByteArray();
+        SyncedFiles.replace(current.resolve(KEPT), bytes);
+        SyncedFiles.replace(current.resolve(APPLIED), bytes);
+        SyncedFiles.syncDirectory(current);
     }
 
     private static Optional<LogEntryProto> entry(Path file) throws IOException {

@@ -216,7 +216,6 @@ public final class RaftMember implements AutoCloseable {
 
     private synchronized void openWith(@Nullable DownloadedSnapshot fetched) throws IOException {
         if (fetched != null) {
-            directory.advance(fetched.configuration());
             forgetDamage();
         }
         if (standing instanceof Installing installed) {
@@ -277,7 +276,7 @@ public final class RaftMember implements AutoCloseable {
      */
     private final class MemberLifecycleHandler implements RunningMember.MemberLifecycle {
         @Override
-        public void reopen(RunningMember last) {
+        public void reopen(RunningMember last, DownloadedSnapshot snapshot) {
             synchronized (RaftMember.this) {
                 if (!(standing instanceof Open open) || open.member() != last) {
                     return;
@@ -286,6 +285,13 @@ public final class RaftMember implements AutoCloseable {
                     closeNow();
                 } catch (IOException e) {
                     halt("could not be closed for a snapshot transfer", e);
+                    return;
+                }
+                try {
+                    // Ratis may have stored the configuration of another notice since the transfer stored its own.
+                    directory.adoptConfiguration(snapshot);
+                } catch (IOException e) {
+                    halt("failed to persist the membership configuration of a snapshot transfer", e);
                     return;
                 }
                 forgetDamage();

@@ -4,6 +4,7 @@ package io.quorummq.replication.consensus;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.DaemonThreadFactory;
 import io.quorummq.replication.consensus.RaftMember.Participation;
+import io.quorummq.replication.installation.SnapshotDownload.DownloadedSnapshot;
 import io.quorummq.replication.leadership.DamageCheckHandler;
 import io.quorummq.replication.leadership.DamagedLeaderMonitor;
 import io.quorummq.replication.leadership.LeaderRole;
@@ -73,7 +74,7 @@ final class RunningMember {
     /** Closes the running member on its behalf in the cases where it cannot close itself. */
     interface MemberLifecycle {
         /** Closes and reopens the member after a snapshot from another node has been put in place. */
-        void reopen(RunningMember last);
+        void reopen(RunningMember last, DownloadedSnapshot snapshot);
 
         /** Closes the member after Ratis has closed the group because this node does not belong to it. */
         void leave(RunningMember last, boolean wasMember);
@@ -120,7 +121,13 @@ final class RunningMember {
                 lasting.holds(),
                 entries);
         installation = new SnapshotTransferHandler(
-                state, division, machine, checkpoints, purge, lasting.installer(), () -> ending.reopen(this));
+                state,
+                division,
+                machine,
+                checkpoints,
+                purge,
+                lasting.installer(),
+                snapshot -> ending.reopen(this, snapshot));
         ticks = Executors.newSingleThreadScheduledExecutor(new DaemonThreadFactory("raft-ticks-" + shard));
         lookups = Executors.newSingleThreadScheduledExecutor(new DaemonThreadFactory("raft-lookups-" + shard));
     }

@@ -57,6 +57,7 @@ record ShardResources(
                         OnDemandExecutors.upTo(SNAPSHOT_THREADS_MAX, "snapshots-" + name)),
                 new LeaderFailureDetector(name, self, node.peers()),
                 state.replica()
-                        .map(replica -> new SnapshotReceiver(name, self, replica, node.peers(), node.nanoTicker())));
+                        .map(replica -> new SnapshotReceiver(
+                                name, self, replica, directory::adoptConfiguration, node.peers(), node.nanoTicker())));
     }
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.consensus;
 
+import io.quorummq.replication.installation.SnapshotDownload.DownloadedSnapshot;
 import io.quorummq.replication.installation.SnapshotReceiver;
 import io.quorummq.replication.installation.SnapshotSource;
 import io.quorummq.replication.peer.NodeAddress;
@@ -11,6 +12,7 @@ import io.quorummq.replication.store.SnapshotExport;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -27,7 +29,7 @@ final class SnapshotTransferHandler implements SnapshotSource, SnapshotReceiver.
     private final CheckpointScheduler checkpoints;
     private final LogPurger purge;
     private final Optional<SnapshotReceiver> installer;
-    private final Runnable reopen;
+    private final Consumer<DownloadedSnapshot> reopen;
     private volatile @Nullable NodeAddress askedBy;
 
     /**
@@ -42,7 +44,7 @@ final class SnapshotTransferHandler implements SnapshotSource, SnapshotReceiver.
             CheckpointScheduler checkpoints,
             LogPurger purge,
             Optional<SnapshotReceiver> installer,
-            Runnable reopen) {
+            Consumer<DownloadedSnapshot> reopen) {
         this.state = state;
         this.division = division;
         this.machine = machine;
@@ -136,7 +138,7 @@ final class SnapshotTransferHandler implements SnapshotSource, SnapshotReceiver.
     }
 
     @Override
-    public void reopen() {
-        reopen.run();
+    public void reopen(DownloadedSnapshot snapshot) {
+        reopen.accept(snapshot);
     }
 }

@@ -45,6 +45,7 @@ public final class SnapshotDownload {
     private final UUID target;
     private final Disk disk;
     private final SnapshotImport.LocalFiles localFiles;
+    private final ConfigurationStore configurations;
     private volatile boolean cancelled;
 
     /**
@@ -52,6 +53,14 @@ public final class SnapshotDownload {
      * state is consistent, and the group configuration as the source knows it.
      */
     public record DownloadedSnapshot(LogPosition position, long redoUntil, ByteBuffer configuration, long blocks) {}
+
+    /**
+     * Durably stores the group configuration of a snapshot. It is called before the snapshot takes effect, so that a
+     * crash cannot leave the new state with the old members.
+     */
+    public interface ConfigurationStore {
+        void adopt(DownloadedSnapshot snapshot) throws IOException;
+    }
 
     private record SnapshotOffer(LogPosition position, int manifestBytes, ByteBuffer configuration) {}
 
@@ -68,13 +77,15 @@ public final class SnapshotDownload {
             String shard,
             UUID target,
             Disk disk,
-            SnapshotImport.LocalFiles localFiles) {
+            SnapshotImport.LocalFiles localFiles,
+            ConfigurationStore configurations) {
         this.peers = peers;
         this.timer = timer;
         this.shard = shard;
         this.target = target;
         this.disk = disk;
         this.localFiles = localFiles;
+        this.configurations = configurations;
     }
 
     /** Cancels the current attempt and any later one. Cancellation takes effect soon, not immediately. */
@@ -122,9 +133,12 @@ public final class SnapshotDownload {
                     throw new CancellationException(
                             "the snapshot transfer of " + offer.position() + " is no longer needed");
                 }
+                var snapshot =
+                        new DownloadedSnapshot(offer.position(), redoUntil, offer.configuration(), missing.size());
+                configurations.adopt(snapshot);
                 arriving.complete(redoUntil);
                 ended = true;
-                return new DownloadedSnapshot(offer.position(), redoUntil, offer.configuration(), missing.size());
+                return snapshot;
             } catch (PeerRejectedException | IOException e) {
                 arriving.suspend();
                 ended = true;

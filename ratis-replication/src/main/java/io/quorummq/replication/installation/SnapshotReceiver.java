@@ -3,6 +3,7 @@ package io.quorummq.replication.installation;
 
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.replication.installation.SnapshotDownload.ConfigurationStore;
 import io.quorummq.replication.installation.SnapshotDownload.DownloadedSnapshot;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.PeerClient;
@@ -50,6 +51,7 @@ public final class SnapshotReceiver {
     private final String shard;
     private final UUID self;
     private final Replica replica;
+    private final ConfigurationStore configurations;
     private final PeerClient peers;
     private final LongSupplier nanoTicker;
     private final ScheduledExecutorService timer;
@@ -80,13 +82,20 @@ public final class SnapshotReceiver {
         void keepLog(boolean keep);
 
         /** Closes and reopens the member. Does nothing if it was closed in the meantime. */
-        void reopen();
+        void reopen(DownloadedSnapshot snapshot);
     }
 
-    public SnapshotReceiver(String shard, UUID self, Replica replica, PeerClient peers, LongSupplier nanoTicker) {
+    public SnapshotReceiver(
+            String shard,
+            UUID self,
+            Replica replica,
+            ConfigurationStore configurations,
+            PeerClient peers,
+            LongSupplier nanoTicker) {
         this.shard = shard;
         this.self = self;
         this.replica = replica;
+        this.configurations = configurations;
         this.peers = peers;
         this.nanoTicker = nanoTicker;
         var scheduler = new ScheduledThreadPoolExecutor(1, new DaemonThreadFactory("installation-timer-" + shard));
@@ -146,7 +155,7 @@ public final class SnapshotReceiver {
                     part::others, LocalFiles.IN_USE, indexMin, position -> part.appliedIndex() < position.index());
             if (fetched != null) {
                 catchUpIndex = fetched.redoUntil();
-                part.reopen();
+                part.reopen(fetched);
             }
         } catch (CancellationException e) {
             LOG.info("Shard {}: {}", shard, e.getMessage());
@@ -189,7 +198,7 @@ public final class SnapshotReceiver {
     private @Nullable DownloadedSnapshot downloadFromAny(
             List<NodeAddress> sources, LocalFiles localFiles, long indexMin, Predicate<LogPosition> stillWanted) {
         for (var source : sources) {
-            var fetch = new SnapshotDownload(peers, timer, shard, self, replica.disk(), localFiles);
+            var fetch = new SnapshotDownload(peers, timer, shard, self, replica.disk(), localFiles, configurations);
             synchronized (this) {
                 if (stopped) {
                     throw new CancellationException("the snapshot transfer was stopped");

@@ -75,11 +75,21 @@ final class RequestCorrections {
      */
     static InstallSnapshotRequestProto withoutOutdatedConfiguration(
             RaftServer.Division division, InstallSnapshotRequestProto notice) {
-        var outdated =
-                notice.getLeaderTerm() < division.getInfo().getCurrentTerm() || hasLaterConfiguration(division, notice);
+        var outdated = notice.getLeaderTerm() < division.getInfo().getCurrentTerm()
+                || isAtCommittedIndex(division, notice)
+                || hasLaterConfiguration(division, notice);
         return outdated
                 ? notice.toBuilder().clearLastRaftConfigurationLogEntryProto().build()
                 : notice;
+    }
+
+    /**
+     * The node already has the configuration of its committed entries. A different one comes from a deposed leader, whose term can
+     * still be current here if the node received those entries in a snapshot transfer.
+     */
+    private static boolean isAtCommittedIndex(RaftServer.Division division, InstallSnapshotRequestProto notice) {
+        return notice.getLastRaftConfigurationLogEntryProto().getIndex()
+                <= division.getRaftLog().getLastCommittedIndex();
     }
 
     /** An uncommitted configuration from an earlier leader does not count, whatever its index: the snapshot will replace it. */

@@ -7,10 +7,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorummq.replication.consensus.MockPeers.Leader;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.stream.IntStream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -82,7 +82,7 @@ final class ConfigurationConflictTest {
         send(first, common);
         node.raft().close();
 
-        transfer(elect(common).changeMembers());
+        node.installSnapshot(common, elect(common).changeMembers());
 
         assertRestartsWith(first.log());
     }
@@ -127,16 +127,73 @@ final class ConfigurationConflictTest {
         assertThat(RaftConfigurationFiles.applied(current())).contains(change.members());
     }
 
+    @Test
+    void conflictIsRepairedAfterAppliedConfigurationWasPurged() throws IOException {
+        first.changeMembers();
+        var purged = first.changeMembers();
+        send(first, common);
+        for (var batch = 0; batch < 10; batch++) {
+            var previous = first.log();
+            IntStream.range(0, 200).forEach(unused -> first.write());
+            first.commit();
+            send(first, previous);
+        }
+        var committed = first.log();
+        await().atMost(TestCluster.PATIENCE).until(() -> node.applied().equals(committed.position()));
+        node.purgeLog();
+        first.changeMembers();
+        send(first, committed);
+        var second = elect(committed);
+        notice(second, second.changeMembers());
+
+        assertRestartsWith(first.log());
+        assertThat(RaftConfigurationFiles.keptIndex(current())).isBetween(purged.index() + 1, committed.index());
+
+        send(second, committed);
+        assertRestartsWith(second.log());
+    }
+
+    @Test
+    void transferredConfigurationAheadOfSnapshotSurvivesNextAppend() throws IOException {
+        var snapshot = first.write();
+        var next = first.write();
+        first.commit();
+        var entries = first.entriesAfter(snapshot);
+        var change = first.changeMembers();
+        node.raft().close();
+        node.installSnapshot(snapshot, change);
+        node.reopen();
+
+        assertThat(node.requests().append(LINK, entries).getMatchIndex()).isEqualTo(next.index());
+
+        assertThat(node.raft().membership().members()).isEqualTo(change.members());
+    }
+
+    /** The node has not seen the second leader's term, so Ratis accepts the notice. */
+    @Test
+    void noticeFromDeposedLeaderDoesNotOverrideTransferredConfiguration() throws IOException {
+        first.write();
+        var abandoned = first.changeMembers();
+        var second = elect(common);
+        var change = second.changeMembers();
+        second.write();
+        var snapshot = second.write();
+        second.commit();
+        node.raft().close();
+        node.installSnapshot(snapshot, change);
+        node.reopen();
+
+        notice(first, abandoned);
+
+        assertThat(node.raft().membership().members()).isEqualTo(change.members());
+        assertThat(RaftConfigurationFiles.applied(current())).contains(change.members());
+    }
+
     private void assertRestartsWith(ModelEntry log) throws IOException {
         node.raft().close();
         node.reopen();
         assertThat(node.raft().membership().members()).isEqualTo(log.members());
         assertThat(node.endRound().log()).isSameAs(log);
-    }
-
-    private void transfer(ModelEntry configuration) throws IOException {
-        var withoutTerm = configuration.toProto().toBuilder().clearTerm().build();
-        RaftConfigurationFiles.advance(current(), ByteBuffer.wrap(withoutTerm.toByteArray()));
     }
 
     private Path current() throws IOException {

@@ -8,7 +8,9 @@ import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.leadership.RecordingLeadershipHandler;
 import io.quorummq.replication.store.LogPosition;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.UUID;
 
 /** A test fixture with one real node whose other group members are {@link MockPeers}. */
@@ -52,6 +54,19 @@ final class MockedPeersFixture implements AutoCloseable {
 
     LogPosition applied() {
         return state.applied();
+    }
+
+    /** Gives the closed node the state and the configuration that a snapshot transfer delivers. */
+    void installSnapshot(ModelEntry snapshot, ModelEntry configuration) throws IOException {
+        var withoutTerm = configuration.toProto().toBuilder().clearTerm().build();
+        RaftConfigurationFiles.adoptTransferred(
+                node.log(), ByteBuffer.wrap(withoutTerm.toByteArray()), snapshot.index());
+        state.installSnapshot(snapshot.position());
+    }
+
+    /** Takes a checkpoint and waits until the first log segment has been purged. */
+    void purgeLog() {
+        FileBackedCluster.purge(List.of(node));
     }
 
     /** Opens the node after it was closed. */

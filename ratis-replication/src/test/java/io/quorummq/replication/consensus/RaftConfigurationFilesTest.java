@@ -84,18 +84,29 @@ final class RaftConfigurationFilesTest {
     }
 
     @Test
-    void keepsLatestConfigurationFromSnapshotTransfers() throws Exception {
-        RaftConfigurationFiles.advance(directory, bytes(configuration(5, N1)));
-        RaftConfigurationFiles.advance(directory, bytes(configuration(9, N1, N2)));
-        RaftConfigurationFiles.advance(directory, bytes(configuration(7, N2)));
-        RaftConfigurationFiles.advance(directory, ByteBuffer.allocate(0));
+    void transferReplacesConfigurationWithHigherIndex() throws Exception {
+        for (var abandonedIndex : List.of(7, 9, 30)) {
+            RaftConfigurationFiles.makeDurable(directory, configuration(abandonedIndex, N1, N2));
+
+            RaftConfigurationFiles.adoptTransferred(directory, bytes(configuration(7, N2)), 20);
+
+            assertThat(RaftConfigurationFiles.applied(directory).orElseThrow()).containsExactly(N2);
+        }
+    }
+
+    @Test
+    void transferWithoutConfigurationKeepsStoredOne() throws Exception {
+        RaftConfigurationFiles.makeDurable(directory, configuration(9, N1, N2));
+
+        RaftConfigurationFiles.adoptTransferred(directory, ByteBuffer.allocate(0), 20);
 
         assertThat(RaftConfigurationFiles.applied(directory).orElseThrow()).containsExactly(N1, N2);
     }
 
     @Test
     void rejectsMalformedConfigurationBytes() {
-        assertThatThrownBy(() -> RaftConfigurationFiles.advance(directory, ByteBuffer.wrap(new byte[] {-1, -1, -1})))
+        assertThatThrownBy(() -> RaftConfigurationFiles.adoptTransferred(
+                        directory, ByteBuffer.wrap(new byte[] {-1, -1, -1}), 20))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("cannot be read");
     }

@@ -21,6 +21,11 @@ final class SafetyReportingState implements ReplicatedState {
         return applied;
     }
 
+    /** Replaces the state as a snapshot transfer does. It takes effect at the next recovery. */
+    void installSnapshot(LogPosition position) {
+        checkpoint = position;
+    }
+
     @Override
     public LogPosition recover(long lastLogIndex) {
         applied = checkpoint;

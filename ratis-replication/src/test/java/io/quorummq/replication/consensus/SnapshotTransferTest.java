@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -58,6 +59,36 @@ final class SnapshotTransferTest {
         replicas.assertReplicasIdentical();
         assertThat(replicas.acks.failed).isEmpty();
         assertThat(cluster.nodes).allSatisfy(node -> assertThat(node.halts).isEmpty());
+    }
+
+    /** The node has stored a configuration from a snapshot notice, and a data entry was committed at its index. */
+    @Test
+    void transferReplacesAbandonedConfigurationWhoseIndexItSkips() throws Exception {
+        var away = replicas.createLaggingFollower();
+        var leader = cluster.leader();
+        var skipped = leader.raft.status().checkpointIndex() - 1;
+        RaftConfigurationFiles.makeDurable(
+                away.log(), RaftConfigurationFilesTest.configuration(skipped, away.member, leader.member));
+        var storedBeforeCompletion = new AtomicLong(skipped);
+        replicas.disk(away).onStep(step -> {
+            if (step.equals("rename import/complete.tmp")) {
+                storedBeforeCompletion.set(RaftConfigurationFiles.keptIndex(away.log()));
+            }
+        });
+
+        away.raft.open(RaftMember.StartupMode.RESTART);
+
+        replicas.assertReplicasIdentical();
+        await().atMost(PATIENCE).until(() -> away.raft.isOpen() && !away.raft.isReceivingSnapshot());
+        assertThat(away.raft.membership().members()).hasSize(3);
+        assertThat(storedBeforeCompletion.get())
+                .as("index that a crash would leave")
+                .isNotEqualTo(skipped);
+
+        away.raft.close();
+        away.raft.open(RaftMember.StartupMode.RESTART);
+
+        assertThat(away.raft.membership().members()).hasSize(3);
     }
 
     @Test

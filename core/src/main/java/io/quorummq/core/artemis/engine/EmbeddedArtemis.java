@@ -166,6 +166,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new BrowserRules(),
                 new BodySizeLimit(context.budget()),
                 new DeletedTemporaryQueues(),
+                server.abandonedAddresses(),
                 new DeletionRules(server),
                 new InternalQueueGuard(),
                 server.unreadable(),

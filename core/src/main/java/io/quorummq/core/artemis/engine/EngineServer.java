@@ -16,6 +16,7 @@ import io.quorummq.core.artemis.protocol.selector.SelectorDepthLimit;
 import io.quorummq.core.artemis.protocol.selector.SelectorRewriter;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueueFactory;
+import io.quorummq.core.artemis.queue.catalog.AbandonedTemporaryAddresses;
 import io.quorummq.core.artemis.queue.catalog.DeclaredQueueReconciler;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import io.quorummq.core.artemis.queue.catalog.QueueLookup;
@@ -88,6 +89,7 @@ final class EngineServer extends TenantSessionServer {
     private final OpenWireDuplicateBypass duplicates;
     private final QueueLookup lookup;
     private final DeclaredQueueReconciler declared = new DeclaredQueueReconciler(this);
+    private final AbandonedTemporaryAddresses abandonedAddresses = new AbandonedTemporaryAddresses(this);
     private final DeliveryAttemptTracker attempts =
             new DeliveryAttemptTracker(() -> !isStarted(), LinkFailurePolicy::firstDeliveryFailed);
     private Map<Byte, Consumer<RecordInfo>> recordReaders = Map.of();
@@ -273,6 +275,21 @@ final class EngineServer extends TenantSessionServer {
             throw ActiveMQMessageBundle.BUNDLE.noSuchQueue(name);
         }
         super.destroyQueue(name, client);
+    }
+
+    /** Removes an address. Artemis passes no client for a temporary address only when its owner has disconnected. */
+    @Override
+    public void removeAddressInfo(SimpleString name, @Nullable SecurityAuth client) throws Exception {
+        var address = getAddressInfo(name);
+        if (client == null && address != null && address.isTemporary()) {
+            abandonedAddresses.remove(name);
+        } else {
+            super.removeAddressInfo(name, client);
+        }
+    }
+
+    AbandonedTemporaryAddresses abandonedAddresses() {
+        return abandonedAddresses;
     }
 
     /** Updates a queue. Forced updates are those that come from {@code broker.xml}. */

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
 import io.quorummq.core.queue.QueueAttributes;
@@ -17,6 +18,9 @@ import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -202,6 +206,25 @@ class JmsContractTest {
 
         assertThat(text(one.receive(PATIENCE))).isEqualTo("heard by both");
         assertThat(text(two.receive(PATIENCE))).isEqualTo("heard by both");
+    }
+
+    @Test
+    void temporaryTopicIsRemovedWithSubscriptionThatOutlivesItsOwner() throws Exception {
+        var server = engine.engine().server();
+        var topic = SimpleString.of(session().createTemporaryTopic().getTopicName());
+        var subscription = SimpleString.of(name("outliving"));
+        server.createQueue(QueueConfiguration.of(subscription)
+                .setAddress(topic)
+                .setRoutingType(RoutingType.MULTICAST)
+                .setDurable(false));
+        var cleanedUpLater = SimpleString.of(session().createTemporaryTopic().getTopicName());
+
+        connection.close();
+        await().until(() -> server.getAddressInfo(cleanedUpLater) == null);
+        assertThat(server.getAddressInfo(topic)).isNotNull();
+        server.destroyQueue(subscription);
+
+        await().until(() -> server.getAddressInfo(topic) == null);
     }
 
     @Test

@@ -3,8 +3,13 @@ package org.apache.ratis.util;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.Checksum;
 import org.junit.jupiter.api.Test;
 
 final class PureJavaCrc32CTest {
@@ -28,5 +33,31 @@ final class PureJavaCrc32CTest {
             sum.update(digit);
         }
         assertThat(sum.getValue()).isEqualTo(SUM_OF_DIGITS);
+    }
+
+    @Test
+    void replacementIsInterchangeableWithRatisClass() throws Exception {
+        var ratisJar = SizeInBytes.class.getProtectionDomain().getCodeSource().getLocation();
+        try (var ratisOnly = new URLClassLoader(new URL[] {ratisJar}, null)) {
+            var original = ratisOnly.loadClass(PureJavaCrc32C.class.getName());
+            var originalSum = (Checksum) original.getConstructor().newInstance();
+            originalSum.update(DIGITS, 0, DIGITS.length);
+
+            assertThat(PureJavaCrc32C.class
+                            .getProtectionDomain()
+                            .getCodeSource()
+                            .getLocation())
+                    .isNotEqualTo(ratisJar);
+            assertThat(originalSum.getValue()).isEqualTo(SUM_OF_DIGITS);
+            assertThat(publicMethods(PureJavaCrc32C.class))
+                    .as("Ratis changed PureJavaCrc32C; adapt or remove the class that shadows it")
+                    .containsExactlyInAnyOrderElementsOf(publicMethods(original));
+        }
+    }
+
+    private static List<String> publicMethods(Class<?> type) {
+        return Stream.of(type.getMethods())
+                .map(method -> method.getReturnType() + " " + method.getName() + List.of(method.getParameterTypes()))
+                .toList();
     }
 }

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core;
 
-/** An error that is reported to a client. This is the only exception that callers should expect. */
+/**
+ * An error that is reported to a client of the CMQ API, with one of the codes of {@link CmqError}. This is the only
+ * exception that callers should expect.
+ */
 public final class CmqException extends RuntimeException {
     private final CmqError error;
 

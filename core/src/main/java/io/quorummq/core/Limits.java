@@ -7,7 +7,7 @@ import java.time.Duration;
  * The limits of the CMQ API. Where CMQ's two documented generations differ, the more permissive value applies; the
  * maximum delay exceeds both.
  *
- * @param queues the maximum number of governed queues; queues used only through JMS or AMQP are not counted
+ * @param queues the maximum number of queues created or configured through the CMQ API; others are not counted
  * @param batchMessages the maximum number of messages in a batch call
  * @param batchBytes the maximum total size of the bodies in a batch send, in bytes
  * @param messageBytes the upper limit for a queue's maxMsgSize, and the maximum body size on a queue that CMQ does
@@ -38,10 +38,12 @@ public record Limits(
                             + ", batchBytes " + batchBytes + ", deadLetterSources " + deadLetterSources);
         }
         if (messageBytes < MESSAGE_BYTES_MIN) {
-            throw new IllegalArgumentException("messageBytes " + messageBytes + " is less than " + MESSAGE_BYTES_MIN);
+            throw new IllegalArgumentException("the message size limit messageBytes " + messageBytes
+                    + " is less than the minimum of " + MESSAGE_BYTES_MIN);
         }
         if (delay.isNegative()) {
-            throw new IllegalArgumentException("negative delay " + delay);
+            throw new IllegalArgumentException(
+                    "negative delay " + delay + " as the maximum message delay; allowed: 0 or more");
         }
     }
 

@@ -3,5 +3,8 @@ package io.quorummq.core.artemis;
 
 import io.quorummq.core.artemis.configuration.EngineSettings;
 
-/** Carries {@link EngineSettings} in {@code broker.xml}. */
+/**
+ * The {@code <broker-plugin>} in {@code broker.xml} whose properties set the limits of the queue features, such as
+ * delays and leases. It only carries the {@link EngineSettings}.
+ */
 public final class QueuePlugin extends PluginSettings {}

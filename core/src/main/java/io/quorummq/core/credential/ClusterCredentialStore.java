@@ -107,7 +107,10 @@ public final class ClusterCredentialStore implements Credentials {
                 try {
                     listener.accept(secretId);
                 } catch (RuntimeException e) {
-                    LOG.error("A listener failed to process the removal of credential {}", secretId, e);
+                    LOG.error(
+                            "A listener failed to process the removal of credential {}; connections that use it may still be open",
+                            secretId,
+                            e);
                 }
             }
         }

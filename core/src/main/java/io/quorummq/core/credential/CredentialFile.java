@@ -142,7 +142,10 @@ public final class CredentialFile implements Credentials {
             try {
                 listener.accept(secretId);
             } catch (RuntimeException e) {
-                LOG.error("A listener failed to process the removal of credential {}", secretId, e);
+                LOG.error(
+                        "A listener failed to process the removal of credential {}; connections that use it may still be open",
+                        secretId,
+                        e);
             }
         }
     }
@@ -233,7 +236,8 @@ public final class CredentialFile implements Credentials {
     private static Path directoryOf(Path path) {
         var directory = path.getParent();
         if (directory == null) {
-            throw new CredentialException("credential file " + path + " is not a file in a directory");
+            throw new CredentialException(
+                    "credential file " + path + " is not a file in a directory; specify the path of a file");
         }
         return directory;
     }

@@ -22,7 +22,7 @@ public final class RejectionLog {
     private static final int LINES_MAX = 20;
     private static final Duration WINDOW = Duration.ofMinutes(1);
     private static final int NAME_CHARACTERS_MAX = 64;
-    private static final int TOLD_MAX = 1000;
+    private static final int LOGGED_REASONS_MAX = 1000;
     private static final int REASON_CHARACTERS_MAX = 1000;
 
     private final String refused;
@@ -30,7 +30,7 @@ public final class RejectionLog {
     private Instant windowEnd = Instant.MIN;
     private int lines;
     private long unlogged;
-    private final Set<String> told = new HashSet<>();
+    private final Set<String> loggedReasons = new HashSet<>();
 
     /**
      * Creates the log.
@@ -77,9 +77,9 @@ public final class RejectionLog {
     /** Works like {@link #add}, but logs the same reason for the same user only once per minute. */
     public synchronized void addOnce(String user, @Nullable String remoteAddress, String reason) {
         if (!clock.instant().isBefore(windowEnd)) {
-            told.clear();
+            loggedReasons.clear();
         }
-        if (told.size() >= TOLD_MAX || told.add(user + ' ' + reason)) {
+        if (loggedReasons.size() >= LOGGED_REASONS_MAX || loggedReasons.add(user + ' ' + reason)) {
             add(user, remoteAddress, () -> reason);
         }
     }

@@ -12,9 +12,9 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Indexes the contents of the delay buckets: how many messages each queue has in each bucket, and when the first of
- * them is due. The index is kept only in memory and is rebuilt from the buckets at every start. Times are in
- * milliseconds since the epoch. Thread-safe.
+ * Indexes the contents of the delay buckets, the internal queues in which delayed messages wait: how many messages each
+ * queue has in each bucket, and when the first of them is due. The index is kept only in memory and is rebuilt from the
+ * buckets at every start. Times are in milliseconds since the epoch. Thread-safe.
  */
 public final class DelayIndex {
     private final Map<Bucket, BucketContent> buckets = new HashMap<>();

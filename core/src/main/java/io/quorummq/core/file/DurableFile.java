@@ -27,7 +27,8 @@ public record DurableFile(Path path) {
     public Optional<String> read() {
         try {
             if (Files.size(path) > BYTES_MAX) {
-                throw new ConfigurationException(path + " is larger than " + BYTES_MAX + " bytes");
+                throw new ConfigurationException(
+                        path + " is larger than " + BYTES_MAX + " bytes, the limit for this file; it may be damaged");
             }
             return Optional.of(TextFile.read(path));
         } catch (NoSuchFileException e) {

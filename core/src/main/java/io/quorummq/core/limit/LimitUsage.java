@@ -2,7 +2,7 @@
 package io.quorummq.core.limit;
 
 /**
- * The current usage of a limit.
+ * The current usage of a resource limit, such as the maximum number of connections.
  *
  * @param used the amount in use; for a per-connection or per-transaction limit, the highest usage of any connection
  *     or transaction

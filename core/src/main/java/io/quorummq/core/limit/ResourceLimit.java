@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.limit;
 
-/** A limit on a resource that cannot be paged to disk. */
+/**
+ * A limit on the number or memory of a resource that cannot be paged to disk, such as connections, sessions, queues or
+ * transactions.
+ */
 public enum ResourceLimit {
     QUEUES("queues-max", "queues, subscriptions and topics on the broker"),
     CONNECTION_QUEUES("connection-queues-max", "temporary and non-durable queues on this connection"),

@@ -9,7 +9,8 @@ public record DeduplicationId(String value) {
     /** Rejects an invalid ID. */
     public DeduplicationId {
         if (!isValid(value)) {
-            throw new IllegalArgumentException("invalid deduplication id: " + value);
+            throw new IllegalArgumentException("invalid deduplication id: " + value + "; allowed: 1 to " + LENGTH_MAX
+                    + " visible ASCII characters");
         }
     }
 

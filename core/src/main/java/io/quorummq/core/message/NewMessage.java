@@ -12,7 +12,7 @@ public record NewMessage(String body, Duration delay) {
     /** Rejects a negative delay. */
     public NewMessage {
         if (delay.isNegative()) {
-            throw new IllegalArgumentException("negative delay " + delay);
+            throw new IllegalArgumentException("negative delay " + delay + " for a message; allowed: 0 or more");
         }
     }
 

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.push;
 
-/** Posts pending messages to HTTP endpoints, and is notified of messages that cannot be delivered. */
+/**
+ * The component that posts the messages of push subscriptions to their HTTP endpoints. The broker notifies it of each
+ * subscription that becomes available and of each message that is dead-lettered or discarded.
+ */
 public interface PushListener {
     /** Called when a push subscription becomes available. Its messages are to be posted until its queue is closed. */
     void opened(PushQueue queue);

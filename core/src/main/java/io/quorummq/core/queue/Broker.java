@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The interface that the CMQ rules require of the broker that stores the queues.
+ * The queue and message operations that the CMQ API needs from the broker that stores the queues.
  *
  * <p>A stage that completes normally means that the effect is durable. A stage fails with
  * {@link io.quorummq.core.CmqException} if CMQ defines an error for the case. Any other failure indicates a bug or a

@@ -29,7 +29,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * One account's view of all CMQ queues, which enforces the rules that span more than one queue.
+ * Creates, changes, lists and deletes CMQ queues for one account, and enforces the rules that span more than one queue.
  *
  * <p>A call is rejected by throwing {@link io.quorummq.core.CmqException} or by returning a stage that fails with one.
  * The error is 6000/10050 while no broker is active on this node. No method blocks. Changes to queues run sequentially

@@ -2,8 +2,8 @@
 package io.quorummq.core.queue;
 
 /**
- * Thrown when the target node did not accept a forwarded request. The request can safely be retried on the same node or
- * on another one.
+ * Thrown when a client request that this node forwarded to another node was not accepted there. The request can safely
+ * be retried on the same node or on another one.
  */
 public final class NotForwardedException extends Exception {
     private static final long serialVersionUID = 1;

@@ -32,7 +32,8 @@ public record TimingStatistics(
         delayed = Map.copyOf(delayed);
         delivered = List.copyOf(delivered);
         if (delayed.size() != DelayHorizon.values().length) {
-            throw new IllegalArgumentException("the counts must include every horizon: " + delayed);
+            throw new IllegalArgumentException(
+                    "the counts of delayed messages must include every DelayHorizon, but are " + delayed);
         }
     }
 

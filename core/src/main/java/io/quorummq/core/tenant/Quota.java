@@ -5,7 +5,7 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import java.util.Locale;
 
-/** The kinds of limits that can be set for a tenant. */
+/** The kinds of limits that can be set for a tenant, such as its number of queues or its request rate. */
 public enum Quota {
     REQUESTS("maxQps", CmqError.INTERFACE_FREQUENCY),
     BYTES("maxBps", CmqError.INTERFACE_FREQUENCY),

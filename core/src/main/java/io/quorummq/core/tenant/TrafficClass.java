@@ -2,8 +2,8 @@
 package io.quorummq.core.tenant;
 
 /**
- * The classes of requests. Each has its own rate limit, so that a flood of sends cannot prevent consumers from draining
- * a queue.
+ * The classes into which client requests are divided for rate limiting. Each has its own rate limit, so that a flood of
+ * sends cannot prevent consumers from draining a queue.
  */
 public enum TrafficClass {
     SEND,

@@ -63,7 +63,7 @@ public final class LazyWakeupThreadPool extends AbstractExecutorService {
         Thread sleeper;
         synchronized (this) {
             if (isShutdown) {
-                throw new RejectedExecutionException("the pool is shut down");
+                throw new RejectedExecutionException("the task was rejected because the pool is shut down");
             }
             tasks.addLast(task);
             sleeper = awake < awakeUsual ? activateWorker() : watcherIfAsleep();

@@ -14,9 +14,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * One caller's view of all CMQ topics, which validates each call. A call is rejected by throwing
- * {@link io.quorummq.core.CmqException} or by returning a stage that fails with one. An instance is meant for a single
- * call and must not be cached.
+ * Implements the CMQ API's operations on topics and subscriptions for one caller, and validates each call. A call is
+ * rejected by throwing {@link io.quorummq.core.CmqException} or by returning a stage that fails with one. An instance
+ * is meant for a single call and must not be cached.
  */
 public final class CmqTopicService {
     private static final int TOPICS_MAX = 1000;

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The interface that the CMQ rules require of the broker that stores the topics. Stages complete and fail like those of
- * {@link io.quorummq.core.queue.Broker}, and no method blocks on storage.
+ * The topic and subscription operations that the CMQ API needs from the broker that stores the topics. Stages complete
+ * and fail like those of {@link io.quorummq.core.queue.Broker}, and no method blocks on storage.
  */
 public interface TopicBroker {
     /**

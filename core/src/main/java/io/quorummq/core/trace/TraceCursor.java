@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The position at which a trace search continues.
+ * The position at which a search of message traces continues with its next page of results.
  *
  * @param passed how many events of the segment have been examined
  * @param produced when the searched message was produced, which determines the rewinds that affected it; 0 until

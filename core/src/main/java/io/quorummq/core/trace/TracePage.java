@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One page of trace search results, in the order in which they were recorded.
+ * One page of the events that a search of message traces found, in the order in which they were recorded.
  *
  * @param dropped how many events, of any queue, could not be recorded during the searched period
  * @param next the cursor at which there may be more results

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Collects the results of one trace query from the segments, oldest first. */
+/** Collects the results of one message trace query from the trace files, oldest first. */
 public final class TraceSearch {
     /**
      * Limits the segments per query so that the response takes only a second or two, however rare the matching events

@@ -4,7 +4,7 @@ package io.quorummq.core.trace;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** The interface that the CMQ rules require of the broker's message traces. */
+/** Lets the CMQ API search the broker's message traces, and attribute trace events to the calling credential. */
 public interface Traces {
     /**
      * Searches a trace with a limited amount of work. The result may contain no events and only a cursor for

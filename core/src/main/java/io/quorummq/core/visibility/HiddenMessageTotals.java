@@ -5,7 +5,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/** Totals of the hidden messages and the expired leases across the visibility tables of many queues. Thread-safe. */
+/**
+ * Totals of the hidden (leased or delayed) messages and the expired leases across the visibility tables of many queues.
+ * Thread-safe.
+ */
 public final class HiddenMessageTotals {
     private final AtomicLong leased = new AtomicLong();
     private final AtomicLong leasedBytes = new AtomicLong();

@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the hidden messages of one queue and the leases of messages that were received before.
+ * Tracks the messages of one queue that are hidden from consumers, because they are leased or delayed, and the leases
+ * of messages that were received before.
  *
  * <p>A lease that was loaded from the journal is counted, and hides its message, even before the message is read from
  * its page. Such a lease is called <em>unread</em>. Every operation except {@link #takeAll}, {@link #takeLater} and
@@ -68,7 +69,8 @@ public final class VisibilityTable<R> {
     public synchronized boolean hide(R message, long messageId, boolean paged, long bytes, long scheduledAt, long now) {
         var entry = entries.get(messageId);
         if (entry != null && entry.message != null) {
-            throw new IllegalStateException("message " + messageId + " is already hidden");
+            throw new IllegalStateException("message " + messageId
+                    + " is already hidden from consumers by a lease or delay, and cannot be hidden twice");
         }
         if (entry != null && entry.isClaimed) {
             entry.hold(message, paged, bytes);

@@ -58,7 +58,7 @@ record AcceptorProtocols(Set<String> known) {
      * @return a description of what was removed
      */
     List<String> removeUnavailable(Configuration artemis) {
-        var passedOver = new TreeSet<String>();
+        var unavailable = new TreeSet<String>();
         var closed = new ArrayList<String>();
         var open = new LinkedHashSet<TransportConfiguration>();
         for (var acceptor : artemis.getAcceptorConfigurations()) {
@@ -66,7 +66,7 @@ record AcceptorProtocols(Set<String> known) {
             var left = words.stream()
                     .filter(word -> known.contains(word) || !PASSED_OVER.contains(word))
                     .toList();
-            words.stream().filter(word -> !left.contains(word)).forEach(passedOver::add);
+            words.stream().filter(word -> !left.contains(word)).forEach(unavailable::add);
             if (left.size() < words.size()) {
                 acceptor.getParams().remove(TransportConstants.PROTOCOL_PROP_NAME);
                 acceptor.getParams().put(TransportConstants.PROTOCOLS_PROP_NAME, String.join(",", left));
@@ -78,10 +78,10 @@ record AcceptorProtocols(Set<String> known) {
             }
         }
         artemis.setAcceptorConfigurations(open);
-        if (passedOver.isEmpty()) {
+        if (unavailable.isEmpty()) {
             return List.of();
         }
-        return List.of("acceptors ignore " + String.join(" and ", passedOver) + " (not available in this installation)"
+        return List.of("acceptors ignore " + String.join(" and ", unavailable) + " (not available in this installation)"
                 + (closed.isEmpty()
                         ? ""
                         : "; acceptors disabled because they have no other protocol: " + String.join(", ", closed)));

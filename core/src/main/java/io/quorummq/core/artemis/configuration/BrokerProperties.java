@@ -159,7 +159,9 @@ public final class BrokerProperties {
             try {
                 artemis.parsePrefixedProperties(artemis, FILE, properties, null);
             } catch (Exception e) {
-                throw new ConfigurationException("the value cannot be decoded: " + e.getMessage(), e);
+                throw new ConfigurationException(
+                        "the value cannot be decoded (check the masked passwords in " + FILE + "): " + e.getMessage(),
+                        e);
             }
             findings.addAll(rejected(artemis, applied));
         }

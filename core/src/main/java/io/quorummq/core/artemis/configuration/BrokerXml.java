@@ -22,7 +22,7 @@ public final class BrokerXml {
     private final Element core;
     private final Optional<Element> jms;
     private final List<Path> included;
-    private List<ConfigFault> passedOver = List.of();
+    private List<ConfigFault> ignored = List.of();
 
     private BrokerXml(Path file, Element core, Optional<Element> jms, List<Path> included) {
         this.file = file;
@@ -97,14 +97,14 @@ public final class BrokerXml {
 
     /** Removes the elements that QuorumMQ ignores. */
     public void removeIgnoredElements() {
-        passedOver = UnsupportedElements.removeIgnored(core).stream()
+        ignored = UnsupportedElements.removeIgnored(core).stream()
                 .sorted(ConfigFault.IN_ORDER)
                 .toList();
     }
 
     /** Returns the ignored elements that were removed, each with an explanation of what QuorumMQ does instead. */
     public List<ConfigFault> ignoredElements() {
-        return passedOver;
+        return ignored;
     }
 
     /** Removes a descendant of {@link #core()}. Does nothing for the core element itself. */

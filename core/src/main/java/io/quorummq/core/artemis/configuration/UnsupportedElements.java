@@ -5,7 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.w3c.dom.Element;
 
-/** Finds the elements of a configuration file that match an {@link UnsupportedSetting} and have a value that must be reported. */
+/**
+ * Finds the elements of a {@code broker.xml} that QuorumMQ does not support (see {@link UnsupportedSetting}), so that
+ * they can be rejected, or removed with a warning. Elements whose value agrees with QuorumMQ's behavior are not
+ * reported.
+ */
 final class UnsupportedElements {
     private UnsupportedElements() {}
 

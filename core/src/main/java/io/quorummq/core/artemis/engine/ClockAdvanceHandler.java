@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Immediately processes everything that became due when the clock was advanced. The regular timers would notice up to a
- * second later.
+ * Immediately processes everything that became due, such as delayed messages and expired leases, when the broker's
+ * clock was moved forward. The regular timers would notice up to a second later.
  */
 record ClockAdvanceHandler(EngineContext context) {
     private static final long STEP_SECONDS_MAX = 60;

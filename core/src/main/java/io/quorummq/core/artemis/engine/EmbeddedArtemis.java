@@ -244,7 +244,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
     public Broker broker() {
         var loaded = broker;
         if (loaded == null) {
-            throw new IllegalStateException("the engine has not been started");
+            throw new IllegalStateException("the engine has not been started; call start() before broker()");
         }
         return loaded;
     }
@@ -279,7 +279,8 @@ public final class EmbeddedArtemis implements AutoCloseable {
         if (server.getRemotingService().getAcceptor(acceptor) instanceof NettyAcceptor netty) {
             return netty.getActualPort();
         }
-        throw new IllegalArgumentException("acceptor " + acceptor + " does not listen on a port");
+        throw new IllegalArgumentException(
+                "acceptor " + acceptor + " does not listen on a port: it does not exist or is not a TCP acceptor");
     }
 
     /** Closes the connections of all JMS and AMQP clients that authenticated with the given secret id. */

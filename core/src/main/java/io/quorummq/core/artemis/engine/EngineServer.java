@@ -65,7 +65,10 @@ import org.apache.activemq.artemis.core.transaction.ResourceManager;
 import org.apache.activemq.artemis.spi.core.protocol.SessionCallback;
 import org.jspecify.annotations.Nullable;
 
-/** An Artemis server that keeps its files in a {@link Storage} and whose queues implement CMQ's message visibility. */
+/**
+ * The Artemis server that the leader runs. It keeps its files in a {@link Storage}, and its queues can hide leased and
+ * delayed messages from consumers.
+ */
 final class EngineServer extends TenantSessionServer {
     /** The filter of the placeholder queue that a core client creates for a temporary topic. It matches no messages. */
     private static final SimpleString TEMPORARY_TOPIC = SimpleString.of("_AMQX=-1");

@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import org.apache.activemq.artemis.core.journal.RecordInfo;
 
 /**
- * Restores the leases of all queues when the engine starts. Runs after the queue records are loaded, because those
- * define the maximum receive count.
+ * Restores the leases (visibility timeouts of received messages) of all queues when the broker starts. Runs after the
+ * queue attributes are loaded, because those define the maximum receive count.
  */
 final class LeaseLoader implements EnginePart {
     private final GateQueueRegistry queues;

@@ -9,7 +9,10 @@ import java.util.concurrent.TimeUnit;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.jspecify.annotations.Nullable;
 
-/** Periodically scans for messages that have exceeded the maximum age of their queue. */
+/**
+ * Periodically scans the queues for messages that have exceeded their queue's maximum age, so that they are deleted or
+ * dead-lettered.
+ */
 final class MessageAgeScanner implements EnginePart {
     private final ActiveMQServer server;
     private final GateQueueRegistry queues;

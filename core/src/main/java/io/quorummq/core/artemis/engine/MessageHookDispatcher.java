@@ -84,7 +84,7 @@ final class MessageHookDispatcher {
         if (failure instanceof ActiveMQException refusal) {
             throw refusal;
         }
-        LOG.warn("Internal error on plugin {}", plugin, failure);
+        LOG.warn("Internal error on plugin {} in a message hook; the error is ignored", plugin, failure);
     }
 
     private static Set<String> namesCalledBy(ActiveMQPluginRunnable<ActiveMQServerMessagePlugin> hook)

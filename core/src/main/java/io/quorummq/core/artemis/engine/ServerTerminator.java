@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Disconnects clients and stops a server without sending any further responses. Used when those responses could not be
- * trusted.
+ * Disconnects clients and stops the embedded Artemis server without sending any further responses. Used when those
+ * responses could not be trusted.
  */
 final class ServerTerminator {
     private static final Logger LOG = LoggerFactory.getLogger(ServerTerminator.class);
@@ -48,7 +48,10 @@ final class ServerTerminator {
             try {
                 connection.getTransportConnection().forceClose();
             } catch (RuntimeException e) {
-                LOG.warn("Failed to close the connection from {}", connection.getRemoteAddress(), e);
+                LOG.warn(
+                        "Failed to close the connection from {} while disconnecting clients",
+                        connection.getRemoteAddress(),
+                        e);
             }
         }
     }
@@ -67,7 +70,9 @@ final class ServerTerminator {
             Thread.currentThread().interrupt();
         }
         if (stopping.isAlive()) {
-            LOG.warn("The abandoned engine did not stop within {}; it will continue stopping in the background", limit);
+            LOG.warn(
+                    "The abandoned Artemis engine did not stop within {}; it will continue stopping in the background",
+                    limit);
         }
     }
 

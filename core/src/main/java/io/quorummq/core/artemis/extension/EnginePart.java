@@ -16,8 +16,8 @@ import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 
 /**
- * A component of the engine with its own state or background work. Parts are recreated each time the node becomes the
- * leader, and are invoked in the order in which they are listed.
+ * A feature of the embedded broker, such as delayed messages or tracing, that has its own state or background work.
+ * Parts are recreated each time the node becomes the leader, and are invoked in the order in which they are listed.
  */
 public interface EnginePart extends AutoCloseable {
     /** Returns the Artemis plugins to register. By default this is the part itself, if it is a plugin. */

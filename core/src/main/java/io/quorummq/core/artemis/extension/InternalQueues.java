@@ -6,8 +6,9 @@ import java.util.Optional;
 import org.apache.activemq.artemis.api.core.SimpleString;
 
 /**
- * The kinds of internal queues that engine parts use, named {@code quorummq.<part>.<id>}. Each has an address with the
- * same name, except for those bound to a topic. Clients cannot send to or receive from them, and they are not listed.
+ * The kinds of internal queues that the broker creates for its own features, such as delayed messages and HTTP push,
+ * named {@code quorummq.<part>.<id>}. Each has an address with the same name, except for those bound to a topic.
+ * Clients cannot send to or receive from them, and they are not listed.
  */
 public enum InternalQueues {
     DELAY("delay", "delayed messages"),

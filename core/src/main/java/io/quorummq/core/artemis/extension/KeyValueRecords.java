@@ -8,7 +8,10 @@ import java.util.stream.Collectors;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.apache.activemq.artemis.core.persistence.config.PersistedKeyValuePair;
 
-/** Stores small key-value records of one kind in the bindings journal, which is read before the queues are created. */
+/**
+ * Stores small key-value records of one kind, such as queue attributes, in Artemis' bindings journal, which is read
+ * before the queues are created.
+ */
 public final class KeyValueRecords {
     private final String kind;
     private final Supplier<StorageManager> storage;

@@ -10,13 +10,15 @@ import java.lang.reflect.Field;
  * detected when the class that needs it is loaded.
  */
 public final class PrivateField {
+    private static final String UNSUPPORTED = "; this version of the library is not supported";
+
     private PrivateField() {}
 
     public static VarHandle of(Class<?> owner, String name, Class<?> type) {
         try {
             return MethodHandles.privateLookupIn(owner, MethodHandles.lookup()).findVarHandle(owner, name, type);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException(owner.getName() + " has no field " + name, e);
+            throw new IllegalStateException(owner.getName() + " has no field " + name + UNSUPPORTED, e);
         }
     }
 
@@ -25,7 +27,7 @@ public final class PrivateField {
         try {
             return accessible(owner, name).get(null);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException(owner.getName() + " has no field " + name, e);
+            throw new IllegalStateException(owner.getName() + " has no field " + name + UNSUPPORTED, e);
         }
     }
 
@@ -34,7 +36,7 @@ public final class PrivateField {
         try {
             accessible(owner, name).set(target, value);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException(owner.getName() + " has no field " + name, e);
+            throw new IllegalStateException(owner.getName() + " has no field " + name + UNSUPPORTED, e);
         }
     }
 
@@ -43,7 +45,7 @@ public final class PrivateField {
         try {
             return accessible(owner, name);
         } catch (NoSuchFieldException e) {
-            throw new IllegalStateException(owner.getName() + " has no field " + name, e);
+            throw new IllegalStateException(owner.getName() + " has no field " + name + UNSUPPORTED, e);
         }
     }
 
@@ -52,7 +54,7 @@ public final class PrivateField {
         try {
             return field.get(owner);
         } catch (IllegalAccessException e) {
-            throw new IllegalStateException("Failed to read " + field, e);
+            throw new IllegalStateException("Failed to read the private library field " + field, e);
         }
     }
 

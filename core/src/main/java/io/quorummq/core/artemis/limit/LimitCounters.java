@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The resource counters of the broker or of one connection, each checked against its limit. */
+/**
+ * Counts the sessions, transactions and other limited resources of the broker or of one connection, and checks each
+ * count against its limit.
+ */
 final class LimitCounters {
     private final ResourceLimits limits;
     private final Map<ResourceLimit, AtomicLong> counts = new EnumMap<>(ResourceLimit.class);

@@ -10,7 +10,10 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts how often each limit is enforced, and logs a warning at most once a minute for each. */
+/**
+ * Counts how often each resource limit (on connections, sessions, queues and so on) rejects a client, creates the error
+ * for that client, and logs a warning at most once a minute for each.
+ */
 final class RejectionRecorder {
     private static final Logger LOG = LoggerFactory.getLogger(RejectionRecorder.class);
     private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
@@ -35,7 +38,11 @@ final class RejectionRecorder {
         var count = counts.merge(limit, 1L, Long::sum);
         if (clock.millis() >= nextWarningMillis.getOrDefault(limit, Long.MIN_VALUE)) {
             nextWarningMillis.put(limit, clock.millis() + WARNING_INTERVAL.toMillis());
-            LOG.warn("{}. Rejected {}; rejections so far: {}", message, client, count);
+            LOG.warn(
+                    "{}. Rejected {}; rejections so far: {}. Raise the limit or reduce the clients' use of this resource",
+                    message,
+                    client,
+                    count);
         }
         return new LimitExceededException(message);
     }

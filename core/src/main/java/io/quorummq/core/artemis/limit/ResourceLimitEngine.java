@@ -18,7 +18,10 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 
-/** Holds the counts of all limited resources while this node is the leader. */
+/**
+ * Holds the counts of all limited resources, such as connections, sessions, queues and transactions, while this node is
+ * the leader.
+ */
 public final class ResourceLimitEngine implements EnginePart {
     private final ActiveMQServer server;
     private final ResourceLimits limits;

@@ -138,7 +138,7 @@ public final class AuthorizationPolicy {
         var wanted = new AddressPattern(address, wildcards);
         return TenantResolver.spansAllTenants(address, wildcards)
                 || Stream.of(notifications, ADVISORIES + wildcards.getAnyWords())
-                        .anyMatch(told -> wanted.overlaps(new AddressPattern(told, wildcards)));
+                        .anyMatch(match -> wanted.overlaps(new AddressPattern(match, wildcards)));
     }
 
     private static boolean isGranted(Credential credential, Set<Role> granted, CheckType permission) {

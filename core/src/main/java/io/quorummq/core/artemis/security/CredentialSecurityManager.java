@@ -225,7 +225,8 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
     @Override
     public boolean validateUserAndRole(
             @Nullable String user, @Nullable String password, Set<Role> roles, CheckType checkType) {
-        throw new UnsupportedOperationException("not supported; Artemis calls authorize instead");
+        throw new UnsupportedOperationException(
+                "validateUserAndRole is not supported; Artemis calls authorize instead");
     }
 
     ScramSecrets scramSecrets() {

@@ -75,7 +75,7 @@ final class ScramSecrets {
                     Mac.getInstance(SCRAM.SHA256.getHmac())));
             return new UserData(data.salt, data.iterations, data.serverKey, data.storedKey);
         } catch (GeneralSecurityException | ScramException e) {
-            throw new IllegalStateException("cannot derive the SCRAM data of " + user, e);
+            throw new IllegalStateException("cannot derive the SCRAM data of user " + user, e);
         }
     }
 

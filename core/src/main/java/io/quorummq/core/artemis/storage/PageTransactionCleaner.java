@@ -142,7 +142,8 @@ public final class PageTransactionCleaner implements EnginePart {
 
     private void requireOpen() {
         if (isClosed) {
-            throw new IllegalStateException("the engine is stopping");
+            throw new IllegalStateException(
+                    "the cleanup of page transaction records was canceled because the engine is stopping");
         }
     }
 

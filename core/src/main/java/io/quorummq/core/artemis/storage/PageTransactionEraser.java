@@ -80,7 +80,8 @@ final class PageTransactionEraser {
         var start = 0;
         for (var number = 0; number < numbers.length(); number++) {
             if (start + HEAD > page.limit()) {
-                throw new IllegalStateException(file.getFileName() + " ends before message " + number);
+                throw new IllegalStateException("page file " + file.getFileName() + " ends before message " + number
+                        + ", so its transaction ID cannot be erased");
             }
             if (numbers.get(number)) {
                 places.add(start + HEAD);

@@ -20,8 +20,8 @@ import org.apache.activemq.artemis.core.server.MessageReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Evaluates a queue's CMQ attributes for its messages. The attributes apply only to a governed queue, and only those
- * that were set.
+ * Applies a queue's CMQ attributes to its messages: the dead-letter policy, the maximum age, the rate limits and
+ * tracing. The dead-letter policy and the maximum age apply only if they were set through the CMQ API.
  */
 public final class QueueRules {
     private final TenantUsage tenant;

@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks which buckets need their messages counted: all of them after a start, and later those for which the index
- * disagrees with Artemis' counter. Not thread-safe, except for {@link #areComplete}.
+ * Tracks which delay buckets (internal queues of delayed messages) need their messages counted: all of them after a
+ * start, and later those for which the in-memory index disagrees with Artemis' counter. Not thread-safe, except for
+ * {@link #areComplete}.
  */
 final class BucketCountTracker {
     private static final Logger LOG = LoggerFactory.getLogger(BucketCountTracker.class);
@@ -126,7 +127,7 @@ final class BucketCountTracker {
             doubtful.remove(bucket);
         } else if (Long.valueOf(there).equals(doubtful.put(bucket, there))) {
             LOG.info(
-                    "Recounting delay bucket {}: it holds {} messages, but the index has {}",
+                    "Recounting delay bucket {}: it holds {} messages, but the index has {} (the in-memory index of delayed messages)",
                     bucket.name(),
                     there,
                     index.messages(bucket));

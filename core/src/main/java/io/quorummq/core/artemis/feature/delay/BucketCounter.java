@@ -5,8 +5,8 @@ import io.quorummq.core.delay.DelayIndex;
 import org.apache.activemq.artemis.core.paging.cursor.PagedReference;
 
 /**
- * Counts the messages of a bucket whose contents are not in the index yet. Messages that arrive after the count has
- * begun are counted when they are sent.
+ * Counts the messages of a delay bucket (an internal queue of delayed messages) to rebuild the in-memory index of
+ * delayed messages. Messages that arrive after the count has begun are counted when they are sent.
  */
 final class BucketCounter {
     private final BucketQueue queue;

@@ -5,7 +5,7 @@ import java.util.Comparator;
 import org.apache.activemq.artemis.core.paging.cursor.PagedReference;
 
 /**
- * A message in a bucket.
+ * A delayed message that was read from a delay bucket, the internal queue in which it waits on disk until it is due.
  *
  * @param wake when the message must be processed, because it is due or exceeds its queue's maximum age
  */

@@ -15,8 +15,8 @@ import org.apache.activemq.artemis.core.server.impl.QueueImpl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queue that backs a delay bucket. Its messages stay on their pages until the delay scheduler reads them. It has no
- * consumers, and nothing is prefetched.
+ * A delay bucket: an internal queue for the delayed messages that are due in the same minute, hour or day. Its messages
+ * stay on their pages until the delay scheduler reads them. It has no consumers, and nothing is prefetched.
  */
 public final class BucketQueue extends QueueImpl {
     private final Bucket bucket;

@@ -19,7 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads a bucket from its first page to its end, including messages that are added later, and keeps one page in memory.
+ * Reads a delay bucket (an internal queue of delayed messages) from its first page to its end, including messages that
+ * are added later, and keeps one page in memory.
  *
  * <p>Not thread-safe. The calling thread waits while the paging store's executor does the reading, because Artemis
  * deletes pages only on the threads that read them.

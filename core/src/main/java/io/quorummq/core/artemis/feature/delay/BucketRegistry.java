@@ -18,8 +18,9 @@ import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 import org.apache.activemq.artemis.core.settings.impl.DiskFullMessagePolicy;
 
 /**
- * Manages the bucket queues of one engine. Each is created on first use and never deleted, because a transaction refers
- * to a message's queue when it sends the message and may complete much later.
+ * Manages the delay buckets, which are the internal queues in which delayed messages wait on disk. Each is created on
+ * first use and never deleted, because a transaction refers to a message's queue when it sends the message and may
+ * complete much later.
  */
 public final class BucketRegistry {
     /** The page size of a bucket. Pages are read whole, and several can be in memory at once. */
@@ -74,7 +75,9 @@ public final class BucketRegistry {
             opened(made);
             return made;
         }
-        throw new IllegalStateException("queue " + name + " is expected to be a delay bucket, but is not");
+        throw new IllegalStateException(
+                "queue " + name
+                        + " is expected to be a delay bucket, but is not: the name is reserved for an internal queue of delayed messages");
     }
 
     /** Opens and returns all bucket queues after the engine has loaded. */

@@ -10,7 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A job that scans buckets for matching messages, in no particular time order, and applies an action to them. */
+/**
+ * A job that scans the delay buckets (internal queues of delayed messages) for matching messages, in no particular time
+ * order, and applies an action to them.
+ */
 final class BucketSearchJob implements DelayJob {
     private static final int BATCH_MESSAGES = 256;
 
@@ -98,7 +101,8 @@ final class BucketSearchJob implements DelayJob {
     @Override
     public void close() {
         closeReader();
-        found.completeExceptionally(new IllegalStateException("the broker is shutting down"));
+        found.completeExceptionally(new IllegalStateException(
+                "the search of delayed messages was canceled because the broker is shutting down"));
     }
 
     private void closeReader() {

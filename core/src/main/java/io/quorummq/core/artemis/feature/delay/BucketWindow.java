@@ -14,9 +14,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the earliest messages of one fine bucket in memory, sorted by due time, up to a memory limit. The rest are read
- * after these have been moved, because rereading the bucket is cheaper than writing its messages to finer buckets. Not
- * thread-safe.
+ * Holds the earliest delayed messages of one minute bucket (the internal queue for one minute of due times) in memory,
+ * sorted by due time, up to a memory limit. The rest are read after these have been moved, because rereading the bucket
+ * is cheaper than writing its messages to finer buckets. Not thread-safe.
  */
 final class BucketWindow implements AutoCloseable {
     /** Messages due further ahead than this belong to a later rotation of the wheel. */

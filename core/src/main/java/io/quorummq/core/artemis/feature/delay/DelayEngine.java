@@ -21,7 +21,7 @@ import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
 
 /**
  * Holds delayed messages of all protocols until they are due. Messages that are due soon are kept in memory, and the
- * others on pages.
+ * others on disk, in internal queues called delay buckets.
  */
 public final class DelayEngine implements EnginePart {
     private final ActiveMQServer server;

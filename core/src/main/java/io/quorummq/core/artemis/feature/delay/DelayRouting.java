@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides where a delayed message is held, before it is first written. It stays in memory in its queue if it is due
- * soon and memory is available; otherwise it goes to a bucket.
+ * soon and memory is available; otherwise it goes to a delay bucket, an internal queue on disk.
  */
 final class DelayRouting implements ActiveMQServerMessagePlugin {
     private static final Logger LOG = LoggerFactory.getLogger(DelayRouting.class);

@@ -28,8 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The single thread that moves delayed messages. In each round it first moves the messages that are due, then reads the
- * buckets that are due, and then runs one step of each kind of long-running job.
+ * The single thread that moves delayed messages from the delay buckets (internal queues on disk) to their destination
+ * queues. In each round it first moves the messages that are due, then reads the buckets that are due, and then runs
+ * one step of each kind of long-running job.
  */
 final class DelayScheduler implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DelayScheduler.class);
@@ -346,7 +347,9 @@ final class DelayScheduler implements AutoCloseable {
             if (thread.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS)) {
                 end(); // The thread may have stopped between two steps of a search that a caller is waiting for.
             } else {
-                LOG.warn("The delay scheduler did not stop within {} s", CLOSE_SECONDS_MAX);
+                LOG.warn(
+                        "The delay scheduler did not stop within {} s; the shutdown continues without waiting for it",
+                        CLOSE_SECONDS_MAX);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -11,7 +11,8 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.reader.MessageUtil;
 
 /**
- * The metadata attached to a message in a bucket: its destinations and the state that must survive each move.
+ * The metadata attached to a delayed message while it waits in a delay bucket (an internal queue): its destination
+ * queues and the state that must survive each move.
  *
  * @param firstId the id under which the message was first stored; later messages of its queue have greater ids
  * @param shownId the message id that CMQ callers see

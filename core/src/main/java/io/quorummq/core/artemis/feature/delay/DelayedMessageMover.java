@@ -31,8 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves messages out of buckets. The copy to the destination and the acknowledgement in the bucket are in one
- * transaction, so after a crash at any point the message is in exactly one place.
+ * Moves delayed messages out of the delay buckets (internal queues) in which they wait, to their destination queues or
+ * to other buckets. The copy to the destination and the acknowledgement in the bucket are in one transaction, so after
+ * a crash at any point the message is in exactly one place.
  */
 final class DelayedMessageMover {
     private static final Logger LOG = LoggerFactory.getLogger(DelayedMessageMover.class);

@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.activemq.artemis.api.core.Message;
 
-/** Decides what to do with a delayed message, based on the current state of its destination queues. */
+/**
+ * Decides whether a delayed message is delivered now, stays delayed or is deleted, based on its due time and the
+ * current state of its destination queues.
+ */
 final class DeliveryPlanner {
     private final DelayDestinations destinations;
 

@@ -4,7 +4,10 @@ package io.quorummq.core.artemis.feature.delay;
 import java.util.List;
 import org.apache.activemq.artemis.core.server.MessageReference;
 
-/** The delayed messages that a queue holds in memory even though they are due much later. */
+/**
+ * The delayed messages that a queue holds in memory even though they are due much later. The delay scheduler takes them
+ * through this interface and moves them to disk to free memory.
+ */
 public interface DistantDelays {
     /** Removes and returns up to the given number of messages, or an empty list if none remain. */
     List<MessageReference> take(int most);

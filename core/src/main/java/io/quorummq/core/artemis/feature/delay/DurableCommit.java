@@ -50,7 +50,8 @@ final class DurableCommit implements AutoCloseable {
 
     /** Aborts the wait, leaving it unknown whether the writes are durable. */
     void abort() {
-        durable.completeExceptionally(new IllegalStateException("the broker is shutting down"));
+        durable.completeExceptionally(new IllegalStateException(
+                "the broker is shutting down; whether the last writes are durable is unknown"));
     }
 
     /** Thrown when the engine can no longer store anything. The last submitted writes may or may not be durable. */

@@ -9,7 +9,10 @@ import org.apache.activemq.artemis.core.server.Queue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A job that moves the delayed messages of one queue from memory to buckets. */
+/**
+ * A job that moves the delayed messages of one queue from memory to delay buckets (internal queues on disk), to free
+ * heap.
+ */
 final class MoveToBucketsJob implements DelayJob {
     private static final Logger LOG = LoggerFactory.getLogger(MoveToBucketsJob.class);
     private static final int BATCH_MESSAGES = 256;

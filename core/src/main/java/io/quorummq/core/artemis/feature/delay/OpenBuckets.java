@@ -16,8 +16,8 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages the fine buckets that are due. They are read ahead, and each message is moved to its queues when it is due.
- * Not thread-safe.
+ * Manages the minute buckets (internal queues of delayed messages) whose time has come. They are read ahead, and each
+ * message is moved to its queues when it is due. Not thread-safe.
  */
 final class OpenBuckets implements AutoCloseable {
     private static final long MOVE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);

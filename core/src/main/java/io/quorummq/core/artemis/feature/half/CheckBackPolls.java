@@ -11,8 +11,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pending requests of CMQ callers that are polling one queue for check-backs. They fail when the queue is deleted
- * or leadership is lost.
+ * The pending requests of CMQ callers that are polling one queue for check-backs, which ask a producer to commit or
+ * roll back an undecided half (transactional) message. The requests fail when the queue is deleted or leadership is
+ * lost.
  */
 final class CheckBackPolls {
     private final Set<Poll> unanswered = ConcurrentHashMap.newKeySet();

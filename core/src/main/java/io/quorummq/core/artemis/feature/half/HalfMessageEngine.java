@@ -29,7 +29,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Loads the half messages of all queues and runs their check-backs. */
+/**
+ * Loads the half messages (transactional messages that await a commit or rollback) of all queues, and runs the
+ * check-backs that ask their producers for the decision.
+ */
 public final class HalfMessageEngine implements EnginePart, ActiveMQServerQueuePlugin {
     private static final Logger LOG = LoggerFactory.getLogger(HalfMessageEngine.class);
     private static final long LOOK_MILLIS = 250;
@@ -84,13 +87,13 @@ public final class HalfMessageEngine implements EnginePart, ActiveMQServerQueueP
     }
 
     private HalfMessageQueue queueOf(GateQueue queue) {
-        var halves = queues.computeIfAbsent(
+        var halfMessages = queues.computeIfAbsent(
                 queue.getID(), id -> new HalfMessageQueue(server, queue, room, memory, context.clock(), managers));
         if (isClosed) {
-            halves.endPolls(new BrokerClosedException());
+            halfMessages.endPolls(new BrokerClosedException());
         }
         scheduleCheckBacks();
-        return halves;
+        return halfMessages;
     }
 
     @Override
@@ -141,7 +144,9 @@ public final class HalfMessageEngine implements EnginePart, ActiveMQServerQueueP
                 queue.runCheckBacks();
             } catch (RuntimeException e) {
                 if (server.isStarted()) {
-                    LOG.warn("Failed to run check-backs for half messages; will retry", e);
+                    LOG.warn(
+                            "Failed to run check-backs for half messages, which ask producers to commit or roll back; will retry",
+                            e);
                 }
             }
         }
@@ -155,10 +160,10 @@ public final class HalfMessageEngine implements EnginePart, ActiveMQServerQueueP
             boolean checkConsumerCount,
             boolean removeConsumers,
             boolean autoDeleteAddress) {
-        var halves = queues.remove(queue.getID());
-        if (halves != null) {
-            halves.endPolls(CmqError.QUEUE_NOT_FOUND.because("queueName", queue.getName()));
-            halves.delete();
+        var halfMessages = queues.remove(queue.getID());
+        if (halfMessages != null) {
+            halfMessages.endPolls(CmqError.QUEUE_NOT_FOUND.because("queueName", queue.getName()));
+            halfMessages.delete();
         }
     }
 

@@ -11,8 +11,9 @@ import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.spi.core.protocol.MessagePersister;
 
 /**
- * Stores half messages in the message journal, with one record per message and one update per check-back. Writes use
- * the operation context of the calling thread.
+ * Stores half messages (transactional messages that await a commit or rollback) in the message journal, with one record
+ * per message and one update each time its producer is asked for the decision. Writes use the operation context of the
+ * calling thread.
  */
 @SuppressWarnings("try") // The locks are held but not otherwise referenced.
 record HalfMessageJournal(StorageManager storage) {

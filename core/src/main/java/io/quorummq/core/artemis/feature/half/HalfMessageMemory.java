@@ -6,7 +6,10 @@ import io.quorummq.core.tenant.TenantName;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Limits the heap used by half messages, both in total and per tenant, so that one tenant cannot starve the others. */
+/**
+ * Limits the heap used by half messages (transactional messages that await a commit or rollback), both in total and per
+ * tenant, so that one tenant cannot starve the others.
+ */
 final class HalfMessageMemory {
     private static final int TENANTS_TO_FILL = 4;
 

@@ -45,8 +45,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The half messages of one queue. A commit enqueues the message and deletes its record in one transaction, so that it
- * takes effect exactly once.
+ * The half messages of one queue: transactional messages that are stored but not delivered until their producer commits
+ * them. A commit enqueues the message and deletes its record in one transaction, so that it takes effect exactly once.
  */
 final class HalfMessageQueue implements HalfMessages {
     private static final Logger LOG = LoggerFactory.getLogger(HalfMessageQueue.class);
@@ -95,7 +95,7 @@ final class HalfMessageQueue implements HalfMessages {
     public CompletionStage<List<MessageId>> prepare(List<NewMessage> messages, String account, Duration firstQuery) {
         requireCapacity(messages.size(), false);
         room.admit(queue, messages);
-        var halves = new ArrayList<HalfMessage>();
+        var halfMessages = new ArrayList<HalfMessage>();
         for (var message : messages) {
             var id = server.getStorageManager().generateID();
             var stored = MessageMapper.stored(
@@ -104,7 +104,7 @@ final class HalfMessageQueue implements HalfMessages {
                     new MessageId(id),
                     queue.getAddress(),
                     clock.millis());
-            halves.add(new HalfMessage(
+            halfMessages.add(new HalfMessage(
                     id,
                     queue.getID(),
                     HalfMessage.Sender.ofCmq(account),
@@ -112,7 +112,7 @@ final class HalfMessageQueue implements HalfMessages {
                     message.delay().toMillis(),
                     HalfMessageJournal.encode(stored)));
         }
-        return store(halves);
+        return store(halfMessages);
     }
 
     /**
@@ -134,16 +134,17 @@ final class HalfMessageQueue implements HalfMessages {
                 HalfMessageJournal.encode(message))));
     }
 
-    private synchronized CompletableFuture<List<MessageId>> store(List<HalfMessage> halves) {
+    private synchronized CompletableFuture<List<MessageId>> store(List<HalfMessage> halfMessages) {
         memory.requireCapacity(queue.rules().tenant().name());
-        var stored = write(halves.stream().map(half -> new MessageId(half.id)).toList(), tx -> {
-            DeletedQueueSendGuard.requireOpen(queue);
-            for (var half : halves) {
-                half.nextQuery = clock.millis() + half.intervalMillis;
-                journal.add(tx, half);
-            }
-        });
-        halves.forEach(this::add);
+        var stored =
+                write(halfMessages.stream().map(half -> new MessageId(half.id)).toList(), tx -> {
+                    DeletedQueueSendGuard.requireOpen(queue);
+                    for (var half : halfMessages) {
+                        half.nextQuery = clock.millis() + half.intervalMillis;
+                        journal.add(tx, half);
+                    }
+                });
+        halfMessages.forEach(this::add);
         return stored;
     }
 
@@ -319,16 +320,16 @@ final class HalfMessageQueue implements HalfMessages {
                 sendCheckBacks(replies, checkBacks.takeDue(listener, AT_A_LOOK_MAX, clock.millis()));
             }
         }
-        var givenUp = checkBacks.abandoned(AT_A_LOOK_MAX, clock.millis());
-        if (!givenUp.isEmpty()) {
+        var abandoned = checkBacks.abandoned(AT_A_LOOK_MAX, clock.millis());
+        if (!abandoned.isEmpty()) {
             LOG.warn(
                     "Queue {}: rolling back {} half messages because their producers did not respond"
                             + " to check-backs; the first is message {} from {}",
                     queue.getName(),
-                    givenUp.size(),
-                    givenUp.get(0).id,
-                    givenUp.get(0).sender.account());
-            givenUp.forEach(this::rollBack);
+                    abandoned.size(),
+                    abandoned.get(0).id,
+                    abandoned.get(0).sender.account());
+            abandoned.forEach(this::rollBack);
         }
     }
 

@@ -19,8 +19,8 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.ServerSession;
 
 /**
- * Implements half messages for JMS and AMQP producers through two message properties. Check-backs are sent to the
- * message's reply-to queue.
+ * Lets JMS and AMQP producers prepare, commit and roll back half (transactional) messages through two message
+ * properties. Check-backs, which ask the producer for a missing decision, are sent to the message's reply-to queue.
  */
 public final class JmsHalfMessageHandler {
     static final String ID = "CMQ_TRANSACTION_ID";

@@ -25,8 +25,8 @@ import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
 
 /**
- * Holds the state of running management operations, and provides each operator with a view of the broker that is
- * restricted to their permissions.
+ * Holds the state of running management operations, such as moves of messages between queues, and provides each
+ * operator with a view of the broker that is restricted to their permissions.
  */
 public final class ManagementEngine implements EnginePart, ActiveMQServerQueuePlugin {
     private final ActiveMQServer server;

@@ -14,7 +14,10 @@ import org.apache.activemq.artemis.core.filter.impl.FilterImpl;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.utils.SelectorTranslator;
 
-/** Tests whether a message belongs to a selection. */
+/**
+ * Tests whether a message meets the criteria, such as message IDs or a JMS selector, that an operator gave for browsing
+ * or moving messages. It also validates the selector.
+ */
 public final class MessageSelector implements Predicate<MessageReference> {
     private static final int SELECTOR_LENGTH_MAX = 4096;
 

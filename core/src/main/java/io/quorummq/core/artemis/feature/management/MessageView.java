@@ -19,7 +19,10 @@ import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.jspecify.annotations.Nullable;
 
-/** Renders a message of any protocol as length-limited strings. */
+/**
+ * Renders the headers, properties and body of a message of any protocol as length-limited strings, for an operator who
+ * browses a queue.
+ */
 final class MessageView {
     private static final int PROPERTIES_MAX = 100;
     private static final int TEXT_LENGTH_MAX = 500;

@@ -16,7 +16,10 @@ import java.util.function.Predicate;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
 
-/** Selects the messages to move in one transaction and determines the target of each. */
+/**
+ * One batch of an operator's request to move messages out of a queue. It selects the messages to move in one
+ * transaction and determines the target queue of each.
+ */
 final class MoveBatch {
     private static final long BYTES_MAX = 1 << 20;
 

@@ -9,7 +9,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Tracks each tenant's running and recently finished moves during the current leadership term. */
+/**
+ * Tracks each tenant's running and recently finished jobs that move messages between queues, during the current
+ * leadership term.
+ */
 final class MoveRegistry {
     /** The maximum number of running moves. Each may hold a page in memory. */
     private static final int RUNNING_MAX = 8;

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Executes a move in batches. After each batch it waits until the batch is durable and the rate limit allows the next
- * one, without blocking a thread.
+ * Executes an operator's request to move messages out of a queue, in batches. After each batch it waits until the batch
+ * is durable and the rate limit allows the next one, without blocking a thread.
  */
 final class RunningMove {
     private static final Logger LOG = LoggerFactory.getLogger(RunningMove.class);

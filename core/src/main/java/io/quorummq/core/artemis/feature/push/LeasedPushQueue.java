@@ -38,7 +38,10 @@ import org.apache.activemq.artemis.core.server.impl.AckReason;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The queue of one HTTP subscription. The pusher leases its messages in the same way as a CMQ caller. */
+/**
+ * The queue of messages that wait to be pushed to the endpoint of one HTTP subscription. Each message is leased (hidden
+ * for a limited time) while it is posted, as if a CMQ caller had received it.
+ */
 final class LeasedPushQueue implements PushQueue {
     private static final Logger LOG = LoggerFactory.getLogger(LeasedPushQueue.class);
     private static final Duration FOREVER = Duration.ofDays(36_500);

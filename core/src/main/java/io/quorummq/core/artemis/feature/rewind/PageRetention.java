@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Retains the pages of one queue for some time after their messages were consumed. Artemis discards its per-message
- * delivery state when a page is complete, so this class stores the information that a rewind needs just before that
- * happens.
+ * Retains the page files of one queue for some time after their messages were consumed, so that a rewind can replay
+ * them. Artemis discards its per-message delivery state when a page is complete, so this class stores the information
+ * that a rewind needs just before that happens.
  */
 final class PageRetention implements PageKeeper {
     private static final Logger LOG = LoggerFactory.getLogger(PageRetention.class);

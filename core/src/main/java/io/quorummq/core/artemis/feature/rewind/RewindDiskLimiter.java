@@ -13,15 +13,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the oldest retained pages, across all queues, when retention uses too much disk space. It acts before
- * producers would be rejected for lack of space.
+ * Deletes the oldest pages of consumed messages that are retained for replay (rewind), across all queues, when
+ * retention uses too much disk space. It acts before producers would be rejected for lack of space.
  */
 final class RewindDiskLimiter {
     private static final Logger LOG = LoggerFactory.getLogger(RewindDiskLimiter.class);
 
     private final Configuration configuration;
     private final long bytesMax;
-    private boolean isGivingUp;
+    private boolean isDeletingEarly;
 
     RewindDiskLimiter(Configuration configuration, long bytesMax) {
         this.configuration = configuration;
@@ -38,20 +38,20 @@ final class RewindDiskLimiter {
         var total = kept.stream().mapToLong(one -> one.page().bytes()).sum();
         var missing = Math.max(total - bytesMax, missingOnDisk(paging));
         if (missing <= 0) {
-            isGivingUp = false;
+            isDeletingEarly = false;
             return;
         }
         kept.sort(Comparator.comparingLong(one -> one.page().last()));
-        var givenUp = new HashMap<PageRetention, List<RetainedPage>>();
+        var toDelete = new HashMap<PageRetention, List<RetainedPage>>();
         for (var one : kept) {
             if (missing > 0) {
                 missing -= one.page().bytes();
-                givenUp.computeIfAbsent(one.by(), retention -> new ArrayList<>())
+                toDelete.computeIfAbsent(one.by(), retention -> new ArrayList<>())
                         .add(one.page());
             }
         }
-        if (!givenUp.isEmpty() && !isGivingUp) {
-            isGivingUp = true;
+        if (!toDelete.isEmpty() && !isDeletingEarly) {
+            isDeletingEarly = true;
             LOG.warn(
                     "Consumed messages retained for rewind use {} MB of disk space. Deleting the"
                             + " oldest of them early (rewind-disk-max={}, {} MB free).",
@@ -59,7 +59,7 @@ final class RewindDiskLimiter {
                     bytesMax,
                     paging.getDiskUsableSpace() >> 20);
         }
-        givenUp.forEach(PageRetention::deleteEarly);
+        toDelete.forEach(PageRetention::deleteEarly);
     }
 
     /**

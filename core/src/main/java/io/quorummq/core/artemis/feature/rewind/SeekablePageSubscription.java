@@ -9,8 +9,8 @@ import org.apache.activemq.artemis.core.paging.cursor.PagedReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A page subscription whose iterator can be reset to the first page. This is needed because an Artemis queue requests
- * one iterator and keeps it.
+ * A page subscription whose iterator can be reset to the first page, so that a rewound queue reads its consumed
+ * messages again. This is needed because an Artemis queue requests one iterator and keeps it.
  */
 public final class SeekablePageSubscription extends ForwardingPageSubscription {
     private final PageSubscription pages;

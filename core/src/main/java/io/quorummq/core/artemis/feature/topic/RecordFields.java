@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A stored record that maps field names to lists of strings. Readers ignore unknown fields, and treat a missing field
- * as the behavior from before that field was introduced.
+ * The stored JSON form of a topic or subscription, which maps field names to lists of strings. Readers ignore unknown
+ * fields, and treat a missing field as the behavior from before that field was introduced.
  */
 final class RecordFields {
     private static final JsonFactory JSON = new JsonFactory();
@@ -41,7 +41,7 @@ final class RecordFields {
             }
             return fields;
         } catch (IOException e) {
-            throw new IllegalStateException("failed to parse stored record: " + record, e);
+            throw new IllegalStateException("failed to parse stored record of a topic or subscription: " + record, e);
         }
     }
 
@@ -71,7 +71,8 @@ final class RecordFields {
 
     String get(String name) {
         return find(name)
-                .orElseThrow(() -> new IllegalStateException("a stored record lacks '" + name + "': " + texts));
+                .orElseThrow(() -> new IllegalStateException(
+                        "a stored record of a topic or subscription lacks '" + name + "': " + texts));
     }
 
     Instant time(String name) {

@@ -20,7 +20,10 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the subscribers of a topic before anything is published, so that no copy is lost silently. */
+/**
+ * Checks, before anything is published to a topic, that a subscription matches and its queue has capacity, so that
+ * no copy is lost silently.
+ */
 final class SubscriberValidator {
     private final ActiveMQServer server;
     private final QueueLookup lookup;

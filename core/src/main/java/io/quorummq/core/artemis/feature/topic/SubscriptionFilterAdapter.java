@@ -38,12 +38,14 @@ final class SubscriptionFilterAdapter implements Filter {
 
     @Override
     public boolean match(Map<String, String> names) {
-        throw new UnsupportedOperationException("only messages have tags and routing keys");
+        throw new UnsupportedOperationException(
+                "a subscription filter can only match messages, because only messages have tags and routing keys");
     }
 
     @Override
     public boolean match(Filterable other) {
-        throw new UnsupportedOperationException("only messages have tags and routing keys");
+        throw new UnsupportedOperationException(
+                "a subscription filter can only match messages, because only messages have tags and routing keys");
     }
 
     @Override

@@ -37,7 +37,7 @@ final class TopicCatalog {
     private final InstantSource clock;
     private final FeatureLevel level;
     /** The stored topics, keyed by name. */
-    private final Map<String, Topic> told = new ConcurrentHashMap<>();
+    private final Map<String, Topic> storedTopics = new ConcurrentHashMap<>();
 
     TopicCatalog(
             ActiveMQServer server,
@@ -55,7 +55,7 @@ final class TopicCatalog {
     /** Loads the stored topics. This runs before Artemis' first scan for unused addresses. */
     void load() throws Exception {
         for (var topic : records.topics()) {
-            told.put(topic.name().address(), topic);
+            storedTopics.put(topic.name().address(), topic);
             ensureAddress(topic.name());
         }
     }
@@ -90,7 +90,7 @@ final class TopicCatalog {
                 || !address.getRoutingTypes().contains(RoutingType.MULTICAST)) {
             return Optional.empty();
         }
-        var kept = told.get(name.address());
+        var kept = storedTopics.get(name.address());
         return Optional.of(kept == null ? withDefaultAttributes(name, address) : kept);
     }
 
@@ -128,11 +128,11 @@ final class TopicCatalog {
 
     /** Returns whether the topic at this address is stored and therefore remains when it is unused. */
     boolean isStored(SimpleString address) {
-        return told.containsKey(address.toString());
+        return storedTopics.containsKey(address.toString());
     }
 
     boolean isTraced(SimpleString address) {
-        var topic = told.get(address.toString());
+        var topic = storedTopics.get(address.toString());
         return topic != null && topic.trace();
     }
 
@@ -140,7 +140,7 @@ final class TopicCatalog {
         requireTopicSupport(topic.name());
         ensureAddress(topic.name());
         records.store(topic);
-        told.put(topic.name().address(), topic);
+        storedTopics.put(topic.name().address(), topic);
         return topic;
     }
 
@@ -180,7 +180,7 @@ final class TopicCatalog {
         if (bindings.stream().anyMatch(binding -> !SubscriberValidator.isQueue(binding))) {
             throw CmqError.TOPIC_HAS_SUBSCRIPTIONS.because("topicName", topic.name());
         }
-        told.remove(topic.name().address());
+        storedTopics.remove(topic.name().address());
         records.delete(topic);
         if (bindings.isEmpty()) {
             server.removeAddressInfo(address, null);
@@ -191,7 +191,7 @@ final class TopicCatalog {
 
     /** Deletes the stored topic. Must be called after its address was removed. */
     void addressRemoved(SimpleString address) {
-        var topic = told.remove(address.toString());
+        var topic = storedTopics.remove(address.toString());
         if (topic != null) {
             try {
                 records.delete(topic);

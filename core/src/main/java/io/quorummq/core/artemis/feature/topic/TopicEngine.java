@@ -179,7 +179,10 @@ public final class TopicEngine implements EnginePart, ActiveMQServerQueuePlugin,
         try {
             server.destroyQueue(queue, null, false, true, false);
         } catch (Exception e) {
-            LOG.warn("Failed to delete leftover queue {} of a deleted subscription", queue, e);
+            LOG.warn(
+                    "Failed to delete leftover queue {} of a deleted subscription; will retry at the next start",
+                    queue,
+                    e);
         }
     }
 }

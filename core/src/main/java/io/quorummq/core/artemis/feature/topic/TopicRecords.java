@@ -20,7 +20,10 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
 
-/** Stores topics and subscriptions. Every change is durable when its method returns. */
+/**
+ * Stores the definitions and CMQ attributes of topics and subscriptions. Every change is durable when its method
+ * returns.
+ */
 final class TopicRecords {
     private static final String ENDED = "ended";
     private static final String KEY_ENCODED = "signatureKeyEncoded";

@@ -26,7 +26,10 @@ import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.jspecify.annotations.Nullable;
 
-/** Maintains the message traces of all queues and topics. */
+/**
+ * Maintains the message traces of all queues and topics. A trace records the events in a message's life, such as its
+ * send, deliveries and deletion.
+ */
 public final class TraceEngine implements EnginePart, Traces {
     private static final Duration WRITE_PAUSE = Duration.ofSeconds(1);
 

@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Accepts trace events without blocking, writes them in blocks and searches them. Events that cannot be written fast
- * enough are dropped and counted.
+ * Accepts message trace events without blocking, writes them to disk in blocks and searches them. Events that cannot be
+ * written fast enough are dropped and counted.
  */
 final class TraceLog {
     static final int WAITING_MAX = 16 * TraceBlock.EVENTS_MAX;
@@ -121,7 +121,7 @@ final class TraceLog {
         var before = drop(events); // The events count as dropped until they are written.
         events.forEach(export);
         if (isDiskFull.getAsBoolean()) {
-            throw new IOException("the disk is full");
+            throw new IOException("cannot write message trace events because the disk is full");
         }
         segments.append(TraceBlock.encode(events, before, droppedSince), clock.millis());
         dropped.addAndGet(-before - events.size());

@@ -14,7 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Installs the limits of this package and divides their share of the memory budget among them. One eighth of the share
+ * Installs the limits on the state that Artemis keeps for clients (message groups, session metadata, cached address
+ * settings and unused paging stores) and divides their share of the memory budget among them. One eighth of the share
  * is left for MQTT sessions.
  */
 public final class ClientStateLimits implements EnginePart {

@@ -10,8 +10,8 @@ import org.apache.qpid.proton.engine.Link;
 import org.apache.qpid.proton.engine.Session;
 
 /**
- * Installs a {@link CoordinatorLinkHandler} on each coordinator link, and closes it when the client ends its session without
- * closing the links.
+ * Installs a {@link CoordinatorLinkHandler} on each AMQP transaction coordinator link, and closes it when the client
+ * ends its session without closing the links.
  */
 final class CoordinatorInstaller implements EventHandler {
     private static final EnumSet<EndpointState> ANY = EnumSet.allOf(EndpointState.class);

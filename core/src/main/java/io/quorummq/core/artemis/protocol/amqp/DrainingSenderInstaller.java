@@ -15,7 +15,10 @@ import org.apache.activemq.artemis.protocol.amqp.proton.handler.EventHandler;
 import org.apache.qpid.proton.engine.Link;
 import org.apache.qpid.proton.engine.Sender;
 
-/** Opens the consumer links of an AMQP connection with {@link DrainingSender}s. */
+/**
+ * Opens the consumer links of an AMQP connection with {@link DrainingSender}s, which complete a client's drain request
+ * only when its credit is used up or no messages are left for it.
+ */
 final class DrainingSenderInstaller implements EventHandler {
     private final AMQPConnectionContext connection;
     private final BiConsumer<ServerConsumer, MessageReference> refusals;

@@ -13,7 +13,11 @@ import org.apache.qpid.proton.amqp.messaging.Source;
 import org.apache.qpid.proton.amqp.messaging.TerminusDurability;
 import org.apache.qpid.proton.engine.Link;
 
-/** Rewrites the selectors of AMQP consumers before Artemis opens their links and parses the selectors. */
+/**
+ * Rewrites the selectors of AMQP consumers before Artemis opens their links and parses the selectors.
+ * {@link SelectorRewriter} quotes non-ASCII property names and, except for durable subscriptions, adapts comparisons of
+ * the delivery mode.
+ */
 final class LinkSelectorRewriter implements EventHandler {
     @Override
     @SuppressWarnings("unchecked") // The filter map of proton-j is a raw type.

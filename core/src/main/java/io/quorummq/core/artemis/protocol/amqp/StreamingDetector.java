@@ -4,8 +4,9 @@ package io.quorummq.core.artemis.protocol.amqp;
 import java.time.Duration;
 
 /**
- * Detects whether a client is streaming, which means that it sends frames continuously and is far enough from blocking
- * on a response that a pause in reading does not slow it down.
+ * Detects whether an AMQP client is streaming, which means that it sends frames continuously and is far enough from
+ * blocking on a response that a pause in reading does not slow it down. The broker batches its socket reads for such a
+ * client.
  */
 final class StreamingDetector {
     private static final int ROOM_MIN = 64;

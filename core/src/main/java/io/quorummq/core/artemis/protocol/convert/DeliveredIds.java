@@ -10,7 +10,10 @@ import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.impl.ServerConsumerImpl;
 import org.apache.activemq.artemis.utils.collections.LongHashSet;
 
-/** Hashes of the OpenWire message ids that one consumer has not acknowledged yet, and of some that it has. */
+/**
+ * Hashes of the OpenWire message ids that one consumer has not acknowledged yet, and of some that it has. They detect
+ * that a message is about to be delivered with an id that the consumer still holds.
+ */
 final class DeliveredIds {
     /** Acknowledged ids are removed when the set exceeds twice the number of unacknowledged ones by this much. */
     private static final int SLACK = 64;

@@ -4,7 +4,10 @@ package io.quorummq.core.artemis.protocol.convert;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.reader.MessageUtil;
 
-/** The property in which the broker records when a message arrived. It is not meant for consumers. */
+/**
+ * Names the message property in which the broker records the time at which a message was enqueued. It is not meant for
+ * consumers.
+ */
 public final class EnqueueStamp {
     /**
      * The property name. Artemis hides names with this prefix from JMS applications, both in its core client and in its

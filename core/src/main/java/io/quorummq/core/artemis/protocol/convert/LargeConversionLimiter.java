@@ -8,7 +8,8 @@ import java.util.function.ToLongFunction;
 import org.apache.activemq.artemis.api.core.Message;
 
 /**
- * Limits the total size of the large bodies that are being converted concurrently, across the consumers of all queues.
+ * Limits the total size of the large message bodies that are in memory at the same time for conversion to another
+ * protocol, across the consumers of all queues.
  */
 public final class LargeConversionLimiter {
     private static final int UNIT_BYTES = 256 << 10;

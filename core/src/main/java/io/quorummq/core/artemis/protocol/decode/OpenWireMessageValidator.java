@@ -38,7 +38,9 @@ final class OpenWireMessageValidator {
         } catch (ClassNotFoundException notInstalled) {
             return Optional.empty();
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("this version of the OpenWire library is not supported", e);
+            throw new IllegalStateException(
+                    "this version of the OpenWire library is not supported: it lacks a member that message validation needs",
+                    e);
         }
     }
 

@@ -14,7 +14,10 @@ import org.apache.activemq.artemis.protocol.amqp.proton.AMQPConnectionContext;
 import org.apache.qpid.proton.engine.Delivery;
 import org.apache.qpid.proton.engine.EndpointState;
 
-/** The input of an AMQP connection. Each of its sessions has an executor, and each of its links may hold an incomplete message. */
+/**
+ * Tells flow control where an AMQP connection buffers data that was received but not yet routed. Each of its sessions
+ * has an executor, and each of its links may hold an incomplete message.
+ */
 public final class AmqpInput implements ProtocolInput {
     private static final VarHandle SESSION_EXECUTOR =
             PrivateField.of(AMQPSessionCallback.class, "sessionExecutor", Executor.class);

@@ -16,7 +16,10 @@ import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionSen
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.utils.actors.Actor;
 
-/** The input of a core connection. Each of its sessions queues packets in its own actor. */
+/**
+ * Tells flow control where a core protocol connection buffers data that was received but not yet routed. Each of its
+ * sessions queues packets in its own actor.
+ */
 final class CoreInput extends FramedInput {
     private static final VarHandle CHANNELS = PrivateField.of(RemotingConnectionImpl.class, "channels", Map.class);
     private static final VarHandle PACKET_ACTOR =

@@ -10,7 +10,10 @@ import java.lang.invoke.VarHandle;
 import org.apache.activemq.artemis.spi.core.protocol.AbstractRemotingConnection;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 
-/** The input of a protocol whose frames a Netty decoder assembles in direct memory, with no useful limit on their size. */
+/**
+ * The base class for flow control of incoming data in protocols whose frames a Netty decoder assembles in direct
+ * memory, with no useful limit on their size.
+ */
 abstract class FramedInput implements ProtocolInput {
     private static final VarHandle DATA_RECEIVED =
             PrivateField.of(AbstractRemotingConnection.class, "dataReceived", boolean.class);

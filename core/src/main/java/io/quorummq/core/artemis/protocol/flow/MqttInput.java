@@ -10,7 +10,10 @@ import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.apache.activemq.artemis.utils.actors.Actor;
 
-/** The input of an MQTT connection. Artemis queues its packets in one actor. */
+/**
+ * Tells flow control where an MQTT connection buffers data that was received but not yet routed. Artemis queues its
+ * packets in one actor.
+ */
 final class MqttInput extends FramedInput {
     private static final VarHandle ACTOR = PrivateField.of(MQTTProtocolHandler.class, "mqttMessageActor", Actor.class);
 

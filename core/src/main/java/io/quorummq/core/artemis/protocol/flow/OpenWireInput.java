@@ -7,7 +7,10 @@ import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 
-/** The input of an OpenWire connection. Artemis queues its commands in one actor, which it limits per connection only. */
+/**
+ * Tells flow control where an OpenWire connection buffers data that was received but not yet routed. Artemis queues its
+ * commands in one actor, which it limits per connection only.
+ */
 final class OpenWireInput extends FramedInput {
 
     private final RemotingConnection connection;

@@ -22,7 +22,8 @@ final class OptionalField {
             return type.getDeclaredField(name);
         } catch (NoSuchFieldException e) {
             if (type.getSuperclass() == null) {
-                throw new IllegalStateException("This version of Artemis has no field " + name, e);
+                throw new IllegalStateException(
+                        "This version of Artemis has no field " + name + ", which flow control needs", e);
             }
             return find(type.getSuperclass(), name);
         }

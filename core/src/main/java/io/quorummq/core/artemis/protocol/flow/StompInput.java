@@ -5,7 +5,10 @@ import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.protocol.stomp.StompConnection;
 import org.apache.activemq.artemis.core.server.ServerSession;
 
-/** The input of a STOMP connection. Artemis assembles its frames on the heap and routes each one on the event loop. */
+/**
+ * Tells flow control where a STOMP connection buffers data that was received but not yet routed. Artemis assembles its
+ * frames on the heap and routes each one on the event loop.
+ */
 record StompInput(StompConnection connection) implements ProtocolInput {
     @Override
     public boolean isIdle() {

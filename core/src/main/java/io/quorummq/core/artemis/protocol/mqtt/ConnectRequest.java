@@ -16,7 +16,7 @@ import org.apache.activemq.artemis.core.protocol.mqtt.MQTTVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parsed contents of a client's CONNECT packet.
+ * The parsed contents of an MQTT client's CONNECT packet.
  *
  * @param packet the packet to pass to Artemis, which always has a client id and never a will
  * @param expiry how long the session is kept after its connection has closed

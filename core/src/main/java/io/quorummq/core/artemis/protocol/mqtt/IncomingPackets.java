@@ -5,7 +5,10 @@ import java.util.HashMap;
 import java.util.Map;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 
-/** The packet ids of the QoS 2 messages that a client has published and not yet released. Guarded by the lock of the session. */
+/**
+ * The packet ids of the MQTT QoS 2 messages that a client has published and not yet released. Guarded by the lock of
+ * the session.
+ */
 final class IncomingPackets {
     private final MqttSessionJournal journal;
     private final MqttClientSession session;

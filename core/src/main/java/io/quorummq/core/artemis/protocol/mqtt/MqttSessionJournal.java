@@ -197,8 +197,8 @@ final class MqttSessionJournal {
         var buffer = record.wrapData();
         var version = buffer.readByte();
         if (version != VERSION) {
-            throw new IllegalStateException(
-                    "MQTT record " + record.id + " has version " + version + "; this broker supports " + VERSION);
+            throw new IllegalStateException("MQTT record " + record.id + " in the journal has version " + version
+                    + "; this broker supports " + VERSION);
         }
         return buffer;
     }

@@ -18,7 +18,7 @@ import org.apache.activemq.artemis.core.protocol.mqtt.MQTTReasonCodes;
 import org.apache.activemq.artemis.reader.MessageUtil;
 
 /**
- * The message that is published for a client whose connection ends without DISCONNECT.
+ * The message that is published for an MQTT client whose connection ends without DISCONNECT.
  *
  * @param timeToLive the message expiry interval, or zero
  */

@@ -16,9 +16,9 @@ import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the packet ids of messages that were sent to a client and whose exchange is unfinished. A message keeps its id
- * when it is resent, which lets the client recognize a QoS 2 message that it already has. No method calls a queue or a
- * consumer, so this object's lock can be taken while theirs are held.
+ * Tracks the packet ids of messages that were sent to an MQTT client and whose exchange is unfinished. A message keeps
+ * its id when it is resent, which lets the client recognize a QoS 2 message that it already has. No method calls a
+ * queue or a consumer, so this object's lock can be taken while theirs are held.
  */
 final class OutgoingPackets {
     /**

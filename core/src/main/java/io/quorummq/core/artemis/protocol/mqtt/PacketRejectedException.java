@@ -2,7 +2,8 @@
 package io.quorummq.core.artemis.protocol.mqtt;
 
 /**
- * Thrown to reject a packet and close the client's connection. MQTT 5 clients receive the reason code and the message.
+ * Thrown to reject an MQTT packet and close the client's connection. MQTT 5 clients receive the reason code and the
+ * message.
  */
 final class PacketRejectedException extends Exception {
     private static final long serialVersionUID = 1L;

@@ -24,7 +24,7 @@ import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
 import org.jspecify.annotations.Nullable;
 
-/** Sends packets to one client in order, each only after all earlier writes for its session are durable. */
+/** Sends packets to one MQTT client in order, each only after all earlier writes for its session are durable. */
 final class PacketWriter {
     private static final int REASON_CHARACTERS_MAX = 300;
 

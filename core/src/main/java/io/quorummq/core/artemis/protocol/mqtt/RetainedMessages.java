@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the retained message of each topic in its own queue. A new value is added before the older ones are deleted,
- * so a crash can leave several values but never none; the one with the highest id is current. Until that cleanup, an
- * empty message represents a deleted value.
+ * Stores the retained message of each MQTT topic in its own queue. A new value is added before the older ones are
+ * deleted, so a crash can leave several values but never none; the one with the highest id is current. Until that
+ * cleanup, an empty message represents a deleted value.
  */
 final class RetainedMessages {
     private static final Logger LOG = LoggerFactory.getLogger(RetainedMessages.class);

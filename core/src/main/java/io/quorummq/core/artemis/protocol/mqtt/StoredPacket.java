@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.mqtt;
 
-/** One step of an unfinished QoS 2 exchange. Only a sent packet refers to a queue and a message. */
+/**
+ * The stored state of an unfinished MQTT QoS 2 exchange, which lets it continue after a failover. Only a packet that
+ * the broker sent refers to a queue and a message.
+ */
 record StoredPacket(Step step, int packetId, long queueId, long messageId) {
     static StoredPacket received(int packetId) {
         return new StoredPacket(Step.RECEIVED, packetId, 0, 0);

@@ -13,7 +13,10 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
-/** Publishes wills, with the permissions that the owner of the session has at that time. */
+/**
+ * Publishes the will message of an MQTT client whose connection ended without DISCONNECT, with the permissions that the
+ * owner of the session has at that time. A will that is rejected is logged and discarded.
+ */
 record WillPublisher(
         ActiveMQServer server, CredentialSecurityManager security, RetainedMessages retained, RejectionLog refusals) {
 
@@ -43,9 +46,11 @@ record WillPublisher(
     private void route(Message message, String owner) throws Exception {
         var address = CompositeAddress.extractAddressName(message.getAddressSimpleString());
         var queue = CompositeAddress.extractQueueName(message.getAddressSimpleString());
-        if (InternalQueues.of(queue).isPresent()
-                || address.toString().equals(MQTTUtil.MQTT_SESSION_STORE)
-                || security.missingPermission(owner, address, CheckType.SEND).isPresent()) {
+        if (InternalQueues.of(queue).isPresent() || address.toString().equals(MQTTUtil.MQTT_SESSION_STORE)) {
+            throw new ActiveMQSecurityException(
+                    "address " + address + " is reserved for the broker, so no will can be sent to it");
+        }
+        if (security.missingPermission(owner, address, CheckType.SEND).isPresent()) {
             throw new ActiveMQSecurityException("the user lacks permission send on address " + address);
         }
         var known = server.getAddressInfo(address);

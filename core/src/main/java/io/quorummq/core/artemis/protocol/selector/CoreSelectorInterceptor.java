@@ -7,7 +7,10 @@ import org.apache.activemq.artemis.core.protocol.core.Packet;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionCreateConsumerMessage;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 
-/** Rewrites the selectors of Core consumers before they are parsed. */
+/**
+ * Rewrites the JMS selectors of Core protocol consumers before Artemis parses them, so that non-ASCII property names
+ * and comparisons of the delivery mode work.
+ */
 public final class CoreSelectorInterceptor implements Interceptor {
     @Override
     public boolean intercept(Packet packet, RemotingConnection connection) {

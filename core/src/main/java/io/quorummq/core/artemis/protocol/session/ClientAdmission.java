@@ -56,7 +56,7 @@ public final class ClientAdmission {
         return context.part(MqttEngine.class);
     }
 
-    JmsHalfMessageHandler halves() {
+    JmsHalfMessageHandler halfMessages() {
         return context.part(HalfMessageEngine.class).jms();
     }
 

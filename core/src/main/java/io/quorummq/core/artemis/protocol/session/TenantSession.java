@@ -443,7 +443,7 @@ public final class TenantSession extends ServerSessionImpl {
             if (queue != null
                     && routing != RoutingType.MULTICAST
                     && JmsHalfMessageHandler.isTransactionRequest(queue, message)) {
-                admission.halves().perform(this, queue, message, tx != null && !autoCommitSends);
+                admission.halfMessages().perform(this, queue, message, tx != null && !autoCommitSends);
                 return RoutingStatus.OK;
             }
         } catch (CmqException tooMuch) {

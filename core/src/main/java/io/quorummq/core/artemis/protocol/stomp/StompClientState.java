@@ -13,7 +13,10 @@ import org.apache.activemq.artemis.core.protocol.stomp.StompSession;
 import org.apache.activemq.artemis.core.protocol.stomp.VersionedStompFrameHandler;
 import org.jspecify.annotations.Nullable;
 
-/** The state of a STOMP connection whose client has logged in. */
+/**
+ * The state of a STOMP connection whose client has logged in. It holds the connection's subscriptions, transactions and
+ * acknowledgements, and handles its frames.
+ */
 final class StompClientState {
     private final StompConnection connection;
     private final VersionedStompFrameHandler artemis;

@@ -13,7 +13,7 @@ import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.server.impl.AddressInfo;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether the destination of a frame is a queue or a topic, and translates reply addresses. */
+/** Decides whether the destination of a STOMP frame is a queue or a topic, and translates reply addresses. */
 final class StompDestinations {
     static final String QUEUE_PREFIX = "/queue/";
     static final String TOPIC_PREFIX = "/topic/";

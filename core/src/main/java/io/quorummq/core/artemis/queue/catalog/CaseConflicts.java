@@ -20,9 +20,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides which queues may be deleted, cleared and changed by their name in another letter case. A queue loses this for good once it
- * has coexisted with one whose name differs only in case: otherwise, repeating a request for the other queue after its deletion would
- * hit this one. The mark is durable before that deletion begins, so it survives every failover that the deletion survives.
+ * Decides which queues may be deleted, cleared and changed by their name in another letter case. A queue loses this for
+ * good once it has coexisted with one whose name differs only in case: otherwise, repeating a request for the other
+ * queue after its deletion would hit this one. This restriction is stored durably before that deletion begins, so it
+ * survives every failover that the deletion survives.
  */
 public final class CaseConflicts implements EnginePart, ActiveMQServerQueuePlugin {
     private static final Logger LOG = LoggerFactory.getLogger(CaseConflicts.class);
@@ -124,7 +125,9 @@ public final class CaseConflicts implements EnginePart, ActiveMQServerQueuePlugi
             marks.delete(key(queue));
         } catch (Exception e) {
             LOG.warn(
-                    "Failed to remove the letter-case mark of deleted queue {}. It has no effect.", queue.getName(), e);
+                    "Failed to remove the stored flag that deleted queue {} requires its exact letter case. The leftover flag has no effect.",
+                    queue.getName(),
+                    e);
         }
     }
 

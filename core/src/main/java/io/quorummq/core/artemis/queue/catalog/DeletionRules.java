@@ -17,7 +17,10 @@ import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
 import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingConnection;
 
-/** Prevents the deletion of protected queues, regardless of protocol. */
+/**
+ * Prevents clients of any protocol from deleting the queues and addresses that {@code broker.xml} relies on, such as
+ * its dead-letter queue, and from deleting a queue as if it were a subscription.
+ */
 public final class DeletionRules implements ActiveMQServerQueuePlugin, ActiveMQServerAddressPlugin {
     private final ActiveMQServer server;
 
@@ -67,7 +70,8 @@ public final class DeletionRules implements ActiveMQServerQueuePlugin, ActiveMQS
     public static void requireSubscription(Queue queue) throws ActiveMQException {
         if (queue.getRoutingType() == RoutingType.ANYCAST) {
             throw new ActiveMQException(
-                    queue.getName() + " is a queue, not a subscription", ActiveMQExceptionType.QUEUE_DOES_NOT_EXIST);
+                    queue.getName() + " is a queue, not a subscription, so unsubscribing cannot delete it",
+                    ActiveMQExceptionType.QUEUE_DOES_NOT_EXIST);
         }
     }
 

@@ -114,7 +114,10 @@ public final class QueueAliases implements EnginePart, ActiveMQServerQueuePlugin
         try {
             records.delete(spelling);
         } catch (Exception e) {
-            LOG.warn("Failed to delete the stored alias {} of a deleted queue", spelling, e);
+            LOG.warn(
+                    "Failed to delete the stored alias {} of a deleted queue (its name in another letter case); the alias record remains in the journal",
+                    spelling,
+                    e);
         }
     }
 }

@@ -78,7 +78,10 @@ public final class QueueCreationTimes implements EnginePart, ActiveMQServerQueue
         try {
             records.delete(key(queue));
         } catch (Exception e) {
-            LOG.warn("Failed to delete the stored creation time of deleted queue {}", queue.getName(), e);
+            LOG.warn(
+                    "Failed to delete the stored creation time of deleted queue {}; the record remains in the journal",
+                    queue.getName(),
+                    e);
         }
     }
 

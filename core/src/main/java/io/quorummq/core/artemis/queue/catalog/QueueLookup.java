@@ -24,8 +24,8 @@ import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 
 /**
- * Resolves a name to a queue, or to whatever else uses that name in the engine. Artemis has a single namespace for all
- * queues, including subscription queues, and a topic can share its address with a queue.
+ * Resolves a name to a queue, or to the subscription, divert or other object that uses that name in the broker. Artemis
+ * has a single namespace for all queues, including subscription queues, and a topic can share its address with a queue.
  */
 public final class QueueLookup {
     private final ActiveMQServer server;

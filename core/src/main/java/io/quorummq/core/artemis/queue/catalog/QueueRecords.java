@@ -109,7 +109,10 @@ public final class QueueRecords implements EnginePart, ActiveMQServerQueuePlugin
         try {
             records.delete(queue.getName().toString());
         } catch (Exception e) {
-            LOG.warn("Failed to delete the stored attributes of deleted queue {}", queue.getName(), e);
+            LOG.warn(
+                    "Failed to delete the stored attributes of deleted queue {}; they remain in the journal",
+                    queue.getName(),
+                    e);
         }
     }
 }

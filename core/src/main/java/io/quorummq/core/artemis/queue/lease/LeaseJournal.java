@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores leases in the message journal. Each message has one record, which is updated on every receive and deleted with
- * the message. Compaction keeps only the latest update.
+ * Stores leases (the visibility timeouts and receive counts of received messages) in the message journal. Each message
+ * has one record, which is updated on every receive and deleted with the message. Compaction keeps only the latest
+ * update.
  */
 public final class LeaseJournal {
     /** The journal record type, chosen to be far from Artemis' own types, which count up from 10. */
@@ -93,7 +94,9 @@ public final class LeaseJournal {
 
     private static void warnIfMissing(long recordId, boolean found) {
         if (!found) {
-            LOG.warn("Failed to update lease record {}: it is not in the journal", recordId);
+            LOG.warn(
+                    "Failed to update lease record {}: it is not in the journal. The message's visibility timeout and receive count may be lost at the next failover or restart",
+                    recordId);
         }
     }
 

@@ -7,7 +7,8 @@ import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
 
 /**
- * The limits on the number and size of messages that can be leased at the same time.
+ * The limits on the number and size of messages that can be leased (received through the CMQ API and hidden until they
+ * are deleted or time out) at the same time.
  *
  * @param ofQueue the limit per queue
  * @param ofBroker the limit across all queues

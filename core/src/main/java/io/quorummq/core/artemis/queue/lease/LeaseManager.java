@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Manages the leases of one queue and keeps its visibility table and the journal consistent. */
+/**
+ * Manages the leases of one queue, which hide received messages until they are deleted or their visibility timeout
+ * ends. It keeps the in-memory table of hidden messages and the journal consistent.
+ */
 public final class LeaseManager {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseManager.class);
     private final Queue queue;
@@ -242,7 +245,11 @@ public final class LeaseManager {
         try {
             server.getStorageManager().deleteMapRecord(recordId, false);
         } catch (Exception e) {
-            LOG.warn("Queue {}: failed to delete lease record {}", queue.getName(), recordId, e);
+            LOG.warn(
+                    "Queue {}: failed to delete lease record {}, which is no longer needed; it remains in the journal",
+                    queue.getName(),
+                    recordId,
+                    e);
         }
     }
 }

@@ -14,7 +14,10 @@ import org.apache.activemq.artemis.core.paging.impl.Page;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 
-/** Forwards every call to another subscription, except the one that creates the iterator of the queue. */
+/**
+ * A base class for wrappers of an Artemis page subscription, through which a queue reads its paged messages. It
+ * forwards every call except the one that creates the queue's iterator.
+ */
 public abstract class ForwardingPageSubscription implements PageSubscription {
     private final PageSubscription pages;
 

@@ -112,7 +112,8 @@ public final class PageRecordReader implements AutoCloseable {
         windowStart = start;
         file.position(start + kept);
         if (file.read(window.slice(kept, length - kept)) != length - kept) {
-            throw new EOFException("Page file " + file.getFileName() + " ends before offset " + end);
+            throw new EOFException(
+                    "Page file " + file.getFileName() + " ends before offset " + end + "; it may be truncated");
         }
     }
 

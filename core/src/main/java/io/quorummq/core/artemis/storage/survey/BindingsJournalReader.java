@@ -12,7 +12,10 @@ import org.apache.activemq.artemis.core.journal.RecordInfo;
 import org.apache.activemq.artemis.core.persistence.impl.journal.JournalRecordIds;
 import org.apache.activemq.artemis.core.persistence.impl.journal.codec.PersistentQueueBindingEncoding;
 
-/** Reads the source broker's bindings journal, which holds its queues and the settings that were changed at runtime. */
+/**
+ * Reads the bindings journal of an Artemis broker that is being imported, which holds its queues and the settings that
+ * were changed at runtime.
+ */
 final class BindingsJournalReader implements SourceJournal.RecordListener {
     private static final Map<Byte, String> SETTINGS = Map.of(
             JournalRecordIds.ADDRESS_SETTING_RECORD, "address settings",

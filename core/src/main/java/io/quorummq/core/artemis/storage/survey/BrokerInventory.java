@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * An exact inventory of the data of a source broker.
+ * An exact inventory of the data of a stopped Artemis broker that is to be imported.
  *
  * @param paged the number of paged messages
  * @param large the number of large messages, which are stored in separate files

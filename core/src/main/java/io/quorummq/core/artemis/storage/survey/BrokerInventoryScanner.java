@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 
-/** Counts the contents of a stopped broker's directories and detects missing data. */
+/** Counts the contents of a stopped Artemis broker's directories before an import, and detects missing data. */
 public final class BrokerInventoryScanner {
     private final SourceBroker broker;
     private final long now;

@@ -5,8 +5,8 @@ import io.quorummq.core.ConfigurationException;
 import java.nio.file.Path;
 
 /**
- * Creates the errors for damaged or missing data that the source broker itself would drop silently. Each error explains
- * how to make that broker drop the data.
+ * Creates the errors for damaged or missing data in an Artemis broker that is being imported, which that broker itself
+ * would drop silently. Each error explains how to make that broker drop the data.
  */
 final class DamageErrors {
     private static final String RESTART = "start and stop the old broker once, if you can accept losing";

@@ -13,7 +13,10 @@ import org.apache.activemq.artemis.core.journal.RecordInfo;
 import org.apache.activemq.artemis.core.persistence.PersisterIDs;
 import org.apache.activemq.artemis.core.persistence.impl.journal.JournalRecordIds;
 
-/** Reads the source broker's message journal, which holds the unpaged messages and the state of the paged ones. */
+/**
+ * Reads the message journal of an Artemis broker that is being imported, which holds the unpaged messages and the state
+ * of the paged ones.
+ */
 final class MessageJournalReader implements SourceJournal.RecordListener {
     private static final Object DUPLICATE_ID = new Object();
     private static final Set<Byte> MESSAGES =

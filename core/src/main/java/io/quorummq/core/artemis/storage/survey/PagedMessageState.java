@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The state of paged messages according to the message journal: which ones a queue has consumed, and which ones were
- * never committed.
+ * The state of paged messages according to the message journal of an Artemis broker that is being imported: which ones
+ * a queue has consumed, and which ones were never committed.
  */
 final class PagedMessageState {
     static final int WHOLE_PAGE = -1;

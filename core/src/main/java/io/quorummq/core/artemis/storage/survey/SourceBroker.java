@@ -98,7 +98,8 @@ public record SourceBroker(
             }
         }
         if (sizes.isEmpty()) {
-            throw new ConfigurationException("there is no message journal in " + journal);
+            throw new ConfigurationException(
+                    "there is no message journal in " + journal + ": the directory has no .amq files to import");
         }
         if (sizes.size() > 1) {
             throw new ConfigurationException(sizes.firstEntry().getValue() + " has " + sizes.firstKey() + " bytes, but "

@@ -13,8 +13,8 @@ import java.util.Optional;
 import org.w3c.dom.Element;
 
 /**
- * Locates the directories of an Artemis broker, either below its data directory or as configured in the
- * {@code broker.xml} of its instance.
+ * Locates the directories of an Artemis broker that is to be imported, either below its data directory or as configured
+ * in the {@code broker.xml} of its instance.
  */
 public final class SourceBrokerLocator {
     private static final String ALLOWED =

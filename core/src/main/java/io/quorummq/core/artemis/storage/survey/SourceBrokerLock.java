@@ -13,8 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prevents a stopped broker from starting while its files are read, by holding shared locks on the files that the
- * broker locks exclusively. Nothing is written.
+ * Prevents a stopped Artemis broker from starting while its files are read for an import, by holding shared locks on
+ * the files that the broker locks exclusively. Nothing is written.
  */
 public final class SourceBrokerLock implements AutoCloseable {
     private static final List<String> NAMES = List.of("server.lock", "serverlock.0", "serverlock.1", "serverlock.2");

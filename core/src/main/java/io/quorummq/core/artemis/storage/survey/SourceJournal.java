@@ -22,8 +22,9 @@ import org.apache.activemq.artemis.core.journal.impl.JournalImpl;
 import org.apache.activemq.artemis.core.journal.impl.JournalReaderCallback;
 
 /**
- * Reads one journal of a stopped broker record by record, as its engine would load it. Artemis' own loader cannot be
- * used, because it creates, renames and deletes files while loading and silently drops damaged records.
+ * Reads one journal of a stopped Artemis broker that is being imported, record by record, as its engine would load it.
+ * Artemis' own loader cannot be used, because it creates, renames and deletes files while loading and silently drops
+ * damaged records.
  */
 final class SourceJournal {
     /** The control file of a compaction that a crash interrupted. It lists the old files and their replacements. */

@@ -19,7 +19,10 @@ import org.apache.activemq.artemis.core.paging.impl.PageReadWriter;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.apache.activemq.artemis.core.persistence.impl.nullpm.NullStorageManager;
 
-/** Reads the paged messages of the source broker. Each address has a directory of numbered page files. */
+/**
+ * Reads the paged messages of an Artemis broker that is being imported. Each address has a directory of numbered page
+ * files.
+ */
 final class SourcePageReader {
     /** The file that names the address of a paging directory. The broker ignores a directory without it. */
     static final String ADDRESS = "address.txt";

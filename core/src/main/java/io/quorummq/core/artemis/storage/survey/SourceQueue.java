@@ -6,7 +6,7 @@ import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 
 /**
- * A durable queue of the source broker.
+ * A durable queue of an Artemis broker that is being imported.
  *
  * @param isForCmq whether CMQ callers will see the queue; they cannot see subscriptions or queues with unsupported
  *     names

@@ -4,7 +4,10 @@ package io.quorummq.rest;
 import io.quorummq.core.artemis.PluginSettings;
 import java.util.Map;
 
-/** The broker plugin that carries the {@link io.quorummq.rest.transport.RestSettings} in {@code broker.xml}. */
+/**
+ * The plugin entry in {@code broker.xml} whose properties configure the CMQ API and HTTP push. It only holds the
+ * properties and their defaults, from which {@link io.quorummq.rest.transport.RestSettings} are read.
+ */
 public final class CmqBridge extends PluginSettings {
     @Override
     protected Map<String, String> defaults() {

@@ -5,7 +5,10 @@ import java.net.URI;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.apache.qpid.jms.provider.Provider;
 
-/** A Qpid JMS connection factory whose connections use a {@link RecoveryTimeout}. */
+/**
+ * The Qpid JMS connection factory behind {@link QuorumMqConnectionFactory}. It adds a {@link RecoveryTimeout} to each
+ * connection, so that reconnecting after a failover cannot hang forever.
+ */
 final class QpidFactory extends JmsConnectionFactory {
     private static final long serialVersionUID = 1L;
 

@@ -8,7 +8,10 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** One action of the CMQ API. An instance serves all requests concurrently and is stateless. */
+/**
+ * One operation of the CMQ API, such as SendMessage or CreateQueue, independent of whether the request arrived over
+ * HTTP or TCP. An instance serves all requests concurrently and is stateless.
+ */
 public interface Action {
     /** Returns the name by which the {@code Action} parameter selects this action, ignoring case. */
     default String name() {

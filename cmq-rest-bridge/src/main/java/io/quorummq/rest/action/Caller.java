@@ -4,7 +4,10 @@ package io.quorummq.rest.action;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** The information that an action needs about the sender of a request. */
+/**
+ * Describes the client of a CMQ API request to the action that executes it: its credential, the host that it used, and
+ * how long it has waited. It also registers long polls, so that they are canceled when the client disconnects.
+ */
 public interface Caller {
     /** Returns the ID of the request's credential. */
     String account();

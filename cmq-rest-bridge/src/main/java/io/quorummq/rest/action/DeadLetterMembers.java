@@ -7,7 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Adds the origin of a dead letter to a response. CMQ has no such members, but the published SDKs ignore unknown ones.
+ * Adds the source queue and the reason to a dead-lettered message in a CMQ API response. CMQ itself has no such fields,
+ * but the published SDKs ignore unknown ones.
  */
 public final class DeadLetterMembers {
     private DeadLetterMembers() {}

@@ -138,7 +138,7 @@ public final class CmqHttpServer implements AutoCloseable {
         try {
             server.stop();
         } catch (Exception e) {
-            LOG.warn("The HTTP server did not stop cleanly", e);
+            LOG.warn("The HTTP server of the CMQ API did not stop cleanly; the shutdown continues", e);
         }
     }
 

@@ -65,7 +65,7 @@ final class PushExchange implements Response.Listener {
         bodyBytes += content.remaining();
         content.position(content.limit());
         if (bodyBytes > BODY_BYTES_MAX) {
-            abort(new IOException("response body of more than " + BODY_BYTES_MAX + " bytes"));
+            abort(new IOException("the push endpoint sent a response body of more than " + BODY_BYTES_MAX + " bytes"));
         }
     }
 
@@ -102,7 +102,8 @@ final class PushExchange implements Response.Listener {
         protected void onProcessing(Request request, HttpFields headers) {
             if (request.getAttributes().get(ATTRIBUTE) instanceof PushExchange exchange
                     && exchange.interimResponses.incrementAndGet() > INTERIM_RESPONSES_MAX) {
-                exchange.abort(new IOException("more than " + INTERIM_RESPONSES_MAX + " interim responses"));
+                exchange.abort(new IOException(
+                        "the push endpoint sent more than " + INTERIM_RESPONSES_MAX + " interim responses (HTTP 1xx)"));
             }
         }
     }

@@ -6,7 +6,10 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Metrics for push requests and their outcomes. */
+/**
+ * Publishes the metrics of HTTP push delivery: requests by outcome, subscriptions whose endpoint is failing, and
+ * messages whose delivery was abandoned.
+ */
 final class PushMetrics {
     private final Counter taken;
     private final Counter refused;

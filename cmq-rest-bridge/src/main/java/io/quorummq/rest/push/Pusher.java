@@ -21,8 +21,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivers pending messages to the HTTP endpoints of all subscriptions. A node has the subscriptions' queues only while
- * it is the leader.
+ * Delivers the messages of topic subscriptions to their HTTP endpoints, with one {@link PushWindow} per subscription.
+ * It has work only while this node is the leader.
  */
 public final class Pusher implements PushListener, AutoCloseable {
     /** The bodies of in-flight push requests may take one sixteenth of the heap. */

@@ -72,11 +72,12 @@ final class TunnelHandshake extends AbstractConnection {
             var head = RESPONSE.matcher(BufferUtil.toString(response));
             if (head.find()) {
                 if (!head.group(1).startsWith("2")) {
-                    throw new IOException("CONNECT " + target + " was rejected with status " + head.group(1));
+                    throw new IOException("the push proxy did not open a tunnel: CONNECT " + target
+                            + " was rejected with status " + head.group(1));
                 }
                 getEndPoint().upgrade(next.call());
             } else if (read < 0 || BufferUtil.isFull(response)) {
-                throw new EOFException("no valid response to CONNECT " + target);
+                throw new EOFException("the push proxy sent no valid response to CONNECT " + target);
             } else {
                 fillInterested();
             }

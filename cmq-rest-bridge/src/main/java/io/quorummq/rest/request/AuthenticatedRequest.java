@@ -131,7 +131,8 @@ public record AuthenticatedRequest(
             }
             return new AuthenticatedRequest(id, clientRequestId, action, parameters, host, waited);
         } catch (BufferUnderflowException tooShort) {
-            throw new IllegalArgumentException("the request is truncated after " + bytes.length + " bytes", tooShort);
+            throw new IllegalArgumentException(
+                    "the forwarded request is truncated after " + bytes.length + " bytes", tooShort);
         }
     }
 

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.request;
 
-/** The connection of a client whose request is being processed. */
+/**
+ * Lets a waiting CMQ API request, such as a long poll, be notified when its client disconnects, so that the wait can be
+ * canceled.
+ */
 public interface ClientConnection {
     /**
      * Runs the task once if the client closes the connection before {@link #stopWatching} is called, or immediately if

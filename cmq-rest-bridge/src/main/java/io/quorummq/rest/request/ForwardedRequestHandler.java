@@ -36,8 +36,8 @@ final class ForwardedRequestHandler {
             request = AuthenticatedRequest.decode(encoded);
         } catch (IllegalArgumentException unreadable) {
             LOG.warn("Rejected an unreadable request forwarded by another node: {}", unreadable.getMessage());
-            return CompletableFuture.failedFuture(
-                    new NotForwardedException("this node cannot read the request", unreadable));
+            return CompletableFuture.failedFuture(new NotForwardedException(
+                    "this node cannot read the request that another node forwarded to it", unreadable));
         }
         inFlight.requestStarted();
         if (inFlight.isDraining()) {

@@ -159,7 +159,8 @@ public final class TcpConnection extends AbstractConnection implements Connectio
             reserved.addAndGet(length);
             if (bounds.free.addAndGet(-length) < 0 || !endPoint.isOpen()) {
                 bounds.free.addAndGet(reserved.getAndSet(0));
-                throw new IOException("too many concurrent large requests");
+                throw new IOException(
+                        "too many concurrent large requests: the memory for incoming requests is exhausted, so this connection is closed");
             }
         }
         return ByteBuffer.allocate(length);

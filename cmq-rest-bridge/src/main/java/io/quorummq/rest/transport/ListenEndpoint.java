@@ -17,7 +17,8 @@ public record ListenEndpoint(boolean tls, String host, int port) {
         var uri = URI.create(text.contains("://") ? text : "http://" + text);
         var tls = "https".equals(uri.getScheme());
         if (uri.getHost() == null || !uri.getPath().isEmpty() || !(tls || "http".equals(uri.getScheme()))) {
-            throw new IllegalArgumentException(text + " is not a valid endpoint");
+            throw new IllegalArgumentException(
+                    text + " is not a valid endpoint; allowed: host:port, http://host:port or https://host:port");
         }
         return new ListenEndpoint(tls, uri.getHost(), uri.getPort());
     }

@@ -46,7 +46,8 @@ public final class ResponseMemory {
         }
         var response = new PendingResponse(connection, size);
         for (var dropped : makeRoomFor(response)) {
-            dropped.connection.close(new IOException("unread responses exceed max-response-memory-bytes"));
+            dropped.connection.close(new IOException(
+                    "unread responses exceed max-response-memory-bytes; closing the connection with the oldest one"));
         }
         return response;
     }

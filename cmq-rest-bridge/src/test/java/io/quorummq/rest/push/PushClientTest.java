@@ -108,7 +108,7 @@ final class PushClientTest {
             }
         })) {
             assertThatThrownBy(() -> post(endpoint.uri("/")).join())
-                    .hasRootCauseMessage("more than 100 interim responses");
+                    .hasRootCauseMessage("the push endpoint sent more than 100 interim responses (HTTP 1xx)");
 
             Awaitility.await().until(() -> endpoint.closed.get() == 1);
         }

@@ -10,8 +10,8 @@ import org.apache.activemq.artemis.core.journal.impl.JournalReaderCallback;
 import org.apache.activemq.artemis.core.persistence.impl.journal.JournalRecordIds;
 
 /**
- * Sums a weight, such as heap usage, over the records of a journal as they are added and deleted, without retaining the
- * records.
+ * Adds up a size, such as heap usage, over the live records of an Artemis journal while it is read, without retaining
+ * the records. {@link RecoveryHeapCheck} uses it to estimate whether the journal fits in memory.
  */
 final class JournalFootprint implements JournalReaderCallback {
     /**

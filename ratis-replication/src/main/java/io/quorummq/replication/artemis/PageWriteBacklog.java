@@ -3,7 +3,10 @@ package io.quorummq.replication.artemis;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Counts the bytes of the messages that wait to be written to the pages of any address, or for that write to be committed. */
+/**
+ * Counts the bytes of the messages, over all addresses, whose write to a page file is waiting or not yet committed in
+ * the Raft log. Senders are slowed down while the total exceeds a limit.
+ */
 final class PageWriteBacklog {
     private final long bytesMax;
     private final AtomicLong bytes = new AtomicLong();

@@ -148,7 +148,8 @@ final class PageWriter extends PageTimedWriter {
                 tx.delayDone();
             }
             pending.decrementAndGet();
-            throw new IllegalStateException("the page writer of " + pages.name() + " is stopped");
+            throw new IllegalStateException(
+                    "the page writer of " + pages.name() + " is stopped, so the message was not stored");
         }
         return needed;
     }
@@ -350,7 +351,10 @@ final class PageWriter extends PageTimedWriter {
                             ActiveMQExceptionType.IO_ERROR.getCode(),
                             "the page write to " + pages.name() + " was not confirmed: " + reason.getMessage());
         } catch (RuntimeException e) {
-            LOG.warn("Failed to report a failed page write to a sender to address {}", pages.name(), e);
+            LOG.warn(
+                    "A page write to address {} failed, and its sender could not be notified of the failure",
+                    pages.name(),
+                    e);
         }
     }
 

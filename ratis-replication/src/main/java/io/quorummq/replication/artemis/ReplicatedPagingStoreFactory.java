@@ -84,7 +84,11 @@ final class ReplicatedPagingStoreFactory extends PagingStoreFactoryNIO {
         for (var directory : directories()) {
             var address = addressOf(directory);
             if (address.isEmpty()) {
-                LOG.warn("Ignoring paging directory {}/{}: {} is missing or empty", PAGES, directory, ADDRESS_FILE);
+                LOG.warn(
+                        "Ignoring paging directory {}/{}: {} is missing or empty, so the address that its pages belong to is unknown",
+                        PAGES,
+                        directory,
+                        ADDRESS_FILE);
                 continue;
             }
             stores.add(new ReplicatedPagingStore(

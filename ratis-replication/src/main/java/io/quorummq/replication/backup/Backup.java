@@ -78,16 +78,20 @@ public final class Backup {
         OwnerOnlyFiles.createDirectory(directory);
         var whole = false;
         try {
-            var note =
+            var metadata =
                     new BackupMetadata(cluster, shard, copy(directory.resolve(FILES), barrier.index()), wall.instant());
-            note.write(directory);
+            metadata.write(directory);
             var parent = directory.toAbsolutePath().getParent();
             if (parent != null) {
                 SyncedFiles.syncDirectory(parent);
             }
             whole = true;
-            LOG.info("Shard {}: backup of {} written to {}", shard, note.state().position(), directory);
-            return note;
+            LOG.info(
+                    "Shard {}: backup of {} written to {}",
+                    shard,
+                    metadata.state().position(),
+                    directory);
+            return metadata;
         } catch (DamageException | StoreFailureException | IllegalStateException e) {
             throw new IOException("the backup failed: " + e.getMessage(), e);
         } finally {
@@ -101,7 +105,8 @@ public final class Backup {
         if (Files.exists(directory)) {
             try (var entries = Files.newDirectoryStream(directory)) {
                 if (entries.iterator().hasNext()) {
-                    throw new IOException(directory + " is not empty");
+                    throw new IOException(
+                            directory + " is not empty; the destination must be a new or empty directory");
                 }
             }
         }
@@ -167,7 +172,10 @@ public final class Backup {
                 }
             }
         } catch (IOException e) {
-            LOG.warn("Failed to remove the partial copy in {}", directory, e);
+            LOG.warn(
+                    "Failed to remove the partial copy in {} after an unsuccessful backup or restore; delete it manually",
+                    directory,
+                    e);
         }
     }
 }

@@ -33,15 +33,19 @@ public final class Restore {
      *     contains files; no partial copy is left behind
      */
     public static BackupMetadata into(Path files, Path backup) throws IOException {
-        var note = BackupMetadata.read(backup);
+        var metadata = BackupMetadata.read(backup);
         try (var stored = StoredBackup.open(new LocalDisk(backup.resolve(Backup.FILES)))) {
-            if (!stored.hash().equals(note.state())) {
-                throw new IOException("the backup in " + backup + " is damaged: its files have state " + stored.hash()
-                        + ", but the expected state is " + note.state());
+            if (!stored.hash().equals(metadata.state())) {
+                throw new IOException("the backup in " + backup + " is damaged: its files have state hash "
+                        + stored.hash() + ", but the expected state hash is " + metadata.state());
             }
             copy(files, stored.restoredManifest(), stored::read);
-            LOG.info("Restored the backup of cluster {}, taken at {}, to {}", note.cluster(), note.taken(), files);
-            return note;
+            LOG.info(
+                    "Restored the backup of cluster {}, taken at {}, to {}",
+                    metadata.cluster(),
+                    metadata.taken(),
+                    files);
+            return metadata;
         } catch (DamageException | FormatException | StoreFailureException e) {
             throw new IOException("the backup in " + backup + " cannot be restored: " + e.getMessage(), e);
         }

@@ -6,7 +6,10 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Requests a checkpoint when enough data has been logged, or enough time has passed, since the last one. */
+/**
+ * Requests a checkpoint, which makes the replicated files durable so that the Raft log can be purged, when enough data
+ * has been logged or enough time has passed since the last one.
+ */
 final class CheckpointScheduler {
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointScheduler.class);
 

@@ -47,22 +47,23 @@ final class GroupClient implements LogSink, LeadershipControl {
     private final RaftServer.Division division;
     private final RaftGroupId group;
     private final Membership membership;
-    private final ReplicationMetrics figures;
+    private final ReplicationMetrics metrics;
     private final FollowerLag lag;
     private final LongSupplier nanoTicker;
     private final AtomicLong calls = new AtomicLong();
 
-    GroupClient(ClientId id, ShardResources lasting, RaftServer server, RaftServer.Division division, FollowerLag lag) {
+    GroupClient(
+            ClientId id, ShardResources resources, RaftServer server, RaftServer.Division division, FollowerLag lag) {
         this.lag = lag;
         this.id = id;
         this.server = server;
         this.division = division;
-        figures = lasting.figures();
-        nanoTicker = lasting.node().nanoTicker();
-        var member = lasting.node().self().id();
+        metrics = resources.figures();
+        nanoTicker = resources.node().nanoTicker();
+        var member = resources.node().self().id();
         self = RaftPeerConverter.peerId(member);
         group = division.getGroup().getGroupId();
-        membership = new Membership(lasting.shard().name(), member, server, division, id, calls::incrementAndGet);
+        membership = new Membership(resources.shard().name(), member, server, division, id, calls::incrementAndGet);
     }
 
     Membership membership() {
@@ -77,7 +78,7 @@ final class GroupClient implements LogSink, LeadershipControl {
             var outcome = reply.getContent().equals(FileStateMachine.APPLIED.getContent())
                     ? Outcome.APPLIED
                     : Outcome.DROPPED;
-            figures.committed(nanoTicker.getAsLong() - begun);
+            metrics.committed(nanoTicker.getAsLong() - begun);
             return outcome;
         });
     }

@@ -12,7 +12,7 @@ final class GroupCloseDetector {
     static final long NEWS_NANOS_MAX = 10_000_000_000L;
 
     private OptionalLong closedNanos = OptionalLong.empty();
-    private boolean told;
+    private boolean reported;
     private boolean wasMember;
 
     enum CloseReason {
@@ -33,7 +33,7 @@ final class GroupCloseDetector {
 
     /** Records Ratis' report that the group was closed because this node is not a member. */
     synchronized void notAMember() {
-        told = true;
+        reported = true;
     }
 
     /**
@@ -49,7 +49,7 @@ final class GroupCloseDetector {
         if (closedNanos.isEmpty()) {
             return CloseReason.GOING_ON;
         }
-        if (closed && (told || !member)) {
+        if (closed && (reported || !member)) {
             return wasMember ? CloseReason.REMOVED : CloseReason.NOT_ADMITTED;
         }
         return nowNanos - closedNanos.getAsLong() > NEWS_NANOS_MAX ? CloseReason.FAILED : CloseReason.GOING_ON;

@@ -40,8 +40,8 @@ final class GroupDirectory {
         raft = shard.raftDirectory(node.data());
         if (!members.isEmpty()
                 && members.stream().noneMatch(member -> member.id().equals(self.id()))) {
-            throw new IllegalArgumentException(
-                    "this node, " + self.label() + " (" + self.id() + "), is not among the members " + members);
+            throw new IllegalArgumentException("this node, " + self.label() + " (" + self.id()
+                    + "), is not among the members of the Raft group: " + members);
         }
     }
 
@@ -90,9 +90,11 @@ final class GroupDirectory {
         checkGroup();
         var vote = current().resolve("raft-meta");
         if (formation == StartupMode.RESTART && !Files.exists(vote)) {
-            throw new IOException("there is no vote in " + vote + ": member " + self.id() + " (node " + self.label()
-                    + ") lost its data and must not vote under its old identity. Admit it as a new member with:"
-                    + " quorummq cluster replace " + self.label());
+            throw new IOException(
+                    "there is no vote in " + vote + ", the file in which Raft stores its term and vote: member "
+                            + self.id() + " (node " + self.label()
+                            + ") lost its data and must not vote under its old identity. Admit it as a new member with:"
+                            + " quorummq cluster replace " + self.label());
         }
     }
 

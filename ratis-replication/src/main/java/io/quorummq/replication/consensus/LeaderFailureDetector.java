@@ -116,10 +116,10 @@ final class LeaderFailureDetector implements PeerService {
     }
 
     private void onCallEnded(CompletableFuture<byte[]> ended, Member from, @Nullable Throwable failure) {
-        FollowerView bereaved;
+        FollowerView leaderless;
         synchronized (this) {
-            bereaved = follower;
-            if (ended != call || bereaved == null || failure instanceof PeerRejectedException) {
+            leaderless = follower;
+            if (ended != call || leaderless == null || failure instanceof PeerRejectedException) {
                 return; // The leader has changed, or it does not support this service.
             }
             call = null;
@@ -136,18 +136,21 @@ final class LeaderFailureDetector implements PeerService {
             }
             asking = true;
         }
-        var own = new LeaderlessMember(self, bereaved.lastEntry());
-        var members = bereaved.members();
+        var own = new LeaderlessMember(self, leaderless.lastEntry());
+        var members = leaderless.members();
         var election = findOtherLeaderlessMembers(from, members).thenAccept(others -> {
             if (others.size() + 1 > members.size() / 2
                     && others.stream().allMatch(other -> LeaderlessMember.BY_LOG.compare(own, other) > 0)) {
                 LOG.info("Shard {}: leader {} is down; starting an election", shard, from.label());
-                bereaved.startElectionToReplace(from);
+                leaderless.startElectionToReplace(from);
             }
         });
         BackgroundTasks.whenDone(election, (done, failed) -> {
             if (failed != null) {
-                LOG.warn("Shard {}: failed to start an early leader election", shard, failed);
+                LOG.warn(
+                        "Shard {}: failed to start an early leader election; if the leader is down, Raft will start one after the election timeout",
+                        shard,
+                        failed);
             }
             synchronized (this) {
                 asking = false;
@@ -189,7 +192,8 @@ final class LeaderFailureDetector implements PeerService {
         if (asked == null
                 || leader == null
                 || !leader.id().toString().equals(new String(request, StandardCharsets.UTF_8))) {
-            return CompletableFuture.failedFuture(new PeerRejectedException("this node does not follow that leader"));
+            return CompletableFuture.failedFuture(
+                    new PeerRejectedException("this node does not follow the leader that the caller reports as down"));
         }
         return lost.thenApply(done -> asked.lastEntry().encode());
     }

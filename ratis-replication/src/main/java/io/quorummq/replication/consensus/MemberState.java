@@ -7,7 +7,10 @@ import io.quorummq.replication.ratis.CloseTimeoutException;
 import java.io.IOException;
 import java.util.Optional;
 
-/** The lifecycle state of this node's member of a Raft group, as it is opened and closed. */
+/**
+ * The lifecycle state of this node in one Raft group: open, closing, closed, receiving a snapshot, removed, or
+ * stuck after a failed close. {@link RaftMember} uses it to decide which operations are allowed.
+ */
 sealed interface MemberState {
     /** Returns the running member, if it is open. */
     default Optional<RunningMember> running() {

@@ -138,11 +138,11 @@ public final class Membership {
         if (!ids.contains(self)) {
             return Optional.of("the leader cannot remove itself; transfer leadership first");
         }
-        var come = next.stream().filter(member -> !now.contains(member)).count();
-        var gone = now.stream().filter(member -> !next.contains(member)).count();
-        if (come > 1 || gone > 1) {
-            return Optional.of("at most one member can be added and one removed at a time, but the change adds " + come
-                    + " and removes " + gone);
+        var added = next.stream().filter(member -> !now.contains(member)).count();
+        var removed = now.stream().filter(member -> !next.contains(member)).count();
+        if (added > 1 || removed > 1) {
+            return Optional.of("at most one member can be added and one removed at a time, but the change adds " + added
+                    + " and removes " + removed);
         }
         return Optional.empty();
     }

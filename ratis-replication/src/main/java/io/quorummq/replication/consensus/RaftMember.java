@@ -154,7 +154,7 @@ public final class RaftMember implements AutoCloseable {
                 BackgroundTasks.logFailure(
                         transferSnapshotWhileClosed(
                                 formation.forReopening(), others, missing.get().indexWanted(), FOR_EVER),
-                        "opening with the files of another node");
+                        "opening the shard with a snapshot from another node");
                 return;
             }
             var cause = FutureFailure.cause(e);
@@ -182,7 +182,8 @@ public final class RaftMember implements AutoCloseable {
      */
     public CompletableFuture<Void> repair(Duration limit) throws IOException {
         installer
-                .orElseThrow(() -> new IllegalStateException("shard " + shard.name() + " has no files"))
+                .orElseThrow(() -> new IllegalStateException(
+                        "shard " + shard.name() + " has no files that could be repaired from another node"))
                 .stop();
         synchronized (this) {
             if (isReceivingSnapshot()) {
@@ -209,7 +210,7 @@ public final class RaftMember implements AutoCloseable {
         return installer.orElseThrow().transferWhileClosed(() -> others, indexMin, limit, fetched -> {
             openWith(fetched);
             if (fetched == null) {
-                throw new IOException("no node sent its files within " + limit);
+                throw new IOException("the snapshot transfer timed out: no node sent its files within " + limit);
             }
         });
     }

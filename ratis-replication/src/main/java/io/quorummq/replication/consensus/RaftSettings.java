@@ -70,9 +70,9 @@ public record RaftSettings(
                     "stepDownWait is " + stepDownWait + "; must be at least electionTimeoutMax, " + electionTimeoutMax);
         }
         if (writing.operationBytesMax() > Entry.BYTES_MAX / 2 || writing.entryBytesFull() > Entry.BYTES_MAX / 2) {
-            throw new IllegalArgumentException(
-                    "an operation (" + writing.operationBytesMax() + " bytes) and a full entry ("
-                            + writing.entryBytesFull() + ") must fit into " + (Entry.BYTES_MAX / 2));
+            throw new IllegalArgumentException("a file operation (" + writing.operationBytesMax()
+                    + " bytes) and a full entry (" + writing.entryBytesFull() + ") must each fit into "
+                    + (Entry.BYTES_MAX / 2) + " bytes, half the maximum size of a Raft log entry");
         }
         if (segmentBytes < preallocatedBytes || preallocatedBytes < 4096) {
             throw new IllegalArgumentException(
@@ -80,7 +80,7 @@ public record RaftSettings(
         }
         if (keptCheckpoints < 0 || checkpointLogBytes < 1) {
             throw new IllegalArgumentException("keptCheckpoints is " + keptCheckpoints + ", checkpointLogBytes "
-                    + checkpointLogBytes + "; allowed: from 0 and from 1");
+                    + checkpointLogBytes + "; keptCheckpoints must be at least 0 and checkpointLogBytes at least 1");
         }
     }
 

@@ -37,7 +37,8 @@ final class RatisCommittedLog implements CommittedLog {
         }
         var isShort = Files.getFileStore(directory).getUsableSpace() < FREE_BYTES_MIN;
         if (isShort) {
-            LOG.warn("No longer retaining the Raft log for a running backup because the disk is nearly full");
+            LOG.warn(
+                    "No longer retaining the Raft log for a running backup because the disk is nearly full; the backup may fail");
         }
         return isShort;
     }
@@ -59,7 +60,8 @@ final class RatisCommittedLog implements CommittedLog {
         for (var index = into.applied().index() + 1; index <= lastIndex; index++) {
             var entry = raft.get(index);
             if (entry == null) {
-                throw new IOException("entry " + index + " is no longer in the Raft log");
+                throw new IOException("entry " + index
+                        + " is no longer in the Raft log, but the backup needs it; take the backup again");
             }
             var position = new LogPosition(entry.getTerm(), index);
             var bytes = entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer();

@@ -39,8 +39,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds everything that is created anew each time this node opens its Raft group, and that lives until the group is
- * closed.
+ * Starts, connects and stops the components of one Raft group on this node: the Ratis server, the state machine,
+ * leadership, checkpoints and snapshot transfers. It also runs their periodic checks. A new instance is created each
+ * time the node opens the group.
  */
 final class RunningMember {
     private static final Logger LOG = LoggerFactory.getLogger(RunningMember.class);
@@ -224,7 +225,10 @@ final class RunningMember {
             installation.catchUp();
             checkpoints.requestIfDue();
         } catch (RuntimeException | Error e) {
-            LOG.error("Shard {}: a periodic check failed and will be retried", shard, e);
+            LOG.error(
+                    "Shard {}: a periodic check of the Raft group (elections, checkpoints and snapshot transfers) failed and will be retried",
+                    shard,
+                    e);
         }
     }
 

@@ -9,7 +9,10 @@ import io.quorummq.replication.state.ReplicatedState;
 import io.quorummq.replication.time.ClusterClock;
 import java.util.Optional;
 
-/** The resources of a shard on this node that exist regardless of whether its Raft group is open or closed. */
+/**
+ * Holds the objects of one shard (Raft group) on this node that survive a restart of its Raft server, such as its
+ * directory, replicated state, clock, metrics and snapshot services.
+ */
 record ShardResources(
         LocalNodeContext node,
         ShardId shard,

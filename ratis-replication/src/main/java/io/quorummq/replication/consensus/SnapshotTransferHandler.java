@@ -56,18 +56,20 @@ final class SnapshotTransferHandler implements SnapshotSource, SnapshotReceiver.
 
     @Override
     public SnapshotExport export(long indexMin) throws PeerRejectedException {
-        var replica = state.replica().orElseThrow(() -> new PeerRejectedException("this node keeps no files"));
+        var replica = state.replica()
+                .orElseThrow(() -> new PeerRejectedException(
+                        "this node keeps no files of this shard, so it cannot send a snapshot"));
         if (!replica.damage().locations().isEmpty()) {
-            throw new PeerRejectedException("the files of this node are damaged");
+            throw new PeerRejectedException("the files of this node are damaged, so it cannot send a snapshot");
         }
         var store = replica.store();
         if (store.redoing()) {
-            throw new PeerRejectedException("this node is still applying its log");
+            throw new PeerRejectedException("this node is still applying its log and cannot send a snapshot yet");
         }
         if (store.checkpointed().index() < Math.max(0, indexMin)) {
             checkpoints.request();
             throw new PeerRejectedException("the last checkpoint of this node ends at " + store.checkpointed()
-                    + "; a new one has been requested");
+                    + ", which is too old for the requested snapshot; a new one has been requested");
         }
         return store.export();
     }

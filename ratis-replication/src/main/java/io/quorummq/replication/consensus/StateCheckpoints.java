@@ -17,7 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the checkpoints of the replicated state, one at a time. A requested checkpoint starts between two log entries.
+ * Runs the checkpoints that make the replicated files durable up to a Raft log entry, one at a time. A requested
+ * checkpoint starts between two log entries, and a disk failure during it halts the node.
  */
 final class StateCheckpoints {
     private static final Logger LOG = LoggerFactory.getLogger(StateCheckpoints.class);

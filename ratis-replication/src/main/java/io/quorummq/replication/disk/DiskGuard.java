@@ -24,7 +24,7 @@ public final class DiskGuard {
      * The messages logged since the last state change. They are not repeated, because a full disk is checked ten times
      * a second and may stay full for days.
      */
-    private final Set<String> told = new HashSet<>();
+    private final Set<String> logged = new HashSet<>();
 
     /** The state of the free disk space. */
     public enum State {
@@ -54,8 +54,9 @@ public final class DiskGuard {
 
         public DiskThresholds {
             if (criticalBytes < 1 || lowBytes <= criticalBytes || reserveBytes < 0) {
-                throw new IllegalArgumentException("disk levels low " + lowBytes + ", critical " + criticalBytes
-                        + ", reserve " + reserveBytes + ": low must be above critical, critical above 0");
+                throw new IllegalArgumentException("invalid free disk space thresholds in bytes: low " + lowBytes
+                        + ", critical " + criticalBytes + ", reserve " + reserveBytes
+                        + ": low must be above critical, critical above 0, and the reserve must not be negative");
             }
         }
 
@@ -124,12 +125,15 @@ public final class DiskGuard {
             try {
                 state = next(free);
             } catch (Exception e) {
-                if (told.add("failure")) {
-                    log.warn("Failed to react to the free disk space of {} MB; will retry", megabytes(free), e);
+                if (logged.add("failure")) {
+                    log.warn(
+                            "Failed to apply or lift the low disk space protections at {} MB of free space; will retry",
+                            megabytes(free),
+                            e);
                 }
             }
             if (state != before) {
-                told.clear();
+                logged.clear();
             }
         } while (state != before);
     }
@@ -146,7 +150,9 @@ public final class DiskGuard {
             reserve.release();
             state = close(freeBytes.getAsLong());
         } catch (Exception e) {
-            log.error("The disk is full, and this node could not be closed", e);
+            log.error(
+                    "The disk is full, and this node could not be closed to suspend its participation in the cluster; free some disk space",
+                    e);
         }
     }
 
@@ -177,15 +183,17 @@ public final class DiskGuard {
         try {
             reserve.allocate();
         } catch (IOException e) {
-            if (told.add("reserve")) {
-                log.warn("Failed to allocate the disk space reserve: {}", e.getMessage());
+            if (logged.add("reserve")) {
+                log.warn(
+                        "Failed to allocate the disk space reserve, a file that is deleted to free space when the disk fills up; will retry: {}",
+                        e.getMessage());
             }
         }
     }
 
     private State enterLow(long free) throws Exception {
         var reason = "only " + megabytes(free) + " MB are free on the disk, less than " + megabytes(levels.lowBytes());
-        if (told.add("low")) {
+        if (logged.add("low")) {
             log.warn("Low disk space: {}. Sends are rejected until space is freed", reason);
         }
         actions.rejectSends(reason);
@@ -193,7 +201,7 @@ public final class DiskGuard {
     }
 
     private State enterCritical(long free) throws Exception {
-        if (told.add("short")) {
+        if (logged.add("short")) {
             log.error(
                     "Only {} MB are free on the disk; releasing the reserve of {} MB and shortening" + " the Raft log",
                     megabytes(free),
@@ -206,7 +214,7 @@ public final class DiskGuard {
 
     private State close(long free) throws Exception {
         var reason = "only " + megabytes(free) + " MB are free on the disk";
-        if (told.add("close")) {
+        if (logged.add("close")) {
             log.error("Disk full: {}. This node stops participating in the cluster until space is freed", reason);
         }
         actions.close(reason);

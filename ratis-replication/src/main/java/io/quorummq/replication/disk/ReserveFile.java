@@ -8,7 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** Reserves disk space as a file of zeros, which is deleted when the disk fills up. */
+/**
+ * Reserves disk space as a file of zeros. The file is deleted when the disk is nearly full, so that the node has room
+ * to shorten its Raft log and step down.
+ */
 public final class ReserveFile implements DiskGuard.Reserve {
     private static final int CHUNK_BYTES = 1 << 20;
 

@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Obtains a new identity from the cluster for a node that has neither a bootstrap token nor an identity, provided that
- * the cluster has admitted the node.
+ * Obtains the Raft identity of a new or replacement node at its first start, by asking the other nodes until the leader
+ * responds. The start fails unless an operator has admitted the node with {@code cluster add} or
+ * {@code cluster replace}.
  */
 final class AdmissionClient {
     static final Duration PAUSE = Duration.ofSeconds(1);

@@ -11,8 +11,8 @@ import java.util.UUID;
 import java.util.function.UnaryOperator;
 
 /**
- * All admissions of a cluster, oldest first and at most one per label. This is the content of the replicated file
- * {@value #FILE}.
+ * The nodes that an operator has allowed to join the running cluster, oldest first and at most one per node name
+ * (label). This is the content of the replicated file {@value #FILE}.
  */
 public record AdmissionList(List<AdmissionRecord> records) {
     public static final String FILE = "cluster/admissions";

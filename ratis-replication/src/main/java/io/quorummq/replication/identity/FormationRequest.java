@@ -5,7 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.UUID;
 
 /**
- * Asks another node to record that a member is being formed with a given nonce.
+ * The request with which a founding node of a new cluster asks another node to approve and record its first start. A
+ * random value (nonce) tells a retry apart from a new start after data loss.
  *
  * @param begins the hash of the initial files that were restored from a backup, or
  *     {@value IdentityFiles#WITH_NOTHING} if there are none

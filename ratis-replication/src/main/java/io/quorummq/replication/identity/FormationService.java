@@ -13,9 +13,10 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 
 /**
- * Approves and records the first start ("formation") of each other initial member, so that a member that lost its data
- * cannot rejoin as if it were new. This peer service must be available from before this node has its own identity until
- * the node stops.
+ * Answers the request that each founding node of a new cluster sends to all others at its very first start, and records
+ * that start on disk. A node that later loses its data and claims another first start is rejected, because it could
+ * vote twice in a Raft election. This service runs on the port between nodes, even before this node has its own
+ * identity.
  */
 public final class FormationService implements PeerService {
     static final String NAME = "formation";
@@ -76,7 +77,8 @@ public final class FormationService implements PeerService {
             // A node that joined later did not witness the formation, so it must not vouch for something that it cannot
             // know.
             throw new PeerRejectedException("node " + cluster.self() + " did not take part in the formation of member "
-                    + label + " and cannot confirm that this is its first start; run: quorummq cluster replace "
+                    + label
+                    + " (the first start of the cluster) and cannot confirm that this is its first start rather than a restart after data loss; run: quorummq cluster replace "
                     + label);
         }
         if (!initial.equals(request.member())) {

@@ -5,7 +5,10 @@ import io.quorummq.core.file.DurableFile;
 import java.util.Map;
 import java.util.UUID;
 
-/** Records the nonce with which each of the other members was formed. The record lasts as long as this node's data. */
+/**
+ * Records on disk the random value (nonce) that each other founding node presented at its first start. A node that
+ * later presents a different one has lost its data and must not rejoin under its old identity.
+ */
 final class FormedMembers {
     private static final int VERSION = 1;
     private static final String MEMBER = "member.";

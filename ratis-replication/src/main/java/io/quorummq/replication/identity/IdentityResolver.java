@@ -87,7 +87,7 @@ public final class IdentityResolver {
             if (!token.get().clusterId().equals(identity.clusterId())) {
                 throw new ConfigurationException(
                         files.tokenPath() + " is for cluster " + token.get().clusterId() + ", but " + files.data()
-                                + " belongs to cluster " + identity.clusterId() + "; remove the token");
+                                + " belongs to cluster " + identity.clusterId() + "; remove the token file");
             }
             // The node crashed before deleting the token, or the bundle was copied over valid data. The identity takes
             // precedence.

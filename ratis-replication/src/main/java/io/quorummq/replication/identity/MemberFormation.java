@@ -14,10 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Exchanges a node's bootstrap token for its identity, which happens once in the lifetime of a member. Every other node
- * must have durably recorded this member's nonce before this node gets an identity with which it could vote. A second
- * incarnation of the same member would present a different nonce, and would be rejected by every node that still has
- * its data.
+ * Performs the first start of a founding node of a new cluster, which exchanges its one-time bootstrap token for its
+ * Raft identity. Every other node must first have durably recorded a random value (nonce) that this node chose. If the
+ * node loses its data and starts as new again, it presents a different nonce and is rejected by every node that still
+ * has its data.
  */
 final class MemberFormation {
     static final Duration PAUSE = Duration.ofSeconds(1);
@@ -87,7 +87,7 @@ final class MemberFormation {
         if (before.isPresent()) {
             if (!before.get().member().equals(member)) {
                 throw new ConfigurationException(files.data() + " was being initialized as member "
-                        + before.get().member() + ", but its token is for member " + member);
+                        + before.get().member() + ", but its bootstrap token is for member " + member);
             }
             return before.get().nonce();
         }

@@ -5,7 +5,10 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Waits between two attempts. */
+/**
+ * Pauses a thread between two attempts, for example while a starting node waits for the other nodes. Tests replace it
+ * so that no real time passes.
+ */
 @FunctionalInterface
 public interface RetrySleeper {
     void sleep(Duration time) throws InterruptedException;

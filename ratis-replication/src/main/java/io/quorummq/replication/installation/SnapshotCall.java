@@ -111,7 +111,8 @@ enum SnapshotCall {
     static List<Block> blocks(ByteBuffer in) {
         var count = in.getInt();
         if (count < 0 || count > BATCH_BLOCKS_MAX) {
-            throw new IllegalArgumentException(count + " blocks at once; allowed: " + BATCH_BLOCKS_MAX);
+            throw new IllegalArgumentException(
+                    "a snapshot request asks for " + count + " blocks at once; allowed: " + BATCH_BLOCKS_MAX);
         }
         var blocks = new ArrayList<Block>(count);
         for (var i = 0; i < count; i++) {

@@ -191,11 +191,13 @@ public final class SnapshotDownload {
         var position = new LogPosition(answer.getLong(), answer.getLong());
         var manifestBytes = answer.getInt();
         if (manifestBytes < 0 || manifestBytes > MANIFEST_BYTES_MAX) {
-            throw new IOException(source + " offers a manifest of " + manifestBytes + " bytes");
+            throw new IOException(source + " offers a snapshot with a manifest of " + manifestBytes
+                    + " bytes; allowed: 0 to " + MANIFEST_BYTES_MAX);
         }
         var configuration = answer.slice().asReadOnlyBuffer();
         if (position.index() < indexMin) {
-            throw new IOException(source + " offers " + position + ", which is before entry " + indexMin);
+            throw new IOException(source + " offers a snapshot at " + position + ", which is before entry " + indexMin
+                    + " and too old for this node");
         }
         return new SnapshotOffer(position, manifestBytes, configuration);
     }
@@ -206,8 +208,8 @@ public final class SnapshotDownload {
         while (manifest.hasRemaining()) {
             var part = call(source, SnapshotCall.MANIFEST.offsetRequest(shard, target, manifest.position()));
             if (part.length == 0 || part.length > manifest.remaining()) {
-                throw new IOException(source + " sent " + part.length + " bytes of a manifest of which "
-                        + manifest.remaining() + " are missing");
+                throw new IOException("invalid snapshot response: " + source + " sent " + part.length
+                        + " bytes of a manifest of which " + manifest.remaining() + " are missing");
             }
             manifest.put(part);
         }
@@ -255,7 +257,8 @@ public final class SnapshotDownload {
         for (var block : blocks) {
             var length = answer.remaining() < Integer.BYTES ? -1 : answer.getInt();
             if (length < 0 || length > block.length() || length > answer.remaining()) {
-                throw new IOException(source + " sent " + block + " with " + length + " bytes");
+                throw new IOException(
+                        "invalid snapshot response: " + source + " sent " + block + " with " + length + " bytes");
             }
             arriving.accept(block, answer.slice(answer.position(), length));
             answer.position(answer.position() + length);
@@ -280,7 +283,7 @@ public final class SnapshotDownload {
             }
             throw new IOException("copying files from " + source + " failed: " + e.getMessage(), e);
         } catch (TimeoutException e) {
-            throw new IOException(source + " does not respond", e);
+            throw new IOException(source + " does not respond to a snapshot transfer request", e);
         }
     }
 }

@@ -227,7 +227,11 @@ public final class SnapshotReceiver {
                 throw e;
             } catch (RuntimeException e) {
                 // The cause may be a full disk or a damaged manifest. The old files remain in place.
-                LOG.warn("Shard {}: failed to install the snapshot from {}", shard, source, e);
+                LOG.warn(
+                        "Shard {}: failed to install the snapshot from {}; this node keeps its previous files",
+                        shard,
+                        source,
+                        e);
             }
         }
         return null;

@@ -133,7 +133,7 @@ public final class SnapshotService implements PeerService {
                 case HOLD -> hold(target, request.getLong());
             };
         } catch (BufferUnderflowException | IllegalArgumentException e) {
-            throw new PeerRejectedException("the request cannot be read: " + e.getMessage());
+            throw new PeerRejectedException("the snapshot request cannot be read: " + e.getMessage());
         }
     }
 
@@ -146,7 +146,7 @@ public final class SnapshotService implements PeerService {
                     "this node is already sending snapshots to " + TARGETS_MAX + " other nodes");
         }
         if (holds.isDiskSpaceLow()) {
-            throw new PeerRejectedException("the disk of this node is nearly full");
+            throw new PeerRejectedException("the disk of this node is nearly full, so it cannot send a snapshot");
         }
         var export = source.export(indexMin);
         var configuration = source.configuration();
@@ -180,7 +180,8 @@ public final class SnapshotService implements PeerService {
         var wanted = SnapshotCall.blocks(request);
         var answerBytes = SnapshotCall.answerBytes(wanted);
         if (answerBytes > SnapshotCall.ANSWER_BYTES_MAX) {
-            throw new PeerRejectedException("too many blocks were requested at once: " + answerBytes + " bytes");
+            throw new PeerRejectedException("too many blocks were requested at once: " + answerBytes
+                    + " bytes; a snapshot response is limited to " + SnapshotCall.ANSWER_BYTES_MAX);
         }
         var answer = ByteBuffer.allocate((int) answerBytes);
         for (var block : wanted) {
@@ -227,7 +228,8 @@ public final class SnapshotService implements PeerService {
 
     private byte[] hold(UUID target, long index) throws PeerRejectedException {
         if (!holds.hold(target, index, LEASE)) {
-            throw new PeerRejectedException("this node currently does not retain its log for other nodes");
+            throw new PeerRejectedException(
+                    "this node currently does not retain its log for other nodes that are catching up");
         }
         return new byte[0];
     }

@@ -168,7 +168,7 @@ public final class LeaderFiles {
         try {
             barrier().get();
         } catch (ExecutionException e) {
-            throw new FencedException("not confirmed: " + e.getCause(), e);
+            throw new FencedException("the pending writes to the Raft log were not confirmed: " + e.getCause(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while waiting for a commit");

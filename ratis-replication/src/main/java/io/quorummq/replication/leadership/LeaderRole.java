@@ -246,7 +246,10 @@ public final class LeaderRole implements AutoCloseable {
         events.shutdown();
         try {
             if (!events.awaitTermination(CLOSE_WAIT_MAX.toSeconds(), TimeUnit.SECONDS)) {
-                LOG.warn("Shard {}: ending the leadership did not finish within {}", shard, CLOSE_WAIT_MAX);
+                LOG.warn(
+                        "Shard {}: ending the leadership did not finish within {}; closing without waiting for it",
+                        shard,
+                        CLOSE_WAIT_MAX);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -268,7 +271,11 @@ public final class LeaderRole implements AutoCloseable {
             } else if (e instanceof HeapTooSmallException) {
                 leadership.log().fence("the heap is too small"); // The handler has already logged the details.
             } else {
-                LOG.warn("Shard {}: could not become leader in term {}", shard, term, e);
+                LOG.warn(
+                        "Shard {}: could not become leader in term {} because its services failed to start; stepping down",
+                        shard,
+                        term,
+                        e);
             }
             leadership.log().fence("becoming leader in term " + term + " failed: " + e);
         }
@@ -279,7 +286,11 @@ public final class LeaderRole implements AutoCloseable {
      * that is still in progress.
      */
     private void onFenced(Leadership leadership, FencedException reason) {
-        LOG.info("Shard {}: fenced in term {}: {}", shard, leadership.term(), reason.getMessage());
+        LOG.info(
+                "Shard {}: this node stopped writing to the Raft log as leader (fenced in term {}): {}",
+                shard,
+                leadership.term(),
+                reason.getMessage());
         enqueue(() -> end(leadership));
     }
 
@@ -315,7 +326,10 @@ public final class LeaderRole implements AutoCloseable {
             leadership.log().fence("this node is stepping down in term " + leadership.term());
         }
         if (!leadership.log().awaitStopped(DRAIN_WAIT_MAX.toNanos())) {
-            LOG.warn("Shard {}: a log entry of term {} is still being submitted", shard, leadership.term());
+            LOG.warn(
+                    "Shard {}: a log entry of term {} is still being submitted; giving up leadership without waiting for it",
+                    shard,
+                    leadership.term());
         }
     }
 
@@ -348,7 +362,7 @@ public final class LeaderRole implements AutoCloseable {
         try {
             step.get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("Shard {}: {} failed, trying the next option: {}", shard, what, reason(e));
+            LOG.warn("Shard {}: {} failed while this node was giving up leadership: {}", shard, what, reason(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -394,7 +408,10 @@ public final class LeaderRole implements AutoCloseable {
                 try {
                     event.run();
                 } catch (RuntimeException | Error e) {
-                    LOG.error("Shard {}: a leadership change failed", shard, e);
+                    LOG.error(
+                            "Shard {}: a leadership change failed unexpectedly while this node was becoming the leader or stepping down",
+                            shard,
+                            e);
                 }
             });
             return true;

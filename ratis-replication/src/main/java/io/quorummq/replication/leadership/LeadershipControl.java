@@ -7,8 +7,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The operations with which a leader steps down or transfers leadership. The returned futures complete exceptionally on
- * failure.
+ * The Raft operations with which this node, as the leader, steps down or transfers leadership to another node. The
+ * returned futures complete exceptionally on failure.
  */
 public interface LeadershipControl {
     /**

@@ -249,7 +249,10 @@ public final class LogWriter {
                 submit(entry);
             }
         } catch (RuntimeException | Error e) {
-            LOG.error("The log writer of term {} failed", term, e);
+            LOG.error(
+                    "The log writer of term {} failed; this node can no longer write to the Raft log and will step down as leader",
+                    term,
+                    e);
             fence("the log writer of term " + term + " failed: " + e, e);
         }
     }
@@ -355,7 +358,10 @@ public final class LogWriter {
                         callback.failed(failure);
                     }
                 } catch (RuntimeException | Error e) {
-                    LOG.error("A log callback failed in term {}", term, e);
+                    LOG.error(
+                            "A log callback failed in term {} while it was handling the outcome of a Raft log write; the other callbacks still run",
+                            term,
+                            e);
                 }
             }
         });

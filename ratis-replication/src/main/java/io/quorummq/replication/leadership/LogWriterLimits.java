@@ -4,8 +4,8 @@ package io.quorummq.replication.leadership;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The limits of a log writer: the size of its batches, the number of entries in flight, the size of its backlog, and
- * its timeouts.
+ * The limits that apply when the leader writes to the Raft log: the size of an entry, the number of entries in flight,
+ * the size of the backlog, and the timeouts.
  */
 public record LogWriterLimits(
         int entryBytesFull,

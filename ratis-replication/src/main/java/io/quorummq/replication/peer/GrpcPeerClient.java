@@ -182,7 +182,9 @@ public final class GrpcPeerClient implements PeerClient, AutoCloseable {
         for (var channel : last.values()) {
             try {
                 if (!channel.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS)) {
-                    LOG.warn("A connection to another node did not close within {} s", CLOSE_SECONDS_MAX);
+                    LOG.warn(
+                            "A connection to another node did not close within {} s; shutting down without waiting for it",
+                            CLOSE_SECONDS_MAX);
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

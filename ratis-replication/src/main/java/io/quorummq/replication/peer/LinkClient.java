@@ -54,7 +54,9 @@ public final class LinkClient implements AutoCloseable {
         socket.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_MILLIS_MAX);
         new DataOutputStream(socket.getOutputStream()).writeLong(LinkTransport.GREETING);
         if (new DataInputStream(socket.getInputStream()).readLong() != LinkTransport.GREETING) {
-            throw new IOException(address + " does not support replication links");
+            throw new IOException(
+                    address
+                            + " does not support replication links (direct connections for Raft log entries); gRPC is used instead");
         }
         var spoken = tls == null ? socket : secured(tls);
         socket.setSoTimeout(Math.toIntExact(silenceMax.toMillis()));

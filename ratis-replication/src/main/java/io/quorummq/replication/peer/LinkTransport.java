@@ -31,7 +31,8 @@ public final class LinkTransport {
     private final @Nullable SslContext forServer;
     private final @Nullable SslContext forClient;
     private volatile LinkService service = frame -> {
-        throw new IOException("this node does not serve replication links yet");
+        throw new IOException(
+                "this node does not serve replication links (direct connections for Raft log entries) yet");
     };
 
     /**

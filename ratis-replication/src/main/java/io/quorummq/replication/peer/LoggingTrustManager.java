@@ -19,7 +19,7 @@ final class LoggingTrustManager extends X509ExtendedTrustManager {
     private static final Logger LOG = LoggerFactory.getLogger(LoggingTrustManager.class);
 
     private final Supplier<X509ExtendedTrustManager> jdk;
-    private volatile String lastTold = "";
+    private volatile String lastLogged = "";
 
     /**
      * Creates the trust manager.
@@ -46,8 +46,8 @@ final class LoggingTrustManager extends X509ExtendedTrustManager {
                             : chain[0].getSubjectX500Principal().getName()) + ": "
                     + e.getMessage();
             // A rejected node retries several times a second, so repeated lines are not logged.
-            if (!line.equals(lastTold)) {
-                lastTold = line;
+            if (!line.equals(lastLogged)) {
+                lastLogged = line;
                 LOG.warn("Rejected a connection between nodes because of its {}", line);
             }
             throw e;

@@ -116,7 +116,9 @@ public final class PeerServiceRegistry {
             var bytes = request;
             request = null;
             if (bytes == null) {
-                call.close(Status.INTERNAL.withDescription("a call without a request"), new Metadata());
+                call.close(
+                        Status.INTERNAL.withDescription("the call from another node ended without a request message"),
+                        new Metadata());
                 return;
             }
             if (calls.incrementAndGet() > CALLS_MAX) {

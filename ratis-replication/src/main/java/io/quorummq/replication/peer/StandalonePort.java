@@ -42,7 +42,10 @@ public final class StandalonePort implements AutoCloseable {
         server.shutdownNow();
         try {
             if (!server.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS)) {
-                LOG.warn("The peer port {} did not close within {} s", address, CLOSE_SECONDS_MAX);
+                LOG.warn(
+                        "The peer port {} did not close within {} s and may still be in use",
+                        address,
+                        CLOSE_SECONDS_MAX);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -57,7 +57,7 @@ public final class ElectionTimeouts implements DivisionProperties {
 
     private volatile long aliveAt;
     private volatile ProcessStall standstill;
-    private long toldMillis;
+    private long loggedMillis;
 
     /** A pause of this process: its duration and the time at which it ended. */
     private record ProcessStall(long millis, long endedAt) {}
@@ -88,7 +88,7 @@ public final class ElectionTimeouts implements DivisionProperties {
         this.nanoTicker = nanoTicker;
         minMillis = configured.minRpcTimeoutMs();
         minMillisBefore = minMillis;
-        toldMillis = minMillis;
+        loggedMillis = minMillis;
         aliveAt = nanoTicker.getAsLong();
         standstill = new ProcessStall(0, aliveAt);
         now = new ObservationWindow(aliveAt, 0);
@@ -170,11 +170,11 @@ public final class ElectionTimeouts implements DivisionProperties {
         var wanted = Math.max(usual << fruitless, 2 * Math.max(now.silenceMillis, before.silenceMillis));
         minMillisBefore = minMillis;
         minMillis = Math.min(wanted, Math.max(usual, MIN_MILLIS_MAX));
-        if (minMillis >= 2 * toldMillis || (minMillis == usual && toldMillis > usual)) {
-            toldMillis = minMillis;
+        if (minMillis >= 2 * loggedMillis || (minMillis == usual && loggedMillis > usual)) {
+            loggedMillis = minMillis;
             LOG.info(
                     "Shard {}: the election timeout is now {} to {} ms, after {} recent elections and"
-                            + " silences of up to {} ms",
+                            + " gaps of up to {} ms in the contact between leader and followers",
                     shard,
                     minRpcTimeoutMs(),
                     maxRpcTimeoutMs(),

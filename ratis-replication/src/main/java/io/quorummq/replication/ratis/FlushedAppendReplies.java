@@ -28,8 +28,8 @@ final class FlushedAppendReplies {
             return CompletableFuture.completedFuture(reply);
         }
         if (!division.getInfo().isAlive() || log.getNextIndex() <= reply.getMatchIndex()) {
-            return CompletableFuture.failedFuture(
-                    new IOException("entry " + reply.getMatchIndex() + " is no longer in the log"));
+            return CompletableFuture.failedFuture(new IOException("entry " + reply.getMatchIndex()
+                    + " is no longer in the log of this follower and cannot be acknowledged to the leader"));
         }
         return CompletableFuture.supplyAsync(() -> reply, SOON).thenCompose(again -> whenFlushed(division, again));
     }

@@ -149,7 +149,8 @@ final class FollowerLink {
             appender.onFollowerTerm(reply.getTerm());
         }
         if (reply.getResult() != AppendResult.SUCCESS) {
-            throw new IOException("the follower responded with " + reply.getResult());
+            throw new IOException("the follower did not accept the Raft log entries or heartbeat; it responded with "
+                    + reply.getResult());
         }
         follower.updateLastRpcResponseTime();
         follower.updateCommitIndex(reply.getFollowerCommit());

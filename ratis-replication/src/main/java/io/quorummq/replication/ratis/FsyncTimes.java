@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.function.LongSupplier;
 import org.apache.ratis.metrics.Timekeeper;
 
-/** Records the durations of the most recent fsyncs of a Raft log. */
+/** Records the durations of the most recent fsyncs of a Raft log, and summarizes them for the replication metrics. */
 public final class FsyncTimes implements Timekeeper {
     static final int KEPT = 1_000;
 

@@ -7,7 +7,8 @@ import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Describes how long ago a member last had the contact that keeps its leader in office.
+ * Describes how long a Raft follower has not heard from its leader, or a leader from a majority of its followers.
+ * {@link ElectionTimeouts} samples it to lengthen the election timeout when nodes are slow.
  *
  * @param with the member's role in this term and its leader; silences are comparable only if this value is the same
  * @param silence for a follower, the time since it heard from its leader; for a leader, the time since a majority

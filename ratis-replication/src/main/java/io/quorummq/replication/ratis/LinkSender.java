@@ -160,7 +160,8 @@ final class LinkSender {
     private LogEntryProto entry(long index) throws IOException {
         var entry = appender.getRaftLog().get(index);
         if (entry == null) {
-            throw new IOException("entry " + index + " is no longer in the log");
+            throw new IOException("entry " + index
+                    + " is no longer in the leader's Raft log, so this connection to the follower cannot continue");
         }
         return entry;
     }
@@ -168,7 +169,8 @@ final class LinkSender {
     private void send(List<LogEntryProto> entries) throws IOException {
         var previous = appender.getPrevious(next);
         if (previous == null) {
-            throw new IOException("the entry before " + next + " is no longer in the log");
+            throw new IOException("the entry before " + next
+                    + " is no longer in the leader's Raft log, so this connection to the follower cannot continue");
         }
         var isHeartbeat = entries.isEmpty();
         // As in Ratis, a heartbeat must not convey a commit while earlier entries may not be on the follower's disk

@@ -107,7 +107,8 @@ public final class BackgroundScrubber implements AutoCloseable {
         try {
             return CompletableFuture.supplyAsync(this::readAll, thread);
         } catch (RejectedExecutionException e) {
-            return CompletableFuture.failedFuture(new IllegalStateException("the scrubber has been stopped", e));
+            return CompletableFuture.failedFuture(new IllegalStateException(
+                    "the scrubber has been stopped, so the file checksums cannot be verified", e));
         }
     }
 
@@ -122,7 +123,9 @@ public final class BackgroundScrubber implements AutoCloseable {
         thread.shutdownNow();
         try {
             if (!thread.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS)) {
-                LOG.warn("The scrubber did not stop within {} s", CLOSE_SECONDS_MAX);
+                LOG.warn(
+                        "The scrubber, which verifies file checksums in the background, did not stop within {} s; closing without waiting for it",
+                        CLOSE_SECONDS_MAX);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -133,7 +136,8 @@ public final class BackgroundScrubber implements AutoCloseable {
         var round = new ScrubProgress(files.get());
         while (true) {
             if (closed) {
-                throw new IllegalStateException("the scrubber has been stopped");
+                throw new IllegalStateException(
+                        "the scrubber has been stopped, so the file checksums cannot be verified");
             }
             var finished = read(round, SLICE_BYTES);
             if (finished.isPresent()) {
@@ -171,7 +175,7 @@ public final class BackgroundScrubber implements AutoCloseable {
             LOG.debug("Scrubbing is suspended because the files are closed", e);
             slow = null;
         } catch (RuntimeException | Error e) {
-            LOG.warn("Scrubbing failed; starting a new round", e);
+            LOG.warn("Scrubbing (the background verification of file checksums) failed; starting a new round", e);
             slow = null;
         }
     }

@@ -4,7 +4,10 @@ package io.quorummq.replication.state;
 import io.quorummq.replication.store.Disk;
 import io.quorummq.replication.store.Store;
 
-/** A replicated state that is stored in files, which can be copied to and from other replicas. */
+/**
+ * Gives snapshot transfers, backups and checksum verification access to this node's copy of the replicated files: their
+ * disk, their store and their known damage.
+ */
 public interface Replica {
     /** Returns the disk that holds the files, whether or not a store is open. */
     Disk disk();

@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Implements the state behind the Raft log with the store of replicated files. */
+/**
+ * Applies committed Raft log entries to this node's replicated files. It also opens the files at startup, runs their
+ * checkpoints in the background, and computes the hashes with which replicas are compared.
+ */
 public final class StoreState implements ReplicatedState, Replica {
     private static final Logger LOG = LoggerFactory.getLogger(StoreState.class);
 
@@ -109,7 +112,11 @@ public final class StoreState implements ReplicatedState, Replica {
     public Outcome apply(long index, long term, ByteBuffer entry) {
         var result = store().apply(new LogPosition(term, index), Entry.decode(entry));
         if (result instanceof ApplyResult.Dropped dropped) {
-            LOG.warn("Dropped entry {} of the Raft log: {}, {}", index, dropped.reason(), dropped.detail());
+            LOG.warn(
+                    "Dropped entry {} of the Raft log: {}, {}. All replicas drop the same entries, so their files stay identical",
+                    index,
+                    dropped.reason(),
+                    dropped.detail());
             return Outcome.DROPPED;
         }
         return Outcome.APPLIED;
@@ -192,7 +199,9 @@ public final class StoreState implements ReplicatedState, Replica {
             last.background.shutdown();
             try {
                 if (!last.background.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS)) {
-                    LOG.warn("A running checkpoint did not stop within {} s", CLOSE_SECONDS_MAX);
+                    LOG.warn(
+                            "A running checkpoint did not stop within {} s; closing the replicated files without waiting for it",
+                            CLOSE_SECONDS_MAX);
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -205,7 +214,7 @@ public final class StoreState implements ReplicatedState, Replica {
     private OpenStore requireOpen() {
         var now = opened;
         if (now == null) {
-            throw new IllegalStateException("the files are closed");
+            throw new IllegalStateException("the replicated files are closed on this node");
         }
         return now;
     }

@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the state hashes of the most recent verification entries. A hash can be requested before, during or after its
- * computation.
+ * Holds the hashes of this replica's state at the most recent verification entries, which are Raft log entries at which
+ * all replicas are compared. A hash can be requested before, during or after its computation.
  */
 final class VerificationHashes {
     static final int KEPT_MAX = 8;
@@ -36,7 +36,8 @@ final class VerificationHashes {
         }
         if (awaited.size() >= AWAITED_MAX && !awaited.containsKey(index)) {
             return CompletableFuture.failedFuture(
-                    new VerificationException("callers are already waiting for more than " + AWAITED_MAX + " entries"));
+                    new VerificationException("callers are already waiting for more than " + AWAITED_MAX
+                            + " entries of the Raft log at which replicas are to be compared; verify again later"));
         }
         return awaited.computeIfAbsent(index, i -> new CompletableFuture<>()).copy();
     }

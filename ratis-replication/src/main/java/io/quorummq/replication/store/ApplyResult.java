@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.store;
 
-/** The result of applying a log entry, which is the same on every replica. */
+/**
+ * The result of applying a Raft log entry to the replicated files: applied, or dropped with a reason. It is the same on
+ * every replica.
+ */
 public sealed interface ApplyResult {
     ApplyResult APPLIED = new Applied();
 

@@ -56,18 +56,21 @@ public record Entry(long term, long sequence, long clockMillis, List<FileOperati
             long clockMillis = in.getLong();
             int count = in.getInt();
             if (count < 0 || count > in.remaining() / OPERATION_BYTES) {
-                throw new FormatException("an entry with " + count + " operations in " + in.remaining() + " bytes");
+                throw new FormatException(
+                        "a malformed Raft log entry with " + count + " operations in " + in.remaining() + " bytes");
             }
             var operations = new ArrayList<FileOperation>(count);
             for (int i = 0; i < count; i++) {
                 operations.add(operation(in));
             }
             if (in.hasRemaining()) {
-                throw new FormatException("an entry with " + in.remaining() + " bytes after its last operation");
+                throw new FormatException(
+                        "a malformed Raft log entry with " + in.remaining() + " bytes after its last operation");
             }
             return new Entry(term, sequence, clockMillis, operations);
         } catch (BufferUnderflowException e) {
-            throw new FormatException("an entry that ends early, after " + encoded.remaining() + " bytes");
+            throw new FormatException(
+                    "a malformed Raft log entry that ends early, after " + encoded.remaining() + " bytes");
         } catch (IllegalArgumentException e) {
             throw new FormatException("a malformed entry: " + e.getMessage());
         }

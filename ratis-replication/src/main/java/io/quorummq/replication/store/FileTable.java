@@ -12,7 +12,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
-/** Indexes the live files by name and by id. Only the apply thread modifies the table, and any thread may read it. */
+/**
+ * Indexes the existing replicated files by name and by id. Only the thread that applies Raft log entries modifies the
+ * table, and any thread may read it.
+ */
 public final class FileTable {
     private final DataFiles data;
     private final BlockChecksums blockSums;

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.SortedMap;
 
 /**
- * Presents files that no replica wrote as the initial state of a new Raft group, before its first entry. The same files
- * always produce the same state, regardless of where and when they are read.
+ * Presents the files of an imported Artemis broker as the initial state of a new Raft group, before its first log
+ * entry. The same files always produce the same state, regardless of where and when they are read.
  */
 public final class InitialState {
     private final Manifest manifest;

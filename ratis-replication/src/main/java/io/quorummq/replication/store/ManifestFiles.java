@@ -8,7 +8,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Manages the manifest files on disk. The newest two are kept, and each is either complete or absent. */
+/**
+ * Writes and reads the manifests of checkpoints, each of which lists the replicated files and their checksums at one
+ * Raft log entry. The newest two are kept on disk, and each is either complete or absent.
+ */
 final class ManifestFiles {
     private static final String PREFIX = "manifest-";
     private static final String TEMPORARY = "manifest.tmp";

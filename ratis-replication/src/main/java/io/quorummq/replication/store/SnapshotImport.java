@@ -69,7 +69,8 @@ public final class SnapshotImport {
         var started = new SnapshotImport(disk, Manifest.decode("the source's manifest", manifest));
         try {
             if (disk.exists(MARKER)) {
-                throw new IllegalStateException("a completed import has not been moved into place yet");
+                throw new IllegalStateException(
+                        "cannot receive a new snapshot: the previous one is complete but has not been moved into place yet");
             }
             for (var name : disk.list(SIDE)) {
                 if (!SIDE_DATA.equals(SIDE + "/" + name)) {
@@ -91,7 +92,7 @@ public final class SnapshotImport {
             started.deleteUnneededStagedFiles();
             return started;
         } catch (IOException e) {
-            throw new StoreFailureException("beginning an import", e);
+            throw new StoreFailureException("preparing to receive a snapshot", e);
         }
     }
 
@@ -124,7 +125,8 @@ public final class SnapshotImport {
      */
     public void complete(long redoUntil) {
         if (!missing.isEmpty()) {
-            throw new IllegalStateException(missing.size() + " blocks are missing");
+            throw new IllegalStateException(
+                    "cannot complete the snapshot transfer: " + missing.size() + " blocks are missing");
         }
         try {
             for (var file : built) {
@@ -144,7 +146,7 @@ public final class SnapshotImport {
             disk.rename(MARKER_TEMPORARY, MARKER);
             disk.fsyncDirectory(SIDE);
         } catch (IOException e) {
-            throw new StoreFailureException("completing an import", e);
+            throw new StoreFailureException("making a received snapshot durable", e);
         }
     }
 
@@ -164,7 +166,7 @@ public final class SnapshotImport {
         try {
             deleteStagingDirectory(disk);
         } catch (IOException e) {
-            throw new StoreFailureException("dropping an import", e);
+            throw new StoreFailureException("deleting a partially received snapshot", e);
         }
     }
 

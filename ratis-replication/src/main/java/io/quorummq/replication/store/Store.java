@@ -287,10 +287,11 @@ public final class Store implements AutoCloseable {
         requireRedoFinished("checkpoint");
         requireHealthy();
         if (running != null) {
-            throw new IllegalStateException("a checkpoint at " + running.position() + " is still running");
+            throw new IllegalStateException(
+                    "cannot start another checkpoint: a checkpoint at " + running.position() + " is still running");
         }
         if (applied.index() < 0) {
-            throw new IllegalStateException("nothing was applied yet");
+            throw new IllegalStateException("cannot take a checkpoint: no Raft log entry has been applied yet");
         }
         var checkpoint = new Checkpoint(this, freeze(), changed.take(), data, disk);
         running = checkpoint;
@@ -306,7 +307,7 @@ public final class Store implements AutoCloseable {
         synchronized (unlinks) {
             var manifest = durable;
             if (manifest == null) {
-                throw new IllegalStateException("there is no checkpoint yet");
+                throw new IllegalStateException("cannot export a snapshot: there is no checkpoint yet");
             }
             holds++;
             return new SnapshotExport(this, manifest, data);
@@ -326,7 +327,8 @@ public final class Store implements AutoCloseable {
     private ApplyResult orFail(String what, LogPosition position, Supplier<ApplyResult> change) {
         requireHealthy();
         if (position.index() <= applied.index() || position.term() < applied.term()) {
-            throw new IllegalStateException(what + ": " + applied + " has already been applied");
+            throw new IllegalStateException(
+                    what + " is out of order: Raft log entry " + applied + " has already been applied");
         }
         try {
             var result = change.get();
@@ -402,7 +404,9 @@ public final class Store implements AutoCloseable {
 
     private void requireHealthy() {
         if (failure != null) {
-            throw new IllegalStateException("this replica has already failed", failure);
+            throw new IllegalStateException(
+                    "this replica has already failed with an earlier error, and its files can no longer be changed",
+                    failure);
         }
     }
 }

@@ -110,7 +110,10 @@ public final class ClusterTimeKeeper {
             asking = answers;
         }
         answers.thenAccept(clocks -> conclude(now, all.size(), clocks)).exceptionally(failure -> {
-            LOG.error("Shard {}: failed to compare the clocks of the members", shard, failure);
+            LOG.error(
+                    "Shard {}: failed to compare the clocks of the members, so the cluster time was not adjusted in this round",
+                    shard,
+                    failure);
             return null;
         });
     }
@@ -138,7 +141,7 @@ public final class ClusterTimeKeeper {
         if (start.settled()) {
             clock.settle();
             LOG.info(
-                    "Shard {}: the cluster time is {}, based on {} of {} members",
+                    "Shard {}: the cluster time is {}, based on the clocks of {} of {} members",
                     shard,
                     clock.instant(),
                     clocks.size(),

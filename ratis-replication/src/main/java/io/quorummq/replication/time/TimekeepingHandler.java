@@ -4,7 +4,10 @@ package io.quorummq.replication.time;
 import io.quorummq.replication.leadership.Leadership;
 import io.quorummq.replication.leadership.LeadershipHandler;
 
-/** A leadership handler that establishes the cluster time before the new leader starts serving. */
+/**
+ * Establishes the cluster time, the clock that all nodes share for message delays and timeouts, before a newly elected
+ * leader starts its broker.
+ */
 public final class TimekeepingHandler implements LeadershipHandler {
     private final LeadershipHandler handler;
     private final ClusterTimeKeeper time;

@@ -12,7 +12,7 @@ import io.quorummq.rest.action.RequestParams;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/** Returns messages of a queue without changing them. */
+/** The management API action that lists messages of a queue without consuming or changing them. */
 public final class BrowseMessages implements Action {
     private static final int OFFSET_MAX = 10_000;
     private static final int LIMIT_DEFAULT = 20;

@@ -8,7 +8,10 @@ import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
 import java.util.concurrent.CompletionStage;
 
-/** Cancels a move and returns its progress. */
+/**
+ * The management API action that cancels a background job that moves or discards messages, and returns the job's
+ * progress.
+ */
 public final class CancelMove implements Action {
 
     @Override

@@ -9,7 +9,10 @@ import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
 import java.util.concurrent.CompletionStage;
 
-/** Creates a queue or a durable subscription with any name, unless it already exists. */
+/**
+ * The management API action that creates a queue or a durable subscription unless it already exists. CMQ's naming rules
+ * do not apply.
+ */
 public final class DeclareQueue implements Action {
 
     @Override

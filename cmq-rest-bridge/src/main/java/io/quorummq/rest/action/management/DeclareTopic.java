@@ -8,7 +8,7 @@ import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
 import java.util.concurrent.CompletionStage;
 
-/** Creates a topic with any name, unless it already exists. */
+/** The management API action that creates a topic unless it already exists. CMQ's naming rules do not apply. */
 public final class DeclareTopic implements Action {
 
     @Override

@@ -47,21 +47,21 @@ public final class DescribeQueues implements Action {
         return queue.kind() != QueueDefinition.Kind.QUEUE && queue.address().equals(topic);
     }
 
-    private static ResponseBuilder members(QueueSummary figures) {
-        var queue = figures.definition();
+    private static ResponseBuilder members(QueueSummary summary) {
+        var queue = summary.definition();
         return new ResponseBuilder()
                 .put("queueName", queue.name())
                 .put("address", queue.address())
                 .putEnum("kind", queue.kind())
-                .put("queueId", figures.id())
-                .flag("governed", figures.isGoverned())
-                .flag("durable", figures.isDurable())
+                .put("queueId", summary.id())
+                .flag("governed", summary.isGoverned())
+                .flag("durable", summary.isDurable())
                 .put("filter", queue.filter())
                 .put("lastValueKey", queue.lastValueKey())
                 .flag("nonDestructive", queue.isNonDestructive())
                 .flag("exclusive", queue.isExclusive())
                 .put("maxConsumers", queue.maxConsumers())
-                .counts(figures.counts());
+                .counts(summary.counts());
     }
 
     @Override

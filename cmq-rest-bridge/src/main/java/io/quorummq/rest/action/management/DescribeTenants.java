@@ -23,13 +23,13 @@ public final class DescribeTenants implements Action {
                 .completedReply();
     }
 
-    private static ResponseBuilder members(Tenants.TenantStatistics figures) {
+    private static ResponseBuilder members(Tenants.TenantStatistics statistics) {
         var members = new ResponseBuilder()
-                .put("tenantName", figures.tenant().name().value())
-                .put("messages", figures.messages());
-        figures.used().forEach((quota, used) -> members.put(quota.noun(), used));
-        members.put("throttledTotal", figures.throttled());
-        new TreeMap<>(figures.tenant().limits()).forEach((quota, limit) -> members.put(quota.parameter(), limit));
+                .put("tenantName", statistics.tenant().name().value())
+                .put("messages", statistics.messages());
+        statistics.used().forEach((quota, used) -> members.put(quota.noun(), used));
+        members.put("throttledTotal", statistics.throttled());
+        new TreeMap<>(statistics.tenant().limits()).forEach((quota, limit) -> members.put(quota.parameter(), limit));
         return members;
     }
 

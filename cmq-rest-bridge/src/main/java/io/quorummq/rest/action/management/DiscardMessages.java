@@ -9,7 +9,7 @@ import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
 import java.util.concurrent.CompletionStage;
 
-/** Starts deleting a selection of messages in the background. */
+/** The management API action that starts a background job to delete selected messages from a queue. */
 public final class DiscardMessages implements Action {
 
     @Override

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 
-/** The search word and the page that an operator requests from a list. */
+/**
+ * The search and pagination parameters of a list action of the management API. It filters the full list by the search
+ * word and builds the response for the requested page.
+ */
 record ListRequest(String searchWord, long offset, long limit, long now) {
     private static final int LIMIT_DEFAULT = 50;
     private static final int LIMIT_MAX = 1000;

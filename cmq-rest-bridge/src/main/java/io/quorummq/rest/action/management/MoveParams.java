@@ -7,7 +7,10 @@ import io.quorummq.core.management.MessageSelection;
 import io.quorummq.rest.action.RequestParams;
 import java.util.stream.Collectors;
 
-/** Parses message selections and moves from request parameters, and formats moves as response members. */
+/**
+ * Parses the parameters of the management API requests that move or discard messages, and formats the progress of those
+ * background jobs for responses.
+ */
 final class MoveParams {
     private static final int IDS_MAX = 100;
     private static final int RATE_DEFAULT = 1000;

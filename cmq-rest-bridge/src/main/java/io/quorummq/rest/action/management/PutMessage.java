@@ -12,7 +12,7 @@ import io.quorummq.rest.action.RequestParams;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** Sends a text message to a queue with any name. */
+/** The management API action that sends a text message to a queue, including a queue whose name CMQ does not allow. */
 public final class PutMessage implements Action {
 
     @Override

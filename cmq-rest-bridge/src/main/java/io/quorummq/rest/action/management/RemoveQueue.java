@@ -8,7 +8,9 @@ import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
 import java.util.concurrent.CompletionStage;
 
-/** Deletes a queue with any name and all its messages. */
+/**
+ * The management API action that deletes a queue and all its messages, including a queue whose name CMQ does not allow.
+ */
 public final class RemoveQueue implements Action {
 
     @Override

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Builds the members of a response, or of an object within one, in insertion order. */
+/** Builds the JSON fields of a management API response, or of an object within one, in insertion order. */
 final class ResponseBuilder {
     private final Map<String, Object> members = new LinkedHashMap<>();
 

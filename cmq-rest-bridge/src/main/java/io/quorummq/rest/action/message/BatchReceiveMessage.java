@@ -12,7 +12,10 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Leases up to 16 messages to the caller, optionally waiting for the first one. */
+/**
+ * The CMQ API action that receives up to 16 messages and hides them from other consumers for the visibility timeout. It
+ * can wait for the first one to arrive (long polling).
+ */
 public final class BatchReceiveMessage implements QueueAction {
     @Override
     public CompletionStage<Reply> perform(CmqQueue queue, RequestParams params, Caller caller) {

@@ -10,7 +10,10 @@ import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
 import java.util.concurrent.CompletionStage;
 
-/** Commits or rolls back a half message. CMQ offers this operation only over TCP. */
+/**
+ * Commits or rolls back a half message, which is a transactional message that stays hidden until its producer confirms
+ * it. CMQ offers this operation only over TCP.
+ */
 public final class ConfirmTransaction implements QueueAction {
     @Override
     public CompletionStage<Reply> perform(CmqQueue queue, RequestParams params, Caller caller) {

@@ -11,7 +11,10 @@ import io.quorummq.rest.action.RequestParams;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Deletes the message that a receipt handle leases. */
+/**
+ * The CMQ API action that acknowledges a received message by deleting it. The receipt handle from the receive
+ * identifies the message.
+ */
 public final class DeleteMessage implements QueueAction {
     @Override
     public CompletionStage<Reply> perform(CmqQueue queue, RequestParams params, Caller caller) {

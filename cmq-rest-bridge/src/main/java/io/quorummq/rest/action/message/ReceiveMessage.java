@@ -12,7 +12,10 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Leases one message to the caller, optionally waiting for it. */
+/**
+ * The CMQ API action that receives one message and hides it from other consumers for the visibility timeout. It can
+ * wait for a message to arrive (long polling).
+ */
 public final class ReceiveMessage implements QueueAction {
     @Override
     public CompletionStage<Reply> perform(CmqQueue queue, RequestParams params, Caller caller) {

@@ -13,18 +13,19 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Returns the half messages whose outcome the producer is being asked for, optionally waiting for the first one. CMQ
- * offers this operation only over TCP.
+ * Returns a producer's unconfirmed transactional (half) messages that it must now commit or roll back, optionally
+ * waiting for the first one. CMQ offers this operation only over TCP.
  */
 public final class ReceiveTransactionQuery implements QueueAction {
     @Override
     public CompletionStage<Reply> perform(CmqQueue queue, RequestParams params, Caller caller) {
-        var halves = queue.halfMessages();
+        var halfMessages = queue.halfMessages();
         return MessageParams.poll(
                         queue,
                         params,
                         caller,
-                        wait -> halves.queries(caller.account(), queue.limits().batchMessages(), wait))
+                        wait -> halfMessages.queries(
+                                caller.account(), queue.limits().batchMessages(), wait))
                 .thenApply(queries -> Reply.of(
                         "queryList",
                         queries.stream()

@@ -9,8 +9,8 @@ import io.quorummq.rest.action.RequestParams;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Validates and responds like SetQueueAttributes without changing anything, and also reports how many messages would be
- * removed immediately.
+ * A dry run of the SetQueueAttributes action: it validates the request and responds in the same way without changing
+ * the queue. It also reports how many messages the new attributes would remove immediately.
  */
 public final class PreviewQueueAttributes implements Action {
     @Override

@@ -14,7 +14,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Converts a subscription's delivery target from request parameters and to response fields. */
+/**
+ * Parses where and how a subscription delivers its messages (a queue or an HTTP endpoint) from CMQ API request
+ * parameters, and formats those settings as response fields.
+ */
 public final class TargetParams {
     private static final String HTTP = "http";
     private static final String QUEUE = "queue";

@@ -10,7 +10,10 @@ import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
 import java.util.concurrent.CompletionStage;
 
-/** Creates a queue, using the defaults of the given version of API 3.0. */
+/**
+ * The action of Tencent Cloud API 3.0 that creates a queue. The defaults for omitted attributes depend on the API
+ * version that the client uses.
+ */
 record CreateCmqQueue(V3ApiVersion version) implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {

@@ -26,7 +26,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** The registry of all API 3.0 actions, under their names in both versions of that API. */
+/**
+ * The registry of the CMQ actions that are offered through Tencent Cloud API 3.0, under their names in both versions of
+ * that API.
+ */
 public final class V3Actions {
     private static final Map<String, String> RENAMED =
             Map.of("msgContent", "msgBody", "sourceQueueName", "queueName", "filterTags", "filterTag");

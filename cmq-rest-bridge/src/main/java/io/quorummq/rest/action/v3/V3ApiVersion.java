@@ -5,7 +5,10 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The two versions of API 3.0 that include CMQ actions. */
+/**
+ * The two versions of Tencent Cloud API 3.0 that include CMQ actions: the CMQ version of 2019 and the TDMQ version of
+ * 2020.
+ */
 public enum V3ApiVersion {
     TDMQ("2020-02-17", 1000),
     CMQ("2019-03-04", 1);
@@ -18,7 +21,7 @@ public enum V3ApiVersion {
         this.unitsInASecond = unitsInASecond;
     }
 
-    /** Returns the version for a value of the {@code X-TC-V3ApiVersion} header. */
+    /** Returns the version for a value of the {@code X-TC-Version} header. */
     public static Optional<V3ApiVersion> of(String date) {
         return Stream.of(values()).filter(version -> version.date.equals(date)).findAny();
     }

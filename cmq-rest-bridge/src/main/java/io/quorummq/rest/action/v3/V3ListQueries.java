@@ -14,7 +14,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Builds the paginated list responses of API 3.0. */
+/** Filters and paginates the lists that the actions of Tencent Cloud API 3.0 return, and builds their responses. */
 record V3ListQueries(V3ModelMapper models, RequestParams params) {
     private static final int FILTERS_MAX = 10;
 

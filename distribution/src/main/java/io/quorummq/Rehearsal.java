@@ -26,8 +26,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Runs typical CLI commands so that the launcher can archive the classes that they load. The commands call stub
- * servers, because a real node would add all of its own classes to the archive.
+ * Runs typical CLI commands so that the launcher can store the classes that they load in a class-data archive, which
+ * speeds up later starts. The commands call stub servers, because a real node would add all of its own classes to the
+ * archive.
  */
 public final class Rehearsal {
     private static final String HOST = "127.0.0.1";
@@ -67,7 +68,8 @@ public final class Rehearsal {
                 if (Main.execute(Stream.concat(Stream.of(command.split(" ")), Stream.of("--home=" + home.directory()))
                                 .toArray(String[]::new))
                         != 0) {
-                    throw new IllegalStateException(command + " failed");
+                    throw new IllegalStateException(
+                            "cannot build the class-data archive: the sample command '" + command + "' failed");
                 }
             }
         } finally {

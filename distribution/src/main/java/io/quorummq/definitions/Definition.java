@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The definition of one queue, topic, subscription or user. The constructor throws {@link IllegalArgumentException} for
- * invalid members.
+ * The definition of one queue, topic, subscription or user, as exported to or imported from a definitions file. The
+ * constructor throws {@link IllegalArgumentException} for invalid members.
  *
  * @param line the line on which the definition begins in its file; 0 if it was read from a node
  */

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The set of definitions in a cluster or in a file. */
+/** The queues, topics, subscriptions and users that are defined in a cluster or in a definitions file. */
 public final class Definitions {
     private final Map<DefinitionSection, Map<String, Definition>> sections = new EnumMap<>(DefinitionSection.class);
 

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the definitions that the caller is permitted to see from a running cluster. */
+/**
+ * Reads the definitions of the queues, topics and other objects that the caller is permitted to see from a running
+ * cluster.
+ */
 public final class DefinitionsExporter {
     private final CmqClient client;
     private final Definitions definitions = new Definitions();

@@ -18,8 +18,8 @@ import java.util.Map;
 import org.apache.activemq.artemis.api.core.SimpleString;
 
 /**
- * Plans the import of a queue. A new queue is declared in the same way as through JMS, so it has only the limits that
- * the file specifies.
+ * Validates a queue in a definitions file and plans the changes that create or update it. A new queue is declared in
+ * the same way as through JMS, so it has only the limits that the file specifies.
  */
 record QueueImportPlanner(ImportPlan plan, CmqClient client, boolean mayCostMessages) {
     static final String DEAD_LETTER_QUEUE = "deadLetterQueue";
@@ -48,7 +48,8 @@ record QueueImportPlanner(ImportPlan plan, CmqClient client, boolean mayCostMess
                 || !whole.text("address").equals(queue.name())
                 || whole.has("lastValueKey")) {
             throw new IllegalArgumentException(
-                    "this requires a plain queue with a valid CMQ name, which " + queue.name() + " is not");
+                    "CMQ attributes, dead-lettering and subscription delivery require a plain queue with a "
+                            + "valid CMQ name, which " + queue.name() + " is not");
         }
     }
 

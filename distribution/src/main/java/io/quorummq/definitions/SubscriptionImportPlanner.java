@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Plans the import of a subscription. */
+/** Validates a topic subscription in a definitions file and plans the changes that create or update it. */
 record SubscriptionImportPlanner(ImportPlan plan) {
     private static final String SIGNED = "signed";
     private static final String KEY = "signatureKey";
@@ -68,7 +68,8 @@ record SubscriptionImportPlanner(ImportPlan plan) {
                         .count()
                 > 1) {
             throw new IllegalArgumentException(
-                    "the name of another subscription differs from this one only in letter case");
+                    "the name of another subscription differs from this one only in letter case; rename this "
+                            + "subscription in the definitions file");
         }
         var needsKeys = TopicImportPlanner.hasRoutingKeys(
                 plan.afterImport(DefinitionSection.TOPICS, params.topicName().value()));

@@ -9,7 +9,7 @@ import io.quorummq.rest.action.RequestParams;
 import java.util.List;
 import java.util.Map;
 
-/** Plans the import of a topic. */
+/** Validates a topic in a definitions file and plans the changes that create or update it. */
 record TopicImportPlanner(ImportPlan plan) {
     private static final String FILTER_TYPE = "filterType";
 

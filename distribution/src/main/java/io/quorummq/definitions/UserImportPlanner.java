@@ -13,7 +13,10 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Plans the import of a user. An import never invalidates a key that is currently valid. */
+/**
+ * Validates a user in a definitions file and plans the changes that create or update it. An import never invalidates a
+ * key that is currently valid.
+ */
 final class UserImportPlanner {
     private static final List<String> UNLIMITED = List.of(Credential.ADMINISTRATOR);
 

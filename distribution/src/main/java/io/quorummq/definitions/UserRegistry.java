@@ -6,7 +6,7 @@ import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
 import java.util.List;
 
-/** Access to the credentials of a cluster. */
+/** Lists, adds and changes the credentials of a cluster for the export and import of definitions. */
 public interface UserRegistry {
     List<Credential> list();
 

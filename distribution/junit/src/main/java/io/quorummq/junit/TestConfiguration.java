@@ -33,7 +33,9 @@ record TestConfiguration(List<UnaryOperator<String>> edits) {
             var text = Files.readString(file);
             var edited = edit.apply(text);
             if (edited.equals(text)) {
-                throw new IllegalArgumentException("withBrokerXml: the edit did not change this text:\n" + text);
+                throw new IllegalArgumentException(
+                        "withBrokerXml: the edit did not change this text of broker.xml; check that the edit's "
+                                + "search pattern occurs in it:\n" + text);
             }
             Files.writeString(file, edited);
         }

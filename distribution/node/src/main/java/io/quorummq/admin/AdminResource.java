@@ -74,9 +74,9 @@ public final class AdminResource {
         try {
             return response(Status.OK, PROMETHEUS, privateMetrics.apply((Request)
                     context.getProperty(Request.class.getName())));
-        } catch (ConsoleException refusal) {
+        } catch (ConsoleException rejection) {
             return Response.fromResponse(
-                            response(Status.fromStatusCode(refusal.status()), TEXT, refusal.getMessage() + "\n"))
+                            response(Status.fromStatusCode(rejection.status()), TEXT, rejection.getMessage() + "\n"))
                     .header("WWW-Authenticate", "Basic realm=\"QuorumMQ\", charset=\"UTF-8\"")
                     .build();
         }

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Publishes the usage of the resource limits while this node is the leader. */
+/** Publishes the usage of the resource limits as Prometheus metrics while this node is the leader. */
 final class LimitMeters {
     private final MeterRegistry registry;
     private final List<Meter> meters = new ArrayList<>();

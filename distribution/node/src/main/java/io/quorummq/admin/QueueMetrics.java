@@ -15,7 +15,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Holds the metrics that are labeled with queue or tenant names, in a separate registry. */
+/**
+ * Holds the metrics that are labeled with queue or tenant names, in a registry that is separate from the node's other
+ * Prometheus metrics.
+ */
 final class QueueMetrics implements AutoCloseable {
     private static final int OTHERS_MAX = 2_000;
 

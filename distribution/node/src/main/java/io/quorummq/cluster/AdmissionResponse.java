@@ -6,8 +6,8 @@ import java.util.LinkedHashMap;
 import java.util.UUID;
 
 /**
- * The response to admitting a node: the UUID under which it may join and the endpoint at which the other nodes will
- * contact it.
+ * The response to admitting a new node to the cluster: the UUID under which it may join and the endpoint at which the
+ * other nodes will contact it.
  */
 public record AdmissionResponse(String node, UUID member, NodeAddress address) {
     /**

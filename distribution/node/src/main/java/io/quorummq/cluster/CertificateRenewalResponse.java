@@ -53,7 +53,8 @@ public record CertificateRenewalResponse(String key, String until) {
             return KeyFactory.getInstance("EC")
                     .generatePublic(new X509EncodedKeySpec(Base64.getDecoder().decode(key)));
         } catch (GeneralSecurityException e) {
-            throw new IllegalArgumentException("invalid public key: " + e.getMessage(), e);
+            throw new IllegalArgumentException(
+                    "the node's certificate renewal response contains an invalid public key: " + e.getMessage(), e);
         }
     }
 }

@@ -64,7 +64,7 @@ public final class ClusterClient {
      */
     public <T> T call(ClusterRequest request, Duration limit, Function<byte[], T> reader) {
         var sent = user == null ? request : request.with(ClusterRequest.BY, user);
-        ClusterException refusal = null;
+        ClusterException rejection = null;
         var absent = new ArrayList<String>();
         for (var node : nodes.entrySet()) {
             var name = node.getKey() + " (" + node.getValue() + ")";
@@ -75,7 +75,7 @@ public final class ClusterClient {
             } catch (ExecutionException e) {
                 var cause = FutureFailure.cause(e);
                 if (cause instanceof PeerRejectedException) {
-                    refusal = first(refusal, new ClusterException(String.valueOf(cause.getMessage()), true, cause));
+                    rejection = first(rejection, new ClusterException(String.valueOf(cause.getMessage()), true, cause));
                 } else if (cause instanceof NotSentException || request.isReadOnly()) {
                     absent.add(name + ": " + cause.getMessage());
                 } else {
@@ -90,8 +90,8 @@ public final class ClusterClient {
                 throw new ClusterException("interrupted", false, e);
             }
         }
-        if (refusal != null) {
-            throw refusal;
+        if (rejection != null) {
+            throw rejection;
         }
         throw new ClusterException(
                 "no node of the cluster responded: " + String.join("; ", absent),

@@ -4,7 +4,10 @@ package io.quorummq.cluster;
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.replication.identity.ClusterConfiguration;
 
-/** Connects a CLI command to the running cluster that its instance belongs to. */
+/**
+ * Connects a CLI command to the running cluster that its instance directory belongs to, so that it can send
+ * administrative requests.
+ */
 @FunctionalInterface
 public interface ClusterConnector {
     /** Opens a session. Connections are established on demand and use the instance's certificate if it has one. */

@@ -126,7 +126,8 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
     public String argument(String name) {
         var value = arguments.get(name);
         if (value == null) {
-            throw new IllegalArgumentException("request '" + command + "' is missing the argument " + name);
+            throw new IllegalArgumentException(
+                    "the cluster administration request '" + command + "' is missing the argument " + name);
         }
         return value;
     }

@@ -15,8 +15,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A JSON object represented by maps, lists, strings, longs, doubles and booleans. Members whose value is null are kept
- * in the map.
+ * A JSON object in cluster administration requests and responses, represented by maps, lists, strings, longs, doubles
+ * and booleans. Members whose value is null are kept in the map.
  */
 public final class Json {
     private static final JsonFactory FACTORY = new JsonFactory();
@@ -31,7 +31,7 @@ public final class Json {
     public static Map<String, Object> parse(byte[] bytes) {
         try (var parser = FACTORY.createParser(bytes)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
-                throw new IllegalArgumentException("not a JSON object");
+                throw new IllegalArgumentException("the input is not a JSON object");
             }
             var object = object(parser);
             if (parser.nextToken() != null) {
@@ -130,7 +130,8 @@ public final class Json {
     }
 
     private IllegalArgumentException missing(String name, String expected) {
-        return new IllegalArgumentException(name + "=" + members.get(name) + "; expected: " + expected);
+        return new IllegalArgumentException(
+                "missing or invalid JSON member " + name + "=" + members.get(name) + "; expected: " + expected);
     }
 
     /** Reads the object at whose start token the parser is positioned. */
@@ -164,7 +165,7 @@ public final class Json {
             case VALUE_FALSE -> false;
             case VALUE_STRING -> parser.getText();
             case VALUE_NULL -> null;
-            default -> throw new IOException("unexpected " + parser.currentToken());
+            default -> throw new IOException("invalid JSON: unexpected " + parser.currentToken());
         };
     }
 

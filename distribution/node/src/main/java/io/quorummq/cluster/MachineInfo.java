@@ -5,7 +5,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Information that a node reports about its machine.
+ * Information that a node reports about its machine for the cluster status.
  *
  * @param console the URL of the node's web console; empty if the console is not available
  * @param memory null if the node runs a version that does not report it

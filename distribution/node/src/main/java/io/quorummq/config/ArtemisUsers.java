@@ -4,7 +4,10 @@ package io.quorummq.config;
 import io.quorummq.core.credential.Credential;
 import java.util.List;
 
-/** The users of an Artemis instance that the first leader imports, with their roles. */
+/**
+ * The users and roles from the user files of a migrated Artemis instance. The cluster's first leader imports them as
+ * credentials.
+ */
 public record ArtemisUsers(List<Credential> credentials) {
     /** Makes a defensive copy of the list. */
     public ArtemisUsers {

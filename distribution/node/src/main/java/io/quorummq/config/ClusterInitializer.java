@@ -136,7 +136,7 @@ public final class ClusterInitializer {
             // This also works for files that are not XML, which are returned unchanged.
             return XmlFile.read(file);
         } catch (IOException e) {
-            throw new ConfigurationException("cannot read " + file + ": " + e, e);
+            throw new ConfigurationException("cannot read " + file + " to create the instance directories: " + e, e);
         }
     }
 }

@@ -30,7 +30,8 @@ public final class InstanceDirectoryLock implements AutoCloseable {
             channel = FileChannel.open(
                     home.lock(), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
         } catch (IOException e) {
-            throw new ConfigurationException("cannot open " + home.lock() + ": " + e, e);
+            throw new ConfigurationException(
+                    "cannot open " + home.lock() + ", the lock file of the instance directory: " + e, e);
         }
         try {
             var lock = tryLock(channel);

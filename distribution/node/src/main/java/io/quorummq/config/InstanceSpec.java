@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The contents of a new instance directory.
+ * Specifies what is written to a new instance directory when it is created.
  *
  * @param token the bootstrap token; null for a node that joins later and must be admitted
  * @param credentials the initial credentials of the cluster; the replicated credentials take precedence as soon as

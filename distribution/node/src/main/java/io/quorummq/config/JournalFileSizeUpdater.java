@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 
 /**
  * Aligns the journal file size in an instance's configuration with the size of the journal files that are being
- * imported.
+ * imported from an Artemis broker.
  */
 public final class JournalFileSizeUpdater {
     private static final Pattern ELEMENT = Pattern.compile("(<journal-file-size>)[^<]*(</journal-file-size>)");

@@ -22,8 +22,9 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Determines the user files from which Artemis accepted logins: those named by a {@code PropertiesLoginModule} in the
- * active JAAS domain. If the login configuration cannot be read, there are no users.
+ * Determines, for the migration of an Artemis instance, the user files from which Artemis accepted logins: those named
+ * by a {@code PropertiesLoginModule} in the active JAAS domain. If the login configuration cannot be read, there are no
+ * users.
  */
 final class LoginModules {
     private static final String OF_FILES = "PropertiesLoginModule";

@@ -11,8 +11,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Tests whether an IP address belongs to a node of the cluster. A user who could make this node send requests to such
- * an address could bypass the nodes' firewall.
+ * Tests whether an IP address belongs to a node of the cluster. A user who could make this node send requests, such as
+ * webhook pushes, to such an address could bypass the nodes' firewall.
  */
 final class ClusterAddressMatcher implements Predicate<InetAddress> {
     private final Supplier<List<String>> hosts;

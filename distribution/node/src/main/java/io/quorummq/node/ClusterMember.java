@@ -248,7 +248,8 @@ public final class ClusterMember implements AutoCloseable {
             throw new ConfigurationException("this node failed to start its broker: " + e.getCause(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new ConfigurationException("interrupted while starting", e);
+            throw new ConfigurationException(
+                    "this node was interrupted while starting and did not finish joining its cluster", e);
         }
     }
 

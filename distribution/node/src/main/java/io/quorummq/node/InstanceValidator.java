@@ -144,11 +144,11 @@ public final class InstanceValidator {
     }
 
     /** Returns the startup error with the location of the offending setting added, if it can be determined. */
-    ConfigurationException withLocation(ConfigurationException refusal) {
+    ConfigurationException withLocation(ConfigurationException rejection) {
         if (faults.isEmpty()) {
-            return refusal;
+            return rejection;
         }
         var others = faults.size() == 1 ? "" : "; 'quorummq check' lists " + (faults.size() - 1) + " more";
-        return new ConfigurationException(faults.get(0) + others, refusal);
+        return new ConfigurationException(faults.get(0) + others, rejection);
     }
 }

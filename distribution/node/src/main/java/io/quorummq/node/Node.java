@@ -141,7 +141,9 @@ public final class Node implements AutoCloseable {
             member.credentials().onRemoved(this::closeConnectionsOf);
         } catch (RuntimeException e) {
             lock.close();
-            throw e instanceof ConfigurationException refusal ? new InstanceValidator(home).withLocation(refusal) : e;
+            throw e instanceof ConfigurationException rejection
+                    ? new InstanceValidator(home).withLocation(rejection)
+                    : e;
         }
     }
 
@@ -190,7 +192,9 @@ public final class Node implements AutoCloseable {
         try {
             Files.writeString(file, where.toString());
         } catch (IOException e) {
-            throw new ConfigurationException("cannot write " + file + ": " + e.getMessage(), e);
+            throw new ConfigurationException(
+                    "cannot write " + file + ", from which CLI commands read this node's endpoint: " + e.getMessage(),
+                    e);
         }
     }
 

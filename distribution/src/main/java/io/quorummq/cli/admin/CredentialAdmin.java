@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Manages the credentials of an instance: in its credential file before the first start, and in the running cluster
- * afterwards.
+ * Manages the credentials of an instance for the CLI: in its credential file before the first start, and in the running
+ * cluster afterwards.
  */
 interface CredentialAdmin extends UserRegistry {
     /** Removes a credential. Throws {@link CredentialException} if the ID does not exist. */

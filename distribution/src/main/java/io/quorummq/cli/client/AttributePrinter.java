@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Prints attributes and counts in human-readable form, one per line. */
+/**
+ * Prints the attributes and counts of an object that the CLI shows, such as a queue, in human-readable form, one per
+ * line.
+ */
 public final class AttributePrinter {
     private static final Set<String> TIMES = Set.of("createTime", "lastModifyTime", "nextDelayedTime");
 

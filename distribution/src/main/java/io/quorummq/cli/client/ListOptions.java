@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
-/** The options that control how a list is printed: as a table, as names or as JSON, and either once or repeatedly. */
+/**
+ * The options that control how a CLI command prints a list: as a table, as names or as JSON, and either once or
+ * repeatedly.
+ */
 public final class ListOptions {
     private static final Duration COUNT_PAUSE = Duration.ofMillis(100);
     private static final int COUNT_LOOKS_MAX = 20;

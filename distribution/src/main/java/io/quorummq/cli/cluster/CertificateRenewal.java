@@ -67,7 +67,8 @@ final class CertificateRenewal {
             try {
                 Files.createDirectories(own);
             } catch (IOException e) {
-                throw new ConfigurationException("cannot create " + own + ": " + e, e);
+                throw new ConfigurationException(
+                        "cannot create " + own + " for the node's renewed certificate: " + e, e);
             }
             authority.issue(label, address.host(), own);
             out.println("copy the files in " + own + " to etc/tls/ on " + label);

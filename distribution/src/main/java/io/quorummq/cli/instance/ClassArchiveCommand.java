@@ -11,7 +11,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * The {@code class-archive} command when it is given options. Without options, the launcher script handles it before
+ * The {@code class-archive} command, which builds the JVM class-data archive that shortens startup by calling the
+ * launcher script. This class runs only if options are given. Without options, the launcher script handles it before
  * any JVM starts.
  */
 @Command(

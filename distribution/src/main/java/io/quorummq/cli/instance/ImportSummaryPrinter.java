@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Prints a summary of the data found in an old broker and of how the import treats it. */
+/** Prints a summary of the data found in an Artemis broker and of how the {@code import} command treats it. */
 final class ImportSummaryPrinter {
     private static final int NAMES_MAX = 10;
 

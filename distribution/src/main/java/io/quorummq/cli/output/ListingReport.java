@@ -18,7 +18,7 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Defines how a listing from a node is fetched and shown as a table.
+ * Defines how a CLI command fetches a listing from a node, such as its queues, and shows it as a table.
  *
  * @param names the fallback listing for older nodes, which provides only the first column; null if there is none
  */

@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Computes rates from the totals in successive responses, for example {@code addedPerSecond} from {@code addedTotal}.
+ * Computes rates from the totals in successive responses to a CLI listing that is refreshed repeatedly, for example
+ * {@code addedPerSecond} from {@code addedTotal}.
  */
 public final class RateCalculator {
     private static final String TOTAL = "Total";

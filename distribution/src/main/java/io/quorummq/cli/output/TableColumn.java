@@ -4,7 +4,7 @@ package io.quorummq.cli.output;
 import io.quorummq.cmqclient.ResponseRow;
 import java.time.Duration;
 
-/** A table column, which shows one member of each row under a heading. */
+/** A column of a table that the CLI prints, which shows one JSON member of each row under a heading. */
 public record TableColumn(String heading, String member, Kind kind) {
     private static final String UNKNOWN = "-";
 

@@ -8,7 +8,10 @@ import java.time.Instant;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Prints a browsed message in human-readable form. */
+/**
+ * Prints a message that {@code queue browse} returned, with its headers, properties, body and dead-letter history, in
+ * human-readable form.
+ */
 final class MessagePrinter {
     private static final int LABEL_WIDTH = 13;
 

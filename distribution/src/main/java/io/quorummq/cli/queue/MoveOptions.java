@@ -58,7 +58,7 @@ final class MoveOptions {
         if (!consent.confirm("delete " + (isAll ? "all" : "the selected") + " messages of " + Terminal.printable(queue)
                         + "?")
                 .orElse(true)) {
-            throw new IllegalStateException("nothing was deleted");
+            throw new IllegalStateException("nothing was deleted because the purge was not confirmed");
         }
         if (!isAll || rate > 0 || isDetached) {
             return run(commands, spec, "DiscardMessages", selection.of(queue));
@@ -111,8 +111,8 @@ final class MoveOptions {
             throw new IllegalStateException(name + " failed: " + move.text("problem"));
         }
         if (move.number("skipped") > 0) {
-            throw new IllegalStateException(
-                    move.number("skipped") + " could not be moved; last error: " + move.text("problem"));
+            throw new IllegalStateException(move.number("skipped") + " of the messages could not be moved; last error: "
+                    + move.text("problem"));
         }
         if (missing > 0) {
             throw new IllegalStateException(

@@ -12,7 +12,10 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 
-/** Polls a move that is running on the leader and prints its progress. */
+/**
+ * Polls a message move ({@code queue move}, {@code redrive} or {@code purge}) that is running on the leader and prints
+ * its progress.
+ */
 record MoveProgress(CmqClient client, Terminal terminal, PrintWriter err) {
     private static final Duration PAUSE_FIRST = Duration.ofMillis(20);
     private static final Duration PAUSE = Duration.ofMillis(500);

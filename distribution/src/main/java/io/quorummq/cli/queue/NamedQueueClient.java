@@ -12,8 +12,8 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
 /**
- * Operates on a queue with any name. It uses the standard CMQ actions, which older nodes also support, and falls back
- * to the operator actions for names that CMQ does not accept.
+ * Performs the CLI's operations on a queue with any name. It uses the standard CMQ actions, which older nodes also
+ * support, and falls back to the operator actions for names that CMQ does not accept.
  */
 record NamedQueueClient(CmqClient client, String name) {
     QueueDescription describe() {

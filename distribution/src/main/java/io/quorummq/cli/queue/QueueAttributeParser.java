@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
-/** Parses the attributes that can be set on a queue. */
+/** Parses the attributes that can be set on a queue, given on the command line as {@code NAME=VALUE}. */
 final class QueueAttributeParser {
     private static final String NONE = "none";
     private static final String POLICY = "deadLetterPolicy";

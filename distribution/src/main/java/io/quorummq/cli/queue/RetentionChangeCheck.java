@@ -54,7 +54,7 @@ final class RetentionChangeCheck {
         try {
             return Optional.of(client.previewQueueAttributes(queue, changes).join());
         } catch (CompletionException e) {
-            if (e.getCause() instanceof CmqErrorResponseException refusal && refusal.code() < FAILURES) {
+            if (e.getCause() instanceof CmqErrorResponseException rejection && rejection.code() < FAILURES) {
                 return Optional.empty();
             }
             throw e;

@@ -9,7 +9,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Rewinds a queue or, in a dry run, prints what the rewind would do. */
+/**
+ * Runs {@code queue rewind}: it rewinds a queue so that consumed messages are delivered again or, in a dry run, prints
+ * what the rewind would do.
+ */
 final class RewindRunner {
     private RewindRunner() {}
 

@@ -5,7 +5,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Tracks which messages of a round were confirmed to their producer and which were received. */
+/** Tracks which messages of a benchmark round were confirmed to their producer and which were received. */
 final class BenchMessageTracker {
     private final List<ProducerMessages> pages;
 

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Runs one round against one target: starts the workers, monitors them and collects their measurements. */
+/** Runs one benchmark round against one broker: starts the workers, monitors them and collects their measurements. */
 final class BenchRound {
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(1);

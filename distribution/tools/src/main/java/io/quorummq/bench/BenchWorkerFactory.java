@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.bench;
 
-/** Creates the workers of a round, which all use the same protocol and broker. */
+/** Creates the producers and consumers of a benchmark round, which all use the same protocol and broker. */
 interface BenchWorkerFactory extends AutoCloseable {
     /** Ensures that the round's queues exist, if the protocol supports that. */
     void prepare() throws Exception;

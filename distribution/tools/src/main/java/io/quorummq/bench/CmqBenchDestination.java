@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The destination to which CMQ producers send messages. */
+/** The queues or the topic to which the benchmark's CMQ producers send messages. */
 interface CmqBenchDestination {
     /** Creates the resources that a round needs. */
     void create();

@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * An asynchronous CMQ consumer that receives and deletes messages, one request at a time. It has no thread of its own:
- * each response triggers the next request.
+ * An asynchronous CMQ consumer of the benchmark that receives and deletes messages, one request at a time. It has no
+ * thread of its own: each response triggers the next request.
  */
 final class CmqConsumer implements BenchWorker {
     private final CmqClient client;

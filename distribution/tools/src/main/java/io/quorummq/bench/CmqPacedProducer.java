@@ -6,7 +6,10 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A CMQ producer that sends on a fixed schedule. A send is late if the window of outstanding sends is full. */
+/**
+ * A CMQ producer of the benchmark that sends on a fixed schedule. A send is late if the window of outstanding sends is
+ * full.
+ */
 final class CmqPacedProducer extends ThreadWorker {
     private static final long CONFIRM_SECONDS_MAX = 60;
 

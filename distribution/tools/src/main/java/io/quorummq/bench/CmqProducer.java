@@ -7,8 +7,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An asynchronous CMQ producer that sends as fast as confirmations allow. It has no thread of its own: each
- * confirmation triggers the next request, and the window size sets the number of concurrent requests.
+ * An asynchronous CMQ producer of the benchmark that sends as fast as confirmations allow. It has no thread of its own:
+ * each confirmation triggers the next request, and the window size sets the number of concurrent requests.
  */
 final class CmqProducer implements BenchWorker {
     private final CmqBenchDestination outlet;

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** A CMQ destination that consists of the run's queues, which are assigned to producers round-robin. */
+/** A CMQ benchmark destination that consists of the run's queues, which are assigned to producers round-robin. */
 final class CmqQueueDestination implements CmqBenchDestination {
     private final CmqClient client;
     private final BenchSettings settings;
@@ -29,8 +29,8 @@ final class CmqQueueDestination implements CmqBenchDestination {
                 client.createQueue(queue, Map.of()).join();
                 created.add(queue);
             } catch (CompletionException e) {
-                if (!(e.getCause() instanceof CmqErrorResponseException refusal)
-                        || refusal.moduleCode() != CmqError.QUEUE_EXISTS.moduleCode()) {
+                if (!(e.getCause() instanceof CmqErrorResponseException rejection)
+                        || rejection.moduleCode() != CmqError.QUEUE_EXISTS.moduleCode()) {
                     throw e;
                 }
             }

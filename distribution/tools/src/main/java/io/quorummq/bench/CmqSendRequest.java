@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** A single request that sends one message, or a batch of messages, for one producer. */
+/** A single request that sends one message, or a batch of messages, for one CMQ producer of the benchmark. */
 record CmqSendRequest(int producer, long firstNumber, int messages, long due) {
     private static final long THROTTLED_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
@@ -41,8 +41,8 @@ record CmqSendRequest(int producer, long firstNumber, int messages, long due) {
     }
 
     private static boolean isThrottled(Throwable failure) {
-        return FutureFailure.cause(failure) instanceof CmqErrorResponseException refusal
-                && CmqError.isThrottling(refusal.code());
+        return FutureFailure.cause(failure) instanceof CmqErrorResponseException rejection
+                && CmqError.isThrottling(rejection.code());
     }
 
     private void confirmed(RoundContext load) {

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** A CMQ destination that is a topic created for one round. Each of its subscriptions delivers to a separate queue. */
+/**
+ * A CMQ destination that is a topic created for one benchmark round. Each of its subscriptions delivers to a separate
+ * queue.
+ */
 final class CmqTopicDestination implements CmqBenchDestination {
     private final CmqClient client;
     private final String name;

@@ -11,8 +11,8 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
- * Creates workers that use the CMQ HTTP API. They share one client, which has a connection for each possible concurrent
- * request.
+ * Creates benchmark producers and consumers that use the CMQ HTTP API. They share one client, which has a connection
+ * for each possible concurrent request.
  */
 final class CmqWorkerFactory implements BenchWorkerFactory {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

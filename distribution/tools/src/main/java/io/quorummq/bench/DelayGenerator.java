@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * Generates the message delays for a target. Each delay is chosen uniformly at random, and the same seed yields the
- * same delays.
+ * Generates the message delays for one benchmarked broker. Each delay is chosen uniformly at random, and the same seed
+ * yields the same delays.
  *
  * @param range the range of delays, or empty if messages are not delayed
  * @param unit the resolution of the target's protocol; every delay is a multiple of it

@@ -9,7 +9,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The command-line options that configure message delays. */
+/** The command-line options of {@code bench} that configure the delivery delays of its messages. */
 final class DelayOptions {
     private static final Duration AWAITED_MAX = Duration.ofDays(1);
 

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The range from which delays are chosen. Both bounds are inclusive. */
+/** The range from which the benchmark chooses the delivery delays of its messages. Both bounds are inclusive. */
 record DelayRange(Duration from, Duration to) {
     private static final Pattern TEXT = Pattern.compile("(\\d{1,9})(ms|s|m|h|d)(?:\\.\\.(\\d{1,9})(ms|s|m|h|d))?");
     private static final Duration MAX = Duration.ofDays(365);
@@ -17,16 +17,19 @@ record DelayRange(Duration from, Duration to) {
     static DelayRange parse(String option, String text) {
         var parts = TEXT.matcher(text);
         if (!parts.matches()) {
-            throw new IllegalArgumentException(option + ", allowed: FROM..TO or one duration, such as 500ms, 90s, 10m,"
-                    + " 1h..90d (units: ms, s, m, h, d)");
+            throw new IllegalArgumentException(
+                    option + ", allowed: FROM..TO or one duration, such as 500ms, 90s, 10m, 1h..90d (units: ms, s, m, "
+                            + "h, d); the given delay has neither form");
         }
         var from = duration(parts, 1);
         var to = parts.group(3) == null ? from : duration(parts, 3);
         if (from.compareTo(to) > 0) {
-            throw new IllegalArgumentException(option + ", allowed: FROM not longer than TO");
+            throw new IllegalArgumentException(
+                    option + ", allowed: FROM not longer than TO; the given range is reversed");
         }
         if (to.compareTo(MAX) > 0) {
-            throw new IllegalArgumentException(option + ", allowed: up to " + MAX.toDays() + "d");
+            throw new IllegalArgumentException(
+                    option + ", allowed: up to " + MAX.toDays() + "d; the given delay is too long");
         }
         return new DelayRange(from, to);
     }

@@ -101,8 +101,8 @@ final class IdlePollBenchmark {
             client.createQueue(queue, Map.of()).join();
             return true;
         } catch (CompletionException e) {
-            if (e.getCause() instanceof CmqErrorResponseException refusal
-                    && refusal.moduleCode() == CmqError.QUEUE_EXISTS.moduleCode()) {
+            if (e.getCause() instanceof CmqErrorResponseException rejection
+                    && rejection.moduleCode() == CmqError.QUEUE_EXISTS.moduleCode()) {
                 return false;
             }
             throw e;

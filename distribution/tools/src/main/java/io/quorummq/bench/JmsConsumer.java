@@ -13,7 +13,7 @@ import jakarta.jms.TextMessage;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A JMS consumer that receives from one queue and acknowledges every message or every N messages. */
+/** A JMS consumer of the benchmark that receives from one queue and acknowledges every message or every N messages. */
 final class JmsConsumer extends ThreadWorker {
     private static final long RECEIVE_MILLIS = 100;
 

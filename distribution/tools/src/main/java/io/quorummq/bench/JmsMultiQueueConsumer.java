@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A JMS consumer that receives from several queues in one session and acknowledges as configured. */
+/** A JMS consumer of the benchmark that receives from several queues in one session and acknowledges as configured. */
 final class JmsMultiQueueConsumer extends ThreadWorker {
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 

@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** A JMS producer that sends persistent messages to its queues round-robin, with a window of unconfirmed sends. */
+/**
+ * A JMS producer of the benchmark that sends persistent messages to its queues round-robin, with a window of
+ * unconfirmed sends.
+ */
 final class JmsProducer extends ThreadWorker {
     private static final long CONFIRM_SECONDS_MAX = 30;
 

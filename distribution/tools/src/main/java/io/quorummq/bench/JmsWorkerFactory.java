@@ -9,8 +9,8 @@ import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 
 /**
- * Creates workers that use JMS over the core protocol or AMQP. Each worker has its own connection, session and thread.
- * The broker creates the queues automatically.
+ * Creates benchmark producers and consumers that use JMS over the core protocol or AMQP. Each worker has its own
+ * connection, session and thread. The broker creates the queues automatically.
  */
 final class JmsWorkerFactory implements BenchWorkerFactory {
     private static final int CONFIRMATION_WINDOW_BYTES = 10 << 20;

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.OptionalDouble;
 import org.HdrHistogram.Histogram;
 
-/** Prints the results of a run as a single machine-readable JSON object. */
+/** Prints the results of a benchmark run as a single machine-readable JSON object. */
 final class JsonReport {
     private static final JsonFactory JSON =
             JsonFactory.builder().disable(StreamWriteFeature.AUTO_CLOSE_TARGET).build();

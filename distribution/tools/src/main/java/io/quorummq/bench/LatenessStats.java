@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /**
- * Statistics on how punctually the delayed messages of a round were delivered.
+ * Statistics on how punctually the delayed messages of a benchmark round were delivered.
  *
  * @param micros the time from the due time to the receipt of each received message, in microseconds; an early
  *     message counts as 0

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.OptionalDouble;
 
 /**
- * The measurement window of one phase of a round. Counts and CPU time cover the period from opening to closing, whereas
- * latencies are collected until they are read.
+ * The measurement window of one phase of a benchmark round. Counts and CPU time cover the period from opening to
+ * closing, whereas latencies are collected until they are read.
  */
 final class MeasurementWindow {
     private final String phase;

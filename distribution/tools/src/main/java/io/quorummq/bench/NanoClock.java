@@ -3,7 +3,7 @@ package io.quorummq.bench;
 
 import java.util.concurrent.locks.LockSupport;
 
-/** The monotonic clock of a run, in nanoseconds since an arbitrary origin. */
+/** The monotonic clock of a benchmark run, in nanoseconds since an arbitrary origin. */
 interface NanoClock {
     /** The system's monotonic clock. */
     NanoClock SYSTEM = new NanoClock() {

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** An option value that applies either to one target, written {@code NAME=VALUE}, or to all targets. */
+/**
+ * A value of a {@code bench} option that applies either to one target broker, written {@code NAME=VALUE}, or to all
+ * targets.
+ */
 record PerTargetOption(Optional<String> target, String value) {
     private static final Pattern NAMED = Pattern.compile("([A-Za-z0-9._-]+)=(.+)");
 
@@ -37,8 +40,8 @@ record PerTargetOption(Optional<String> target, String value) {
     void check(String option, List<BenchTarget> targets) {
         if (targets.stream().noneMatch(this::isFor)) {
             var names = targets.stream().map(BenchTarget::name).toList();
-            throw new IllegalArgumentException(option + "=" + target.orElse("") + "=" + value
-                    + ", allowed: the name of a target: " + String.join(", ", names));
+            throw new IllegalArgumentException("unknown benchmark target in " + option + "=" + target.orElse("") + "="
+                    + value + ", allowed: the name of a target: " + String.join(", ", names));
         }
     }
 }

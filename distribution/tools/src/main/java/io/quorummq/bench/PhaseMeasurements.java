@@ -6,7 +6,7 @@ import java.util.Set;
 import org.HdrHistogram.Histogram;
 
 /**
- * The measurements from one phase of a round.
+ * The measurements from one phase of a benchmark round.
  *
  * @param phase "load" (producers and consumers together), "fill" (producers only), "drain" (consumers only) or
  *     "due" (consumers waiting for the remaining delayed messages after the producers have finished)

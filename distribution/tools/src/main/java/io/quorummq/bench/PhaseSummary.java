@@ -8,7 +8,8 @@ import java.util.OptionalDouble;
 import org.HdrHistogram.Histogram;
 
 /**
- * The totals of one phase of one target over all rounds, paired with the same phase of the first target as a baseline.
+ * The totals of one benchmark phase of one target broker over all rounds, paired with the same phase of the first
+ * target as a baseline.
  */
 record PhaseSummary(PhaseMeasurements figures, PhaseMeasurements base) {
     /** Returns one summary for each target and phase, in the order of the first round. */

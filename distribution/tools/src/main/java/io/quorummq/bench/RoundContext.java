@@ -8,7 +8,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The state shared by the workers of one round: which messages to send, when to stop, and where to record the results.
+ * The state shared by the workers of one benchmark round: which messages to send, when to stop, and where to record the
+ * results.
  */
 final class RoundContext {
     private static final long UNBOUNDED_NANOS = TimeUnit.DAYS.toNanos(365);

@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Collects the measurements that the workers of a round report: counts since the start of the round, and latencies
- * since the last {@link #clearLatencies}.
+ * Collects the measurements that the workers of a benchmark round report: counts since the start of the round, and
+ * latencies since the last {@link #clearLatencies}.
  */
 final class RoundMetrics {
     private static final int FAILURE_TEXTS_MAX = 20;

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The result of one round against one target.
+ * The result of one benchmark round against one broker.
  *
  * @param drained whether consumers had the opportunity to receive everything that was sent
  * @param missing the number of messages that were confirmed but never received

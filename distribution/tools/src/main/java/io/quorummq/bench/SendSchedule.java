@@ -4,7 +4,7 @@ package io.quorummq.bench;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Determines when each send of one producer is due.
+ * Determines when each send of one benchmark producer is due.
  *
  * <p>Latency is measured from the due time rather than from the actual send time, which avoids coordinated omission: a
  * broker that stalls for a second affects every message due in that second, not just one.

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Samples the memory and disk usage of a server on this machine.
+ * Samples the memory and disk usage of a benchmarked server on this machine.
  *
  * @param pids the IDs of the server's processes
  * @param directories the server's data directories

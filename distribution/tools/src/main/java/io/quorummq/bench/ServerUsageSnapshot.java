@@ -4,7 +4,7 @@ package io.quorummq.bench;
 import java.util.OptionalLong;
 
 /**
- * A snapshot of a server's memory and disk usage.
+ * A snapshot of a benchmarked server's memory and disk usage.
  *
  * @param heapBytes the size of the live objects in its Java heaps after a garbage collection, if requested
  * @param diskBytes the total size of the files in its data directories, if any were given

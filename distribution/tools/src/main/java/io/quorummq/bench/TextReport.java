@@ -9,8 +9,8 @@ import java.util.OptionalLong;
 import org.HdrHistogram.Histogram;
 
 /**
- * Prints the results of a run as human-readable tables: every round, followed by each target's totals compared with the
- * first target.
+ * Prints the results of a benchmark run as human-readable tables: every round, followed by each target's totals
+ * compared with the first target.
  */
 final class TextReport {
     private static final String ROW = "%-14s %-6s %-6s %8s %11s %11s %11s %30s %30s %10s %10s%n";

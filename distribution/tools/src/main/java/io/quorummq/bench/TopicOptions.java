@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import picocli.CommandLine.Option;
 
-/** The command-line options for publishing to a topic instead of sending to a queue. */
+/** The command-line options of {@code bench} for publishing to a topic instead of sending to a queue. */
 final class TopicOptions {
     private static final int SUBSCRIPTIONS_MAX = 500;
 

@@ -9,8 +9,8 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 
 /**
- * A transport that makes one call at a time on the caller's thread, using the JDK HTTP client that loads the fewest
- * classes.
+ * A transport of the CMQ client that makes one call at a time on the caller's thread, using the JDK HTTP client that
+ * loads the fewest classes.
  */
 record BlockingTransport(CmqClientEndpoint endpoint, Duration connectTimeout) implements CmqClientTransport {
     private static final int BUFFER_BYTES = 16 << 10;

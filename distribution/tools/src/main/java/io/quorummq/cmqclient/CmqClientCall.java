@@ -8,7 +8,10 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** A signed request in flight. It collects the response bytes and converts them to a reply or a failure. */
+/**
+ * A signed request of the CMQ client that is waiting for its HTTP response. It collects the response bytes and converts
+ * them to a reply or a failure.
+ */
 final class CmqClientCall {
     static final String CONTENT_TYPE = "application/x-www-form-urlencoded";
 
@@ -43,7 +46,8 @@ final class CmqClientCall {
 
     void add(ByteBuffer content) throws IOException {
         if (answer.length() + content.remaining() > ANSWER_BYTES_MAX) {
-            throw new IOException("the response is longer than " + ANSWER_BYTES_MAX + " bytes");
+            throw new IOException("the response is longer than " + ANSWER_BYTES_MAX
+                    + " bytes, the most that this CMQ client accepts");
         }
         answer.add(content);
     }

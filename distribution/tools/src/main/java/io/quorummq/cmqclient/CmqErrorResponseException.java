@@ -29,16 +29,16 @@ public final class CmqErrorResponseException extends RuntimeException {
 
     /** Returns whether a joined call failed with the given CMQ error. */
     public static boolean is(CompletionException failure, CmqError error) {
-        return failure.getCause() instanceof CmqErrorResponseException refusal
-                && refusal.code == error.code()
-                && refusal.moduleCode == error.moduleCode();
+        return failure.getCause() instanceof CmqErrorResponseException rejection
+                && rejection.code == error.code()
+                && rejection.moduleCode == error.moduleCode();
     }
 
     /** Returns whether a retry may succeed, because no node was reachable or there is currently no leader. */
     public static boolean isTransient(CompletionException failure) {
         return failure.getCause() instanceof CmqTransportException
-                || (failure.getCause() instanceof CmqErrorResponseException refusal
-                        && refusal.code == CmqError.INTERNAL_ERROR.code());
+                || (failure.getCause() instanceof CmqErrorResponseException rejection
+                        && rejection.code == CmqError.INTERNAL_ERROR.code());
     }
 
     /** Returns the action that was rejected. */

@@ -25,7 +25,7 @@ public record CmqReply(int code, String message, String requestId, Map<String, O
     static CmqReply parse(byte[] bytes, int length) throws IOException {
         try (var json = JSON.createParser(bytes, 0, length)) {
             if (json.nextToken() != JsonToken.START_OBJECT) {
-                throw new IOException("not a JSON object");
+                throw new IOException("the response body is not a JSON object");
             }
             return envelope(json);
         }
@@ -60,7 +60,8 @@ public record CmqReply(int code, String message, String requestId, Map<String, O
             case VALUE_TRUE, VALUE_FALSE -> members.put(name, json.getBooleanValue());
             case VALUE_STRING -> members.put(name, json.getText());
             case VALUE_NULL -> members.remove(name);
-            default -> throw new IOException("unexpected " + json.currentToken() + " at " + name);
+            default ->
+                throw new IOException("unexpected " + json.currentToken() + " at " + name + " in the response's JSON");
         }
     }
 

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The paginated list actions of a node. */
+/** The paginated list actions of a node's HTTP API. Each constant can fetch the rows of all pages for a client. */
 public enum PagedListAction {
     CMQ_QUEUES("ListQueue", "queueList", 50),
     CMQ_TOPICS("ListTopic", "topicList", 50),

@@ -17,7 +17,10 @@ import org.eclipse.jetty.http.PreEncodedHttpField;
 import org.eclipse.jetty.io.ClientConnector;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 
-/** A transport that runs many concurrent calls over a bounded connection pool, without a thread per call. */
+/**
+ * A transport of the CMQ client that runs many concurrent calls over a bounded connection pool, without a thread per
+ * call.
+ */
 final class PooledTransport implements CmqClientTransport {
     private final CmqClientEndpoint endpoint;
     private final HttpField host;

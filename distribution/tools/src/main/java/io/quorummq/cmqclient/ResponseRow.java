@@ -4,7 +4,7 @@ package io.quorummq.cmqclient;
 import java.util.List;
 import java.util.Map;
 
-/** A JSON object from a response, with access to its fields by name. */
+/** A JSON object from a response of the CMQ API, such as one row of a listing, with access to its fields by name. */
 public record ResponseRow(Map<String, Object> members) {
     /** Returns a field as a string, or an empty string if it is missing. */
     public String text(String name) {

@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the signed form body of a call from the caller's parameters, the common parameters and a signature over all of
- * them.
+ * Builds the signed form body of a CMQ API call from the caller's parameters, the common parameters and a signature
+ * over all of them.
  */
 final class SignedFormBuilder {
     private static final String METHOD = SignatureMethod.HMAC_SHA256.parameterValue();

@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 
-/** A connected JMS client that sends and receives text messages. */
+/** A connected JMS client with which the demo sends and receives text messages. */
 final class DemoJmsClient implements AutoCloseable {
     private final Runnable closeFactory;
     private final JMSContext context;

@@ -129,7 +129,8 @@ final class FeatureDemo {
         var first = steps.step("CMQ:  the message is received and becomes invisible to other consumers", () -> {
             var begun = nanoTime.getAsLong();
             var found = await(cmq.receiveMessage(QUEUE, LONG))
-                    .orElseThrow(() -> new DemoFailure("no message was received"));
+                    .orElseThrow(
+                            () -> new DemoFailure("no message was received over CMQ although the demo had sent one"));
             expect("dequeue count", 1, found.dequeueCount());
             expectBefore(begun, VISIBILITY, () -> expectCounts(cmq, 0, 1, 0));
             // Give the next receive plenty of time to handle the message.
@@ -138,7 +139,7 @@ final class FeatureDemo {
         });
         var second = steps.step("CMQ:  the message is not deleted in time, so it is redelivered", () -> {
             var found = await(cmq.receiveMessage(QUEUE, LONG))
-                    .orElseThrow(() -> new DemoFailure("the message was not redelivered"));
+                    .orElseThrow(() -> new DemoFailure("the message was not redelivered after its visibility timeout"));
             expect("message ID", first.msgId(), found.msgId());
             expect("dequeue count", 2, found.dequeueCount());
             return found;
@@ -202,8 +203,8 @@ final class FeatureDemo {
         try {
             call.join();
         } catch (CompletionException e) {
-            if (e.getCause() instanceof CmqErrorResponseException refusal) {
-                return refusal.code();
+            if (e.getCause() instanceof CmqErrorResponseException rejection) {
+                return rejection.code();
             }
             throw e;
         }

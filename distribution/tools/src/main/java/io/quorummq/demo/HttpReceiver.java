@@ -14,7 +14,10 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** An HTTP endpoint on a free local port that accepts every request and records its body. */
+/**
+ * An HTTP endpoint on a free local port that accepts every request and records its body. The demo uses it as a push
+ * subscriber of a topic.
+ */
 final class HttpReceiver implements AutoCloseable {
     static final String HOST = "127.0.0.1";
     /** The property that allows a node to push to this host. */

@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A temporary node on free ports, whose instance directory is deleted when the node is closed. */
+/** A temporary node for the demo, on free ports, whose instance directory is deleted when the node is closed. */
 final class TemporaryNode implements AutoCloseable {
     private final InstanceDirectory home;
     private final Credential credential;

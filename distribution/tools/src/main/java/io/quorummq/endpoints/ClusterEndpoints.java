@@ -8,7 +8,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The endpoints of a cluster's nodes for each protocol, and the credential that is valid for all of them. */
+/**
+ * The endpoints of a cluster's nodes for each protocol, and the credential that is valid for all of them. Test and demo
+ * clients use them to connect.
+ */
 public record ClusterEndpoints(List<URI> cmq, List<String> core, List<String> amqp, Credential credential) {
     /**
      * URL options that make the Artemis client try each node in turn until it finds the leader; with reconnectAttempts

@@ -34,7 +34,10 @@ public final class ClassicClient {
             return JmsNamespaceProxy.of(
                     Class.forName(kind).getConstructor(String.class).newInstance(uri));
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("failed to use the ActiveMQ Classic client library", e);
+            throw new IllegalStateException(
+                    "failed to use the ActiveMQ Classic client library for OpenWire; check that it is on the "
+                            + "class path",
+                    e);
         }
     }
 
@@ -69,7 +72,10 @@ public final class ClassicClient {
             classic.getClass().getMethod("addTransportListener", kind).invoke(classic, listener);
             return true;
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("failed to use the ActiveMQ Classic client library", e);
+            throw new IllegalStateException(
+                    "failed to use the ActiveMQ Classic client library for OpenWire; check that it is on the "
+                            + "class path",
+                    e);
         }
     }
 }

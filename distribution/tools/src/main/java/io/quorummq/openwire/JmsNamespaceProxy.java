@@ -69,7 +69,10 @@ final class JmsNamespaceProxy implements InvocationHandler {
         try {
             return Class.forName((type.getName().startsWith(JAVAX) ? JAKARTA : JAVAX) + simple);
         } catch (ClassNotFoundException e) {
-            throw new IllegalStateException(simple + " exists in only one of the two JMS APIs", e);
+            throw new IllegalStateException(
+                    simple + " exists in only one of the two JMS APIs (javax.jms and jakarta.jms), so it cannot be "
+                            + "adapted",
+                    e);
         }
     }
 

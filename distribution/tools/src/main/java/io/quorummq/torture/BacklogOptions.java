@@ -8,7 +8,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that set the size of the fault {@code many-queues}. */
+/**
+ * The options of {@code torture} that set the size of the message backlog that the fault {@code many-queues} builds.
+ */
 final class BacklogOptions {
     private static final Pattern SIZE = Pattern.compile("([0-9]{1,9})([KMG]?)");
     private static final int QUEUES_MAX = 10_000;

@@ -77,8 +77,9 @@ final class ClusterUnderTest implements FaultContext {
         var end = nanoTime.getAsLong() + max.toNanos();
         while (!load.everyProtocolServedSince(brokenAt)) {
             if (nanoTime.getAsLong() - end > 0) {
-                throw new FaultFailure("no service for " + load.notServedSince(brokenAt) + " within " + max.toSeconds()
-                        + " s; last failures: " + load.lastFailures());
+                throw new FaultFailure(
+                        "the cluster did not recover from the fault: no service for " + load.notServedSince(brokenAt)
+                                + " within " + max.toSeconds() + " s; last failures: " + load.lastFailures());
             }
             pause(POLL);
         }

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Counts how often each fault was injected and how many sends were acknowledged in the meantime. */
+/** Counts how often each fault was injected in a torture run and how many sends were acknowledged in the meantime. */
 final class FaultStatistics {
     private final Map<String, FaultTally> byFault = new TreeMap<>();
 
@@ -29,7 +29,7 @@ final class FaultStatistics {
     /**
      * Prints a Markdown table with a row for each fault that shows the median and the longest outage of each protocol.
      */
-    void print(PrintWriter out, List<OutageStats> silences) {
+    void print(PrintWriter out, List<OutageStats> outages) {
         var protocols = LoadProtocol.values();
         out.print("| fault | strikes | sends acknowledged |");
         for (var protocol : protocols) {
@@ -38,7 +38,7 @@ final class FaultStatistics {
         out.println();
         out.println("|---|---:|---:|" + "---:|".repeat(protocols.length));
         byFault.forEach((fault, tally) -> {
-            var ofFault = silences.stream()
+            var ofFault = outages.stream()
                     .filter(row -> row.fault().equals(fault))
                     .sorted(Comparator.comparing(OutageStats::protocol))
                     .map(row -> " %d, %d |"

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The heap and disk usage of a cluster's nodes while its queues are empty, keyed by node label.
+ * The heap and disk usage of the nodes in a torture run while its queues are empty, keyed by node label.
  *
  * @param heapBytes the heap in use after a garbage collection
  * @param diskBytes the size of the data directory

@@ -176,9 +176,9 @@ public final class TortureRun {
         var history = new ClientHistory(nanoTime);
         boolean isWhole;
         boolean isInTime;
-        HalfMessageCounts halves;
+        HalfMessageCounts halfMessages;
         try (var load = load(cluster, history)) {
-            halves = load.halfMessageCounts();
+            halfMessages = load.halfMessageCounts();
             load.failEndpoint(true);
             if (settings.outlets().hasQueues()) {
                 load.keepForRewind();
@@ -210,7 +210,7 @@ public final class TortureRun {
         var verdict = history.check();
         print(verdict.summary());
         if (settings.outlets().hasQueues()) {
-            print((halves.arePlausible() ? "" : "FAILED: ") + halves);
+            print((halfMessages.arePlausible() ? "" : "FAILED: ") + halfMessages);
         }
         if (isWhole && !verdict.isValid()) {
             print("FAILED: " + verdict.describeViolations());
@@ -219,7 +219,7 @@ public final class TortureRun {
                 && areReplicasEqual(cluster)
                 && returnsToBaseline(cluster, baseline)
                 && verdict.isValid()
-                && halves.arePlausible()
+                && halfMessages.arePlausible()
                 && isInTime;
     }
 

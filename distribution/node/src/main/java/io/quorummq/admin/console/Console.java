@@ -157,8 +157,8 @@ public final class Console implements Request.Handler, AutoCloseable {
     }
 
     private static void sendError(ConsoleExchange exchange, Throwable failure) {
-        if (failure instanceof ConsoleException refusal) {
-            exchange.respondWithError(refusal.status(), refusal.getMessage());
+        if (failure instanceof ConsoleException rejection) {
+            exchange.respondWithError(rejection.status(), rejection.getMessage());
         } else if (failure instanceof PeerRejectedException) {
             exchange.respondWithError(HttpStatus.CONFLICT_409, failure.getMessage());
         } else if (failure instanceof RejectedExecutionException) {

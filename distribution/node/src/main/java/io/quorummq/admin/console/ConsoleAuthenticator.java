@@ -31,7 +31,7 @@ public final class ConsoleAuthenticator {
     private final SecureRandom random;
     private final PasswordVerifier passwords;
     private final LoginThrottle throttle;
-    private final RejectionLog refusals;
+    private final RejectionLog rejections;
 
     public ConsoleAuthenticator(
             Credentials credentials,
@@ -46,7 +46,7 @@ public final class ConsoleAuthenticator {
         this.random = random;
         passwords = new PasswordVerifier(random);
         throttle = new LoginThrottle(clock);
-        refusals = new RejectionLog("Console login", clock);
+        rejections = new RejectionLog("Console login", clock);
     }
 
     /** Verifies the password and starts a session. The future completes with the session token. */
@@ -84,7 +84,7 @@ public final class ConsoleAuthenticator {
             throw tooManyAttempts(user, address);
         }
         if (key.isEmpty()) {
-            refusals.add(user, address, () -> keys.isEmpty() ? "there is no such credential" : "the key is wrong");
+            rejections.add(user, address, () -> keys.isEmpty() ? "there is no such credential" : "the key is wrong");
             throw invalidLogin();
         }
         throttle.succeeded(address, user);
@@ -92,7 +92,7 @@ public final class ConsoleAuthenticator {
     }
 
     private ConsoleException tooManyAttempts(String user, String address) {
-        refusals.addOnce(user, address, "too many attempts");
+        rejections.addOnce(user, address, "too many attempts");
         return new ConsoleException(HttpStatus.TOO_MANY_REQUESTS_429, "Too many failed logins. Try again in a minute.");
     }
 

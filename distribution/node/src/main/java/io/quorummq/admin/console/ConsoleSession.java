@@ -31,7 +31,8 @@ public record ConsoleSession(String id, String user, Instant end, String keyProo
     public static ConsoleSession parse(String line) {
         var fields = line.split(" ", -1);
         if (fields.length < FIELDS) {
-            throw new IllegalArgumentException("session record has " + fields.length + " fields; expected: " + FIELDS);
+            throw new IllegalArgumentException(
+                    "a stored console session record has " + fields.length + " fields; expected: " + FIELDS);
         }
         return new ConsoleSession(fields[0], fields[1], Instant.ofEpochMilli(Long.parseLong(fields[2])), fields[3]);
     }

@@ -51,7 +51,8 @@ public final class BackupHandler {
             throw new PeerRejectedException("the backup directory must be an absolute path: " + directory);
         }
         if (!busy.compareAndSet(false, true)) {
-            throw new PeerRejectedException("a backup is already in progress on this node");
+            throw new PeerRejectedException(
+                    "a backup is already in progress on this node: try again when it has finished");
         }
         try {
             return leader.call(ClusterRequest.of(ClusterRequest.BARRIER), serving -> barrier())

@@ -70,7 +70,8 @@ public final class CertificateRenewalHandler {
         if (!label.equals(self)) {
             var address = others.get().get(label);
             if (address == null) {
-                throw new PeerRejectedException("node " + self + " does not know a node named " + label);
+                throw new PeerRejectedException("node " + self + " does not know a node named " + label
+                        + ", so it cannot renew that node's certificate");
             }
             return peers.call(address, ClusterRequest.SERVICE, request.bytes(), ANSWER_MAX);
         }

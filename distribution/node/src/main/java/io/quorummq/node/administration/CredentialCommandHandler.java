@@ -75,7 +75,9 @@ public final class CredentialCommandHandler {
                 }
                 case ClusterRequest.CREDENTIAL_REMOVE ->
                     write(request, serving, credentials.without(request.argument(ClusterRequest.SECRET_ID)));
-                default -> throw new PeerRejectedException("unknown command '" + request.command() + "'");
+                default ->
+                    throw new PeerRejectedException(
+                            "cannot manage credentials: unknown command '" + request.command() + "'");
             };
         } catch (CredentialException e) {
             throw new PeerRejectedException(String.valueOf(e.getMessage()));

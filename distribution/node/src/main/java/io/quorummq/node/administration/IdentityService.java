@@ -32,7 +32,8 @@ public final class IdentityService implements PeerService {
     public CompletableFuture<byte[]> call(byte[] request) {
         return member.get()
                 .map(uuid -> CompletableFuture.completedFuture(uuid.toString().getBytes(UTF_8)))
-                .orElseGet(() -> CompletableFuture.failedFuture(
-                        new PeerRejectedException("this node has no identity yet: start it, or wait a moment")));
+                .orElseGet(() -> CompletableFuture.failedFuture(new PeerRejectedException(
+                        "this node has no identity yet: start it, or wait a moment until it has stored its "
+                                + "cluster member UUID")));
     }
 }

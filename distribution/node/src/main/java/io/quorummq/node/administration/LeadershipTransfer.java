@@ -18,8 +18,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Transfers leadership to another node and waits until that node is serving, because a leader that cannot serve is
- * worse than no leader.
+ * Transfers leadership to another node at an operator's request and waits until that node is serving, because a leader
+ * that cannot serve is worse than no leader.
  */
 final class LeadershipTransfer {
     private static final Duration QUESTION_MAX = Duration.ofSeconds(2);

@@ -24,7 +24,7 @@ public final class LeaderInitializer {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderInitializer.class);
 
     private final String self;
-    private final BrokerConfigFingerprint behaviour;
+    private final BrokerConfigFingerprint fingerprint;
     private final ClusterFiles files;
     private final ClusterCredentials credentials;
     private final ArtemisUsers users;
@@ -38,13 +38,13 @@ public final class LeaderInitializer {
      */
     public LeaderInitializer(
             String self,
-            BrokerConfigFingerprint behaviour,
+            BrokerConfigFingerprint fingerprint,
             ClusterFiles files,
             ClusterCredentials credentials,
             ArtemisUsers users,
             int levelMax) {
         this.self = self;
-        this.behaviour = behaviour;
+        this.fingerprint = fingerprint;
         this.files = files;
         this.credentials = credentials;
         this.users = users;
@@ -64,7 +64,7 @@ public final class LeaderInitializer {
         // A cluster that has never had a leader was not created by an earlier version, and its initial credentials have
         // roles, so it starts at the highest level.
         var mine = new LastLeaderRecord(
-                self, behaviour, last.map(LastLeaderRecord::level).orElse(levelMax));
+                self, fingerprint, last.map(LastLeaderRecord::level).orElse(levelMax));
         if (!last.equals(Optional.of(mine))) {
             BackgroundTasks.logFailure(write(files, mine), "recording the current leader in the replicated files");
         }
@@ -88,7 +88,7 @@ public final class LeaderInitializer {
     /** Raises the feature level. The future completes once the new level is in effect. */
     public CompletableFuture<Void> raiseLevel(LeaderFiles files, int level) {
         try {
-            return write(files, new LastLeaderRecord(self, behaviour, level));
+            return write(files, new LastLeaderRecord(self, fingerprint, level));
         } catch (IOException fenced) {
             return CompletableFuture.failedFuture(fenced);
         }
@@ -107,8 +107,8 @@ public final class LeaderInitializer {
     }
 
     private void requireSameJournal(LastLeaderRecord last) {
-        if (last.behaviour().journalFileBytes() != behaviour.journalFileBytes()) {
-            throw new ConfigurationException("journal-file-size is " + behaviour.journalFileBytes()
+        if (last.behaviour().journalFileBytes() != fingerprint.journalFileBytes()) {
+            throw new ConfigurationException("journal-file-size is " + fingerprint.journalFileBytes()
                     + " bytes in this node's broker.xml, but the cluster's journal files have "
                     + last.behaviour().journalFileBytes()
                     + " bytes: this setting cannot be changed, so restore the previous value");
@@ -121,7 +121,7 @@ public final class LeaderInitializer {
     }
 
     private Optional<String> difference(Optional<LastLeaderRecord> last) {
-        return last.filter(leader -> !leader.behaviour().equals(behaviour))
+        return last.filter(leader -> !leader.behaviour().equals(fingerprint))
                 .map(leader -> "broker.xml of " + self + " differs from that of the most recent leader, "
                         + leader.label() + ", in settings other than ports and names");
     }

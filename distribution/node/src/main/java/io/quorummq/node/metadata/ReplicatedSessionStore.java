@@ -50,7 +50,7 @@ public final class ReplicatedSessionStore implements SessionStore {
     public CompletableFuture<Void> begin(ConsoleSession session) {
         return send(BEGIN, session.line()).thenRun(() -> {}).exceptionally(failure -> {
             LOG.info(
-                    "Could not replicate the console session of {}; it is valid only on this node: {}",
+                    "Could not replicate the console session of user {}; it is valid only on this node: {}",
                     session.user(),
                     FutureFailure.cause(failure).toString());
             local.updateAndGet(table -> table.with(session, clock.instant()));

@@ -163,7 +163,10 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, AutoCloseable 
                 var now = System.nanoTime();
                 // Rate-limit the log message, because every write in progress fails.
                 if (now - last >= TOLD_NANOS && toldAt.compareAndSet(last, now)) {
-                    LOG.error("The disk is full: {}", reason);
+                    LOG.error(
+                            "The disk is full: {}. This node does not take part in its cluster until disk space is "
+                                    + "freed.",
+                            reason);
                 }
                 onFull.run();
             } else {
@@ -233,14 +236,14 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, AutoCloseable 
         timer.shutdownNow();
         try {
             if (!timer.awaitTermination(10, TimeUnit.SECONDS)) {
-                LOG.warn("Timed out waiting for the disk monitor to stop");
+                LOG.warn("Timed out waiting for the disk monitor to stop; the node's shutdown continues");
             }
             var listening = standalone;
             if (listening != null) {
                 listening.close();
             }
         } catch (IOException e) {
-            LOG.warn("Failed to close the peer port cleanly", e);
+            LOG.warn("Failed to close the peer port cleanly; the node's shutdown continues", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

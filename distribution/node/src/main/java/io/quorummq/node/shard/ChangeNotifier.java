@@ -4,7 +4,10 @@ package io.quorummq.node.shard;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** Signals that some state has changed. Waiters are notified on another thread and must then read the state again. */
+/**
+ * Wakes up requests that wait for a change in a shard's leadership, such as a newly elected leader. Waiters are
+ * notified on another thread and must then read the state again.
+ */
 final class ChangeNotifier {
     private final Executor threads;
     private CompletableFuture<Void> next = new CompletableFuture<>();

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
 /**
- * Wraps a call that is delegated to another node or component. Failures are translated for the caller, and cancellation
- * is propagated to the delegate.
+ * Wraps the future of a request that is forwarded to the leader, on either of the two nodes. Failures are translated
+ * for the caller, and cancellation is propagated to the delegate.
  */
 final class ForwardedCall {
     private ForwardedCall() {}

@@ -88,7 +88,8 @@ public final class Shard implements AutoCloseable {
         try {
             return new LocalDisk(id.filesDirectory(data));
         } catch (IOException e) {
-            throw new ConfigurationException("cannot open the replicated files: " + e, e);
+            throw new ConfigurationException(
+                    "cannot open the replicated files in this node's data directory " + data + ": " + e, e);
         }
     }
 
@@ -141,7 +142,8 @@ public final class Shard implements AutoCloseable {
 
     /** Returns this node's Raft member, or throws if it has never been opened. */
     public RaftMember raft() {
-        return member().orElseThrow(() -> new IllegalStateException("this node has not joined its cluster yet"));
+        return member().orElseThrow(() -> new IllegalStateException(
+                "this node has not joined its cluster yet, so its Raft member is not available"));
     }
 
     /** Returns this node's Raft member if it is currently open. */

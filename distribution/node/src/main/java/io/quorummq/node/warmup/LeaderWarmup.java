@@ -163,7 +163,10 @@ public final class LeaderWarmup {
         try {
             delete(directory);
         } catch (IOException e) {
-            LOG.warn("Failed to delete {}; will retry at the next start", directory, e);
+            LOG.warn(
+                    "Failed to delete {}, a scratch directory of the leader warm-up; will retry at the next " + "start",
+                    directory,
+                    e);
         }
     }
 

@@ -155,7 +155,9 @@ final class WarmupClients {
                 producer.send(queue, body).send(waiting, body);
             }
             if (!arrived.tryAcquire(sent, WAIT_SECONDS_MAX, TimeUnit.SECONDS)) {
-                throw new JMSException((sent - arrived.availablePermits()) + " messages did not arrive");
+                throw new JMSException((sent - arrived.availablePermits())
+                        + " messages did not arrive at the JMS consumer of the leader warm-up within "
+                        + WAIT_SECONDS_MAX + " s");
             }
         }
     }

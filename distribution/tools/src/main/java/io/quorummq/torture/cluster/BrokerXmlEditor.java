@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Edits the broker.xml of a node before the node is started. */
+/** Edits the broker.xml of a test cluster's node before the node is started. */
 public record BrokerXmlEditor(Path home) {
     /** Replaces all matches of the pattern. Fails if that does not change the file. */
     public void replace(String pattern, String replacement) throws IOException {
@@ -15,7 +15,8 @@ public record BrokerXmlEditor(Path home) {
         var text = Files.readString(file, UTF_8);
         var changed = text.replaceAll(pattern, replacement);
         if (changed.equals(text)) {
-            throw new IllegalStateException("nothing in " + file + " matches " + pattern);
+            throw new IllegalStateException(
+                    "cannot edit the test node's configuration: nothing in " + file + " matches " + pattern);
         }
         Files.writeString(file, changed, UTF_8);
     }

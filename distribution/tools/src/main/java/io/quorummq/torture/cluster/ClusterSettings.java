@@ -37,7 +37,8 @@ public record ClusterSettings(
         needs = Set.copyOf(needs);
         properties = Map.copyOf(properties);
         if (diskMegabytes < 1) {
-            throw new IllegalArgumentException("invalid disk size: " + diskMegabytes + " MB");
+            throw new IllegalArgumentException(
+                    "invalid disk size: " + diskMegabytes + " MB per test node; allowed: 1 or more");
         }
     }
 

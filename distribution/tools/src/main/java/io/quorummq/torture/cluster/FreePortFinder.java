@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
-/** Finds unused ports on this machine. */
+/** Finds unused ports on this machine for the nodes of a test cluster. */
 public final class FreePortFinder {
     private static final int PORT_MAX = 65_535;
     private static final int TRIES_MAX = 1000;
@@ -30,7 +30,7 @@ public final class FreePortFinder {
                 return offset;
             }
         }
-        throw new ClusterFailure("no free ports were found");
+        throw new ClusterFailure("no free ports were found for the test cluster in " + TRIES_MAX + " attempts");
     }
 
     private static IntStream usual() {

@@ -104,7 +104,7 @@ public final class LocalCluster implements AutoCloseable {
     private static void requireEmpty(Path directory) throws IOException {
         try (var files = Files.list(directory)) {
             if (files.findAny().isPresent()) {
-                throw new ClusterFailure(directory + " is not empty");
+                throw new ClusterFailure(directory + " is not empty; a test cluster needs an empty or new directory");
             }
         }
     }
@@ -349,7 +349,10 @@ public final class LocalCluster implements AutoCloseable {
             try {
                 next.close();
             } catch (Exception e) {
-                LOG.warn("Failed to clean up a cluster resource: {}", e.getMessage());
+                LOG.warn(
+                        "Failed to clean up a cluster resource after the test run; it may have to be removed "
+                                + "manually: {}",
+                        e.getMessage());
             }
         }
     }

@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A virtual network on this machine, with one network namespace per node. All are attached to a bridge, on which the
- * host also has an IP address. Names contain this process's ID and a random suffix, and addresses come from
- * 198.18.0.0/15, which is reserved for testing.
+ * A virtual network on this machine for injecting network faults into a test cluster, with one network namespace per
+ * node. All are attached to a bridge, on which the host also has an IP address. Names contain this process's ID and a
+ * random suffix, and addresses come from 198.18.0.0/15, which is reserved for testing.
  */
 final class LocalNetwork implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LocalNetwork.class);
@@ -103,7 +103,8 @@ final class LocalNetwork implements AutoCloseable {
             }
             ip("address", "flush", "dev", name);
         }
-        throw new ClusterFailure("no free subnet was found in 198.18.0.0/15");
+        throw new ClusterFailure(
+                "no free subnet was found in 198.18.0.0/15 for the virtual network of the test cluster");
     }
 
     private static long interfacesIn(Subnet subnet) throws SocketException {
@@ -136,7 +137,10 @@ final class LocalNetwork implements AutoCloseable {
             try {
                 SystemCommand.run(words);
             } catch (IOException e) {
-                LOG.warn("Failed to clean up a network resource: {}", e.getMessage());
+                LOG.warn(
+                        "Failed to clean up a network resource of the test cluster; it may have to be removed "
+                                + "manually: {}",
+                        e.getMessage());
             }
         }
     }

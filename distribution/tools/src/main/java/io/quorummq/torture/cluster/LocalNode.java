@@ -68,7 +68,7 @@ public final class LocalNode {
     /** Starts the process without waiting for it to become ready. */
     public void start() throws IOException {
         if (isAlive()) {
-            throw new IllegalStateException(label() + " is already running");
+            throw new IllegalStateException("cannot start the test node: " + label() + " is already running");
         }
         process = commands.run(home, host, parts, Redirect.appendTo(out.toFile()));
     }
@@ -298,7 +298,7 @@ public final class LocalNode {
     private NodeProcess started() {
         var running = process;
         if (running == null) {
-            throw new IllegalStateException(label() + " was not started");
+            throw new IllegalStateException(label() + " was not started, so this test node has no process to control");
         }
         return running;
     }

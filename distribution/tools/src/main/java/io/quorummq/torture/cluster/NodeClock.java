@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The wall clock of one node, which can be moved forward and backward with libfaketime while the node runs. The
+ * The wall clock of one test node, which can be moved forward and backward with libfaketime while the node runs. The
  * monotonic clock is not affected.
  */
 public final class NodeClock {

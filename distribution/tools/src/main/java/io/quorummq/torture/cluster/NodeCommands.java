@@ -43,7 +43,8 @@ final class NodeCommands implements AutoCloseable {
         command.addAll(words);
         var outcome = execute(command);
         if (!outcome.isSuccess()) {
-            throw new ClusterFailure("create: " + (outcome.err() + outcome.out()).strip());
+            throw new ClusterFailure("failed to set up the test cluster with quorummq create: "
+                    + (outcome.err() + outcome.out()).strip());
         }
     }
 
@@ -94,7 +95,7 @@ final class NodeCommands implements AutoCloseable {
 
     private synchronized NodeProcess started(ProcessBuilder builder) throws IOException {
         if (isClosed) {
-            throw new IllegalStateException("the cluster is closed");
+            throw new IllegalStateException("cannot start a process because the cluster is closed");
         }
         running.removeIf(process -> !process.isAlive());
         var process = new NodeProcess(builder.start());

@@ -11,7 +11,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fault-injection layers between one node and the machine. Each is present only if the cluster was created with it.
+ * The fault-injection layers between one test node and the machine: its network, disk, fsync calls and clock. Each is
+ * present only if the cluster was created with it.
  */
 record NodeFaultLayers(
         @Nullable NodeNetwork network,
@@ -44,7 +45,8 @@ record NodeFaultLayers(
     /** Returns the given layer, or fails if the cluster was created without it. */
     static <T> T present(@Nullable T part, FaultPrerequisite need) {
         if (part == null) {
-            throw new IllegalStateException("this cluster was created without " + need);
+            throw new IllegalStateException(
+                    "this cluster was created without " + need + ", which the fault to be injected requires");
         }
         return Objects.requireNonNull(part);
     }

@@ -101,7 +101,7 @@ public final class NodeNetwork {
     /** Randomly drops the given percentage of incoming packets, from both nodes and clients. */
     public void loss(int percent) throws IOException {
         if (percent < 1 || percent > PERCENT_MAX) {
-            throw new IllegalArgumentException("invalid packet loss: " + percent + " %");
+            throw new IllegalArgumentException("invalid packet loss: " + percent + " %; allowed: 1 to " + PERCENT_MAX);
         }
         var probability = Double.toString(percent / (double) PERCENT_MAX);
         iptables(

@@ -7,7 +7,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Controls the process of a node or of one of its CLI commands. */
+/** Controls the process of a test cluster's node or of one of its CLI commands. */
 public final class NodeProcess {
     private final Process process;
     private volatile boolean isPaused;

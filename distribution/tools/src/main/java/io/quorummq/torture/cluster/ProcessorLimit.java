@@ -35,7 +35,10 @@ final class ProcessorLimit implements AutoCloseable {
 
     /** Limits the given processes, and any that they start later, to the given number of CPUs. */
     static ProcessorLimit of(double processors, List<Long> processes) throws IOException {
-        var before = currentGroup().orElseThrow(() -> new IOException("no CPU control group is available"));
+        var before = currentGroup()
+                .orElseThrow(() -> new IOException(
+                        "no CPU control group is available on this machine, so the CPU time of the nodes cannot "
+                                + "be limited"));
         var limited = Files.createTempDirectory(before, "quorummq-torture-");
         var limit = new ProcessorLimit(before, limited);
         try {

@@ -12,7 +12,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the JMS connections that fill or drain a backlog, each on its own thread, and records the first failure. */
+/**
+ * Runs the JMS connections that fill or drain the message backlog of a torture fault, each on its own thread, and
+ * records the first failure.
+ */
 final class BacklogClients implements AutoCloseable {
     private static final Duration CLOSE_MAX = Duration.ofSeconds(30);
 

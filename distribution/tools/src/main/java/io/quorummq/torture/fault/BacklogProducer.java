@@ -12,8 +12,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Fills queues over one connection with asynchronous sends. It serves the queues round-robin, so that all grow at the
- * same time.
+ * Fills the queues of a torture fault's message backlog over one connection with asynchronous sends. It serves the
+ * queues round-robin, so that all grow at the same time.
  */
 final class BacklogProducer implements BacklogClients.Client {
     private static final int UNCONFIRMED_BYTES_MAX = 2 << 20;

@@ -21,8 +21,10 @@ public record BacklogSize(int queues, long queueBytes, List<Integer> bodyBytes) 
     public BacklogSize {
         bodyBytes = List.copyOf(bodyBytes);
         if (queues < 1 || queueBytes < 1 || bodyBytes.isEmpty() || Collections.min(bodyBytes) < BODY_BYTES_MIN) {
-            throw new IllegalArgumentException("%d queues of %d bytes with bodies of %s bytes is not a valid backlog"
-                    .formatted(queues, queueBytes, bodyBytes));
+            throw new IllegalArgumentException(
+                    ("%d queues of %d bytes with bodies of %s bytes is not a valid backlog; it needs at least "
+                                    + "one queue, one byte per queue, and bodies of at least %d bytes")
+                            .formatted(queues, queueBytes, bodyBytes, BODY_BYTES_MIN));
         }
     }
 

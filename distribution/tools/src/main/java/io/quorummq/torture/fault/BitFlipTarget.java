@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.Locale;
 import java.util.random.RandomGenerator;
 
-/** The kind of file in which a bit is flipped. */
+/** The kind of file in which {@link BitFlipFault} flips a bit to simulate disk corruption. */
 enum BitFlipTarget {
     /**
      * The Raft log, excluding its last entries, where corruption cannot be distinguished from a write torn by a power

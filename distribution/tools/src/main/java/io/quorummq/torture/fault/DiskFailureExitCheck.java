@@ -5,7 +5,7 @@ import io.quorummq.replication.consensus.HaltHandler;
 import io.quorummq.torture.cluster.LocalNode;
 import java.util.Set;
 
-/** Checks that a node exits as documented in the manual after a disk failure. */
+/** Checks, in a torture run, that a node exits as documented in the manual after a disk failure. */
 final class DiskFailureExitCheck {
     private static final Set<Integer> EXIT_CODES = Set.of(HaltHandler.LOG_FAILED, HaltHandler.APPLY_FAILED);
 

@@ -10,7 +10,8 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 
 /**
- * A bit that was flipped in a file. The file's modification time is preserved, so that it does not reveal the change.
+ * A bit that was flipped in a file to simulate disk corruption. The file's modification time is preserved, so that it
+ * does not reveal the change.
  */
 record FlippedBit(Path file, long offset, int bit, FileTime lastWritten) {
     static FlippedBit in(Path file, long offset, int bit) throws IOException {
@@ -18,7 +19,7 @@ record FlippedBit(Path file, long offset, int bit, FileTime lastWritten) {
         try (var channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             var one = ByteBuffer.allocate(1);
             if (channel.read(one, offset) != 1) {
-                throw new IllegalArgumentException(file + " has no byte at offset " + offset);
+                throw new IllegalArgumentException("cannot flip a bit: " + file + " has no byte at offset " + offset);
             }
             one.put(0, (byte) (one.get(0) ^ 1 << bit));
             channel.write(one.rewind(), offset);

@@ -10,7 +10,10 @@ import jakarta.jms.JMSException;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 
-/** Opens JMS connections to one node. They do not fail over, so that a fault sees every error. */
+/**
+ * The protocols over which a torture fault opens JMS connections to one node. The connections do not fail over, so that
+ * a fault sees every error.
+ */
 enum JmsProtocol {
     CORE {
         @Override

@@ -5,7 +5,10 @@ import io.quorummq.torture.cluster.LocalNode;
 import java.io.IOException;
 import java.time.Duration;
 
-/** Checks that a limit stops a leak while other clients are served, and that the broker releases what was leaked. */
+/**
+ * Checks, in a torture run, that a broker limit stops a client that leaks resources such as sessions while other
+ * clients are served, and that the broker releases what was leaked.
+ */
 record LeakCheck(FaultContext ground) {
     /** Caches may stay filled, above all the newest segments of the Raft log. */
     private static final long HEAP_SLACK_BYTES = 96L << 20;
@@ -35,8 +38,10 @@ record LeakCheck(FaultContext ground) {
             try (var client = new LeakingClient(ground.cluster(), leader, leak)) {
                 client.acquireUntilRejected();
                 if (used(leader, leak) <= usedBefore + USED_SLACK) {
-                    throw new FaultFailure("the client was rejected after %d %s, and %d count against %s"
-                            .formatted(client.acquired(), leak.what(), used(leader, leak), leak.brokerLimit()));
+                    throw new FaultFailure(
+                            ("the client was rejected after %d %s, and %d count against %s; the limit's reported usage"
+                                            + " should have risen further")
+                                    .formatted(client.acquired(), leak.what(), used(leader, leak), leak.brokerLimit()));
                 }
                 ground.note("%d %s, then rejected by %s; live heap of the leader: %d MB, %d MB before"
                         .formatted(

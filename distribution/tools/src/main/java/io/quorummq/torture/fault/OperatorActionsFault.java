@@ -107,7 +107,8 @@ final class OperatorActionsFault implements Fault {
             queue.delete();
         }
         if (!admin.settings(name).equals(settings)) {
-            throw new FaultFailure("the settings of queue " + name + " have changed; they were: " + settings);
+            throw new FaultFailure("the settings of queue " + name
+                    + " have changed although only other queues were modified; they were: " + settings);
         }
     }
 

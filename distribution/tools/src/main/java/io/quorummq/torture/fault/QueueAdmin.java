@@ -16,8 +16,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Performs administrative operations on queues through the CMQ HTTP API or the CLI, and retries those that receive no
- * response.
+ * Performs administrative operations on queues for torture faults, through the CMQ HTTP API or the CLI, and retries
+ * those that receive no response.
  */
 final class QueueAdmin implements AutoCloseable {
     /** The time within which a queue must be deleted, cleared or created, however busy the machine is. */
@@ -55,8 +55,8 @@ final class QueueAdmin implements AutoCloseable {
                 action.apply(cmq).get();
                 return true;
             } catch (ExecutionException e) {
-                return e.getCause() instanceof CmqErrorResponseException refusal
-                        && DONE_ALREADY.contains(refusal.code());
+                return e.getCause() instanceof CmqErrorResponseException rejection
+                        && DONE_ALREADY.contains(rejection.code());
             }
         });
     }
@@ -98,8 +98,8 @@ final class QueueAdmin implements AutoCloseable {
                 var answer = action.apply(cmq).get();
                 throw new FaultFailure("'" + what + "' succeeded although the queue was deleted: " + answer);
             } catch (ExecutionException e) {
-                return e.getCause() instanceof CmqErrorResponseException refusal
-                        && DONE_ALREADY.contains(refusal.code());
+                return e.getCause() instanceof CmqErrorResponseException rejection
+                        && DONE_ALREADY.contains(rejection.code());
             }
         });
     }

@@ -4,7 +4,7 @@ package io.quorummq.torture.fault;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Makes random choices that are determined by the run's seed. */
+/** Makes random choices that are determined by the torture run's seed. */
 final class RandomChoices {
     private RandomChoices() {}
 

@@ -9,7 +9,10 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Collects the settings that the broker names in its errors when it enforces a limit. */
+/**
+ * Collects the settings that the broker names in its errors when it enforces a limit, so that a torture fault can
+ * verify which limit rejected a client.
+ */
 final class ReportedLimits {
     private static final Pattern SETTING = Pattern.compile("([a-z]+-)+max\\b");
     private static final int CAUSES_MAX = 10;

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.fault;
 
-/** Additional clients that run for the duration of one fault and retry requests that receive no response. */
+/**
+ * A torture fault's handle on additional clients that run for the duration of that fault and retry requests that
+ * receive no response.
+ */
 public interface TemporaryClients extends AutoCloseable {
     /** Returns whether every connection of every client has received a response. */
     boolean areServed();

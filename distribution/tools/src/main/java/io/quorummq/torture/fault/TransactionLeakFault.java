@@ -78,7 +78,10 @@ final class TransactionLeakFault implements Fault {
                 new LeakCheck(ground).requireService();
                 committed = transactions.commitAll();
                 if (transactions.rejected() == 0) {
-                    throw new FaultFailure("no limit rejected %d messages in %s".formatted(messages, what));
+                    throw new FaultFailure(
+                            ("no limit rejected %d messages in %s, although their uncommitted size should have "
+                                            + "exceeded a transaction limit")
+                                    .formatted(messages, what));
                 }
                 ground.note("%s: %d rejected by %s; live heap of the leader: %d MB"
                         .formatted(what, transactions.rejected(), transactions.limits(), heap.megabytes()));

@@ -10,7 +10,10 @@ import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A set of AMQP connections that send the SASL header and never log in. */
+/**
+ * A set of AMQP connections that send the SASL header and never log in. A torture fault uses them to check that a node
+ * limits such connections.
+ */
 final class UnauthenticatedSockets implements AutoCloseable {
     private static final byte[] SASL_HEADER = {'A', 'M', 'Q', 'P', 3, 1, 0, 0};
     private static final int RESPONSE_MILLIS_MAX = 60_000;
@@ -40,7 +43,8 @@ final class UnauthenticatedSockets implements AutoCloseable {
             }
             forgetClosed();
             if (open.size() > OPEN_MAX) {
-                throw new FaultFailure(node.label() + " keeps " + open.size() + " unauthenticated connections open");
+                throw new FaultFailure(node.label() + " keeps " + open.size()
+                        + " unauthenticated connections open; it should close those beyond " + OPEN_MAX);
             }
             if (open.size() > mostOpen) {
                 mostOpen = open.size();

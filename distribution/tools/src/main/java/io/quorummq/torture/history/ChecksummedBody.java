@@ -23,8 +23,9 @@ public final class ChecksummedBody {
     /** Returns an ASCII body of the given length, or slightly longer if the name requires it. */
     public static String of(String name, int length) {
         if (length > BODY_LENGTH_MAX || name.isEmpty() || name.indexOf(END_OF_NAME) >= 0) {
-            throw new IllegalArgumentException(
-                    "cannot create a body of " + length + " characters for a message named " + name);
+            throw new IllegalArgumentException("cannot create a body of " + length + " characters for a message named "
+                    + name + "; the maximum length is " + BODY_LENGTH_MAX
+                    + ", and the name must not be empty or contain '" + END_OF_NAME + "'");
         }
         var padding = Math.max(0, length - CHECKSUM_LENGTH - name.length() - 1);
         var from = Math.floorMod(name.hashCode(), BODY_LENGTH_MAX);

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The periods during which the cluster was disrupted. A period may be reported as it begins or afterward. */
+/**
+ * The periods during which the cluster was disrupted in a torture run, which the history checker takes into account. A
+ * period may be reported as it begins or afterward.
+ */
 final class DisruptionPeriods {
     static final long NEVER = Long.MAX_VALUE;
     /** For this long after a disruption, a client may keep using a session that no longer exists. */

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * The result of checking a history.
+ * The result of checking the client history of a torture run against the delivery guarantees.
  *
  * @param breaches the findings for each violated guarantee; empty for a valid history
  */

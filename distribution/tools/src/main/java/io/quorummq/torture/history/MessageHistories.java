@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 
-/** The histories of all messages, indexed by message name. The names themselves are not stored. */
+/** The histories of all messages of a torture run, indexed by message name. The names themselves are not stored. */
 final class MessageHistories {
     private final Map<String, ProducerHistory> producers = new ConcurrentHashMap<>();
 
@@ -28,7 +28,9 @@ final class MessageHistories {
 
     /** Returns the history of a message that its own sender is reporting on, which must exist. */
     MessageHistory get(String name) {
-        return find(name).orElseThrow(() -> new InconsistentHistoryException("no send was recorded for " + name));
+        return find(name)
+                .orElseThrow(() -> new InconsistentHistoryException("no send was recorded for " + name
+                        + ", but a load client reported an outcome for that message"));
     }
 
     /** Visits each message with its name, in sequence order for each producer. */

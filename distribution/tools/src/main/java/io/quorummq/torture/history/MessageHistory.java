@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The history of one message, updated by several threads. It takes 48 bytes, excluding its deliveries. */
+/**
+ * The recorded send, deliveries and deletion of one message in a torture run, updated by several threads. It takes 48
+ * bytes, excluding its deliveries.
+ */
 final class MessageHistory {
     private static final short ONCE = 1;
     private static final short ACKNOWLEDGED = 2;
@@ -80,7 +83,9 @@ final class MessageHistory {
 
     synchronized void rolledBack(long now) {
         if (is(ACKNOWLEDGED)) {
-            throw new InconsistentHistoryException("an acknowledged message cannot be rolled back");
+            throw new InconsistentHistoryException(
+                    "a load client reported the rollback of a send that the broker had confirmed: an "
+                            + "acknowledged message cannot be rolled back");
         }
         set(true, WITHDRAWN);
         answered = now;

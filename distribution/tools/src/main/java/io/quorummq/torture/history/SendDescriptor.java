@@ -5,7 +5,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The description of a message that its sender provides before the send begins.
+ * The description of a message that its sender records in the history of a torture run before the send begins.
  *
  * @param producer the sender, whose messages must be delivered in sequence order
  * @param sequence the producer's sequence number, counted from 0 without gaps
@@ -30,7 +30,9 @@ public record SendDescriptor(
     public SendDescriptor {
         if (producer.isEmpty() || sequence < 0 || delay.isNegative() || earlyMax.isNegative()) {
             throw new IllegalArgumentException("invalid message: " + producer + BEFORE_SEQUENCE + sequence
-                    + " with delay " + delay + " and tolerance " + earlyMax);
+                    + " with delay " + delay + " and tolerance " + earlyMax
+                    + "; the producer name must not be empty, and the sequence number, delay and early-delivery"
+                    + " tolerance must not be negative");
         }
     }
 

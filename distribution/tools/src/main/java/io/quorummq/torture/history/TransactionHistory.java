@@ -3,7 +3,10 @@ package io.quorummq.torture.history;
 
 import static io.quorummq.torture.history.DisruptionPeriods.NEVER;
 
-/** A transaction in which messages were sent. */
+/**
+ * The record of a transaction in which a torture client sent messages, used to check that all or none of them are
+ * delivered.
+ */
 final class TransactionHistory {
     private final String name;
     private volatile long committing = NEVER;

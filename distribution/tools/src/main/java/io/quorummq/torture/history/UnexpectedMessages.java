@@ -4,7 +4,7 @@ package io.quorummq.torture.history;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Records received messages that do not correspond to any sent message. */
+/** Records messages that were received in a torture run but do not correspond to any sent message. */
 final class UnexpectedMessages {
     private static final int TEXT_SHOWN_MAX = 80;
 

@@ -12,8 +12,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
- * Sends CMQ requests to one node and switches to the next node after a failure. Failed calls are not retried. Not
- * thread-safe.
+ * Sends the CMQ requests of a torture client to one node and switches to the next node after a failure. Failed calls
+ * are not retried. Not thread-safe.
  */
 final class CmqCaller {
     /** A safety limit; the client times out each call long before this. */
@@ -39,7 +39,8 @@ final class CmqCaller {
         try {
             return action.apply(nodes.get(current)).get(CALL_SECONDS_MAX, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
-            if (!(e.getCause() instanceof CmqErrorResponseException refusal) || refusal.code() == FAILED_IN_THE_NODE) {
+            if (!(e.getCause() instanceof CmqErrorResponseException rejection)
+                    || rejection.code() == FAILED_IN_THE_NODE) {
                 switchNode();
             }
             throw e.getCause() instanceof Exception cause ? cause : e;
@@ -55,12 +56,12 @@ final class CmqCaller {
             try {
                 call(action);
                 return;
-            } catch (CmqErrorResponseException refusal) {
-                if (EXISTS.contains(refusal.code())) {
+            } catch (CmqErrorResponseException rejection) {
+                if (EXISTS.contains(rejection.code())) {
                     return;
                 }
-                if (refusal.code() != FAILED_IN_THE_NODE || calls == MAKING_CALLS_MAX) {
-                    throw refusal;
+                if (rejection.code() != FAILED_IN_THE_NODE || calls == MAKING_CALLS_MAX) {
+                    throw rejection;
                 }
             }
         }

@@ -13,8 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * Sends half messages and commits most of them, either immediately or in response to a status query. Messages whose ID
- * it never received are rolled back.
+ * A worker of a torture load that sends half messages (transactional messages that are delivered only after a commit)
+ * and commits most of them, either immediately or in response to a status query. Messages whose ID it never received
+ * are rolled back.
  */
 final class HalfMessageSender implements LoadWorkerGroup.WorkerTask {
     private static final int ROLLED_BACK_PERCENT = 25;
@@ -112,9 +113,9 @@ final class HalfMessageSender implements LoadWorkerGroup.WorkerTask {
                 counts.questions.incrementAndGet();
                 confirm(query.text("msgId"));
             }
-        } catch (CmqErrorResponseException refusal) {
-            if (refusal.code() != CmqError.NO_MESSAGE.code()) {
-                throw refusal;
+        } catch (CmqErrorResponseException rejection) {
+            if (rejection.code() != CmqError.NO_MESSAGE.code()) {
+                throw rejection;
             }
         }
     }
@@ -131,9 +132,9 @@ final class HalfMessageSender implements LoadWorkerGroup.WorkerTask {
         try {
             call("ConfirmTransaction", Map.of("msgId", id, "state", name == null ? "rollback" : "commit"));
             (name == null ? counts.rolledBack : counts.committed).incrementAndGet();
-        } catch (CmqErrorResponseException refusal) {
-            if (refusal.code() != CmqError.MESSAGE_ID_INVALID.code()) {
-                throw refusal;
+        } catch (CmqErrorResponseException rejection) {
+            if (rejection.code() != CmqError.MESSAGE_ID_INVALID.code()) {
+                throw rejection;
             }
         }
         if (name != null) {

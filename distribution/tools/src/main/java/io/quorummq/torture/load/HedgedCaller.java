@@ -17,8 +17,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
- * Sends each request through one of several clients and waits only briefly for the response. After a timeout the caller
- * retries, and the retry uses the next client while the first request is still pending.
+ * Sends each request of a torture load through one of several clients and waits only briefly for the response. After a
+ * timeout the caller retries, and the retry uses the next client while the first request is still pending.
  */
 final class HedgedCaller<C> implements AutoCloseable {
     private static final Duration ANSWER_MAX = Duration.ofMillis(500);
@@ -61,7 +61,9 @@ final class HedgedCaller<C> implements AutoCloseable {
     <T> T call(HedgedRequest<C, T> question) throws Exception {
         var client = idle.poll(FIRST_ANSWER_MAX.toNanos(), TimeUnit.NANOSECONDS);
         if (client == null) {
-            throw new TimeoutException("all " + clients.size() + " connections are waiting for responses");
+            throw new TimeoutException("all " + clients.size()
+                    + " connections are waiting for responses, so the load client has no free connection for "
+                    + "this request");
         }
         var max = connected.contains(client) ? ANSWER_MAX : FIRST_ANSWER_MAX;
         var answer = CompletableFuture.supplyAsync(() -> execute(client, question), waiting);

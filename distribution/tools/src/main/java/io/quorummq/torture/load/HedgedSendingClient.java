@@ -5,7 +5,10 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Sends over several connections, so that a send without a prompt response is retried while it is still in flight. */
+/**
+ * Sends the messages of a torture load over several connections, so that a send without a prompt response is retried
+ * while it is still in flight.
+ */
 final class HedgedSendingClient implements SendingClient {
     private final HedgedCaller<SendingClient> connections;
     private final TemporaryClientGroup guests;

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Receives leased messages through the CMQ HTTP API. */
+/** Receives leased messages for a torture load through the CMQ HTTP API. */
 final class HttpReceivingClient implements ReceivingClient, LeaseExpiryBehavior.HandleDeleter {
     private static final int OUTDATED_HANDLE = 4430;
     private static final int BATCH = 16;
@@ -42,9 +42,9 @@ final class HttpReceivingClient implements ReceivingClient, LeaseExpiryBehavior.
         try {
             caller.call(cmq -> cmq.deleteMessage(queue, handle));
             return true;
-        } catch (CmqErrorResponseException refusal) {
-            if (refusal.code() != OUTDATED_HANDLE) {
-                throw refusal;
+        } catch (CmqErrorResponseException rejection) {
+            if (rejection.code() != OUTDATED_HANDLE) {
+                throw rejection;
             }
             return false;
         }

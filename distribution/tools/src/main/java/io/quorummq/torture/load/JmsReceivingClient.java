@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives over JMS in transactions, because a commit is the only consumer acknowledgment that every client library
- * waits for.
+ * Receives the messages of a torture load over JMS in transactions, because a commit is the only consumer
+ * acknowledgment that every client library waits for.
  */
 final class JmsReceivingClient implements ReceivingClient {
     private static final long WAIT_MILLIS = 1000;
@@ -113,7 +113,9 @@ final class JmsReceivingClient implements ReceivingClient {
 
     private Session connected() throws JMSException {
         if (session == null) {
-            throw new IllegalStateException("nothing was received, or the connection has been lost since then");
+            throw new IllegalStateException(
+                    "this JMS consumer has no session to complete: nothing was received, or the connection "
+                            + "has been lost since then");
         }
         return session;
     }

@@ -12,12 +12,12 @@ import java.util.random.RandomGenerator;
  * that consumer first tries to delete it with the expired receipt handle, which must be rejected.
  *
  * @param percent the percentage of messages whose leases are left to expire
- * @param letGo the receipt handles of those leases, keyed by message ID and shared by all consumers of the queue
+ * @param expiringHandles the receipt handles of those leases, by message ID, shared by all consumers of the queue
  */
 record LeaseExpiryBehavior(
         int percent,
         HandleDeleter broker,
-        ConcurrentMap<String, String> letGo,
+        ConcurrentMap<String, String> expiringHandles,
         ClientHistory history,
         RandomGenerator random)
         implements ConsumerBehavior {
@@ -26,12 +26,12 @@ record LeaseExpiryBehavior(
             throws Exception {
         var wanted = new ArrayList<ReceivedLoadMessage>();
         for (var one : received) {
-            var old = letGo.remove(one.id());
+            var old = expiringHandles.remove(one.id());
             if (old != null && broker.isDeleted(old)) {
                 ReceivedLoadMessage.names(List.of(one)).forEach(history::staleHandleAccepted);
             }
             if (random.nextInt(100) < percent) {
-                letGo.put(one.id(), one.handle());
+                expiringHandles.put(one.id(), one.handle());
             } else {
                 wanted.add(one);
             }

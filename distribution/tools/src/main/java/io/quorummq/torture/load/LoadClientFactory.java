@@ -13,7 +13,7 @@ import org.apache.activemq.artemis.api.core.client.ActiveMQClient;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 
-/** Creates clients that know all nodes of a cluster. */
+/** Creates the sending and receiving clients of a torture load, which can connect to all nodes of a cluster. */
 final class LoadClientFactory implements AutoCloseable {
     private final ClusterEndpoints access;
     private final InstantSource clock;
@@ -72,7 +72,10 @@ final class LoadClientFactory implements AutoCloseable {
 
     private LoadJmsConnection link(LoadProtocol protocol) {
         return switch (protocol) {
-            case HTTP -> throw new IllegalArgumentException("JMS is not available over HTTP");
+            case HTTP ->
+                throw new IllegalArgumentException(
+                        "JMS is not available over HTTP; a JMS load client needs the protocol CORE, AMQP or "
+                                + "OPENWIRE");
             case CORE -> new LoadJmsConnection(core, access.credential(), interruptions);
             case AMQP -> amqp();
             case OPENWIRE -> new LoadJmsConnection(openWire, access.credential(), interruptions);

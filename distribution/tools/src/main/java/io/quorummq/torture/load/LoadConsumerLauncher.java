@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Starts the load's consumers of all kinds. */
+/** Starts the torture load's consumers of all kinds. */
 final class LoadConsumerLauncher {
     private static final int MESSAGES_PER_CONSUMER = 1000;
     private static final int MESSAGES_TOGETHER = 10;
@@ -77,10 +77,10 @@ final class LoadConsumerLauncher {
     }
 
     private void receiveLettingLeasesEnd() {
-        var letGo = new ConcurrentHashMap<String, String>();
+        var expiringHandles = new ConcurrentHashMap<String, String>();
         for (int n = 1; n <= LEASE_CONSUMERS; n++) {
             var client = new HttpReceivingClient(clients.caller(), LoadQueues.LEASED);
-            var habit = new LeaseExpiryBehavior(LET_GO_PERCENT, client, letGo, history, random());
+            var habit = new LeaseExpiryBehavior(LET_GO_PERCENT, client, expiringHandles, history, random());
             receive(names.client(LoadProtocol.HTTP, LoadQueues.LEASED, "c", n), client, habit, LoadQueues.LEASE, false);
         }
     }

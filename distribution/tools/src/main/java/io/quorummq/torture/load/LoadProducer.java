@@ -12,7 +12,10 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A worker that sends sequentially to one queue or topic through one client, giving each message a unique name. */
+/**
+ * A worker of a torture load that sends sequentially to one queue or topic through one client, giving each message a
+ * unique name.
+ */
 final class LoadProducer implements LoadWorkerGroup.WorkerTask {
     /** Like a real application, the client backs off while the cluster is down. */
     private static final long PAUSE_AFTER_FAILURE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);

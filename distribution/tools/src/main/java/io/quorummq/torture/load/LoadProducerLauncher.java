@@ -8,7 +8,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** Starts the load's producers of all kinds. */
+/** Starts the torture load's producers of all kinds. */
 final class LoadProducerLauncher {
     private static final int TWO_PHASE_SENDERS = 3;
 
@@ -20,7 +20,7 @@ final class LoadProducerLauncher {
     private final RandomGenerator random;
     private final Supplier<LoadWorkerGroup> newWorkers;
     private final LoadWorkerGroup regulars;
-    private final HalfMessageCounts halves = new HalfMessageCounts();
+    private final HalfMessageCounts halfMessages = new HalfMessageCounts();
 
     LoadProducerLauncher(
             LoadClientFactory clients,
@@ -46,7 +46,7 @@ final class LoadProducerLauncher {
     }
 
     HalfMessageCounts halfMessageCounts() {
-        return halves;
+        return halfMessages;
     }
 
     /** Starts the producers for all queues. */
@@ -56,7 +56,8 @@ final class LoadProducerLauncher {
             var length = settings.bodyLength();
             regulars.start(
                     name,
-                    new HalfMessageSender(name, clients.caller(), length, pace, regulars, witness, random(), halves));
+                    new HalfMessageSender(
+                            name, clients.caller(), length, pace, regulars, witness, random(), halfMessages));
         }
         var delayed = new SendMix(0, 20, 0, false, 8, settings.delaySecondsMin(), settings.delaySecondsMax());
         for (var protocol : LoadProtocol.values()) {

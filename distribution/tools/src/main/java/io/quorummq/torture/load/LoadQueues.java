@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Creates the queues of a load and counts their messages, using the CMQ HTTP API. */
+/** Creates the queues of a torture load and counts their messages, using the CMQ HTTP API. */
 final class LoadQueues {
     static final String PREFIX = "torture-";
     /**
@@ -65,9 +65,9 @@ final class LoadQueues {
         try {
             caller.callIdempotent(cmq -> cmq.setQueueAttributes(
                     SHARED, Map.of("transaction", "1", "firstQueryInterval", "1", "maxQueryCount", "1000")));
-        } catch (CmqErrorResponseException refusal) {
-            if (refusal.moduleCode() != CmqError.PARAMETERS_ERROR.moduleCode()) {
-                throw refusal;
+        } catch (CmqErrorResponseException rejection) {
+            if (rejection.moduleCode() != CmqError.PARAMETERS_ERROR.moduleCode()) {
+                throw rejection;
             }
         }
         return caller.call(cmq -> cmq.queueAttributes(SHARED)).members().containsKey("transaction");

@@ -38,8 +38,8 @@ public record LoadSettings(
                     + delayedPerProtocol + ", allowed: 1 or more");
         }
         if (delaySecondsMin < 1 || delaySecondsMax < delaySecondsMin) {
-            throw new IllegalArgumentException(
-                    "invalid delay range: " + delaySecondsMin + " to " + delaySecondsMax + " s");
+            throw new IllegalArgumentException("invalid delay range: " + delaySecondsMin + " to " + delaySecondsMax
+                    + " s; the shortest delay must be at least 1 s and must not exceed the longest");
         }
         if (!(ratePerSecond > 0)) {
             throw new IllegalArgumentException("ratePerSecond=" + ratePerSecond + ", allowed: more than 0");

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A subscription to the load's topic. The history records each expected copy of a message under its own name, so a copy
- * that never arrives counts as lost, and one that the filter should have excluded counts as never sent.
+ * A subscription to the torture load's topic. The history records each expected copy of a message under its own name,
+ * so a copy that never arrives counts as lost, and one that the filter should have excluded counts as never sent.
  */
 enum LoadSubscription {
     QUEUE_ALL(Kind.QUEUE, ""),

@@ -20,7 +20,7 @@ import java.util.function.LongSupplier;
 public final class OutageTracker {
     private final LongSupplier nanoTime;
     private final Map<LoadProtocol, ProtocolOutageWatch> watches = new EnumMap<>(LoadProtocol.class);
-    private final Map<String, Map<LoadProtocol, List<Duration>>> silences = new TreeMap<>();
+    private final Map<String, Map<LoadProtocol, List<Duration>>> outages = new TreeMap<>();
     private String fault = "";
     private long acknowledged;
     private long messages;
@@ -69,7 +69,7 @@ public final class OutageTracker {
             return;
         }
         var now = nanoTime.getAsLong();
-        var ofFault = silences.computeIfAbsent(fault, unused -> new EnumMap<>(LoadProtocol.class));
+        var ofFault = outages.computeIfAbsent(fault, unused -> new EnumMap<>(LoadProtocol.class));
         watches.forEach((protocol, watch) ->
                 ofFault.computeIfAbsent(protocol, unused -> new ArrayList<>()).add(watch.longest(now)));
         fault = "";
@@ -98,7 +98,7 @@ public final class OutageTracker {
     /** Returns the statistics of the completed rounds, by fault name and protocol. */
     public synchronized List<OutageStats> rows() {
         var rows = new ArrayList<OutageStats>();
-        silences.forEach((name, protocols) ->
+        outages.forEach((name, protocols) ->
                 protocols.forEach((protocol, all) -> rows.add(OutageStats.of(name, protocol, all))));
         return rows;
     }
@@ -124,15 +124,16 @@ public final class OutageTracker {
     private ProtocolOutageWatch watch(LoadProtocol protocol) {
         var watch = watches.get(protocol);
         if (watch == null) {
-            throw new IllegalStateException("protocol " + protocol + " is not tracked");
+            throw new IllegalStateException(
+                    "protocol " + protocol + " is not tracked for outages, which is a bug in the load generator");
         }
         return watch;
     }
 
     /** The outage statistics of one protocol for one kind of fault. */
     public record OutageStats(String fault, LoadProtocol protocol, int rounds, Duration median, Duration worst) {
-        private static OutageStats of(String fault, LoadProtocol protocol, List<Duration> silences) {
-            var sorted = silences.stream().sorted().toList();
+        private static OutageStats of(String fault, LoadProtocol protocol, List<Duration> outages) {
+            var sorted = outages.stream().sorted().toList();
             return new OutageStats(
                     fault, protocol, sorted.size(), sorted.get(sorted.size() / 2), sorted.get(sorted.size() - 1));
         }

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.load;
 
-/** A gate that blocks workers while it is closed and releases all of them when it is reopened. */
+/**
+ * Pauses the worker threads of a torture load: it blocks them while it is closed and releases all of them when it is
+ * reopened.
+ */
 final class PauseGate {
     private boolean isShut;
 

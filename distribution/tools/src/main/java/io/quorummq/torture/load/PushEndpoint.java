@@ -17,8 +17,8 @@ import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An HTTP server that receives pushed messages, on the IP address at which the nodes reach this machine. A response can
- * be lost, in which case the message is pushed again.
+ * An HTTP server that receives the messages that a torture load's topic pushes to HTTP subscriptions, on the IP address
+ * at which the nodes reach this machine. A response can be lost, in which case the message is pushed again.
  */
 final class PushEndpoint implements AutoCloseable {
     private static final int TAKEN = 204;
@@ -66,7 +66,7 @@ final class PushEndpoint implements AutoCloseable {
     /** Returns the URL to which the given subscription's messages are pushed. */
     String urlOf(LoadSubscription subscription) {
         if (server == null) {
-            throw new IllegalStateException("the push endpoint is not open");
+            throw new IllegalStateException("the push endpoint is not open, so it has no URL for subscriptions yet");
         }
         var address = server.getAddress();
         return "http://" + address.getHostString() + ":" + address.getPort() + "/" + subscription.label();

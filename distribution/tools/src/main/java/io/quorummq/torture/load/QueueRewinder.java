@@ -6,7 +6,10 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** Rewinds a fully consumed queue and consumes all of its messages again. */
+/**
+ * Rewinds a fully consumed queue and consumes all of its messages again, so that a torture run can verify message
+ * replay.
+ */
 final class QueueRewinder {
     private static final String WINDOW = "43200";
 

@@ -2,7 +2,7 @@
 package io.quorummq.torture.load;
 
 /**
- * The proportions of the kinds of sends that a producer makes.
+ * The proportions of the kinds of sends that a producer of a torture load makes.
  *
  * @param once the percentage of sends that are retried with a duplicate detection ID until they are acknowledged
  * @param together the percentage of sends that store several messages atomically
@@ -44,7 +44,9 @@ record SendMix(
 
     SendMix {
         if (once < 0 || together < 0 || withdrawn < 0 || once + together + withdrawn > 100) {
-            throw new IllegalArgumentException("invalid percentages: " + once + ", " + together + ", " + withdrawn);
+            throw new IllegalArgumentException("invalid percentages: " + once + ", " + together + ", " + withdrawn
+                    + " (retried, atomic and rolled-back sends); none may be negative, and their sum must not "
+                    + "exceed 100");
         }
         if (togetherMax < 2) {
             throw new IllegalArgumentException("togetherMax=" + togetherMax + ", allowed: 2 or more");

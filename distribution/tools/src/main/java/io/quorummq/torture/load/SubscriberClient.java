@@ -3,7 +3,10 @@ package io.quorummq.torture.load;
 
 import java.util.List;
 
-/** Receives the messages of a subscription, and gives each the name of that subscription's copy. */
+/**
+ * Receives the messages of a topic subscription in a torture load. It renames each message after the subscription,
+ * because the history tracks every subscription's copy separately.
+ */
 record SubscriberClient(LoadSubscription subscription, ReceivingClient client) implements ReceivingClient {
     @Override
     public List<ReceivedLoadMessage> receive() throws Exception {

@@ -5,7 +5,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
-/** Additional clients that run for the duration of one fault and retry requests that receive no response. */
+/**
+ * The worker threads and counters of additional torture clients that run for the duration of one fault and retry
+ * requests that receive no response.
+ */
 public final class TemporaryClientGroup implements AutoCloseable {
     /** Numbers the groups, so that message names are unique across faults. */
     private static final AtomicInteger NUMBER = new AtomicInteger();

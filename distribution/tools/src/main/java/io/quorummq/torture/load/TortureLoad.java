@@ -44,7 +44,7 @@ public final class TortureLoad implements AutoCloseable {
     private final LoadQueues queues;
     private final QueueRewinder rewinding;
     private final Instant began;
-    private final OutageTracker silences;
+    private final OutageTracker outages;
     private final RecentClientFailures failures = new RecentClientFailures();
     private final SendPacer pace;
     private final LoadProducerLauncher senders;
@@ -77,8 +77,8 @@ public final class TortureLoad implements AutoCloseable {
         this.queues = new LoadQueues(clients.caller());
         this.rewinding = new QueueRewinder(clients.caller(), LoadQueues.ORDERED);
         this.began = clock.instant();
-        this.silences = new OutageTracker(nanoTime);
-        var witness = new LoadRecorders(history, silences, failures, nanoTime);
+        this.outages = new OutageTracker(nanoTime);
+        var witness = new LoadRecorders(history, outages, failures, nanoTime);
         this.pace = new SendPacer(settings.ratePerSecond(), nanoTime);
         this.senders = new LoadProducerLauncher(
                 clients, names, settings, pace, witness, random, () -> new LoadWorkerGroup(nanoTime, STOP_MAX));
@@ -132,12 +132,12 @@ public final class TortureLoad implements AutoCloseable {
     /** Records that the named fault is about to disrupt the cluster. Must be called before each of its disruptions. */
     public void faultStarted(String fault) {
         history.faultStarted();
-        silences.beginRound(fault);
+        outages.beginRound(fault);
     }
 
     /** Records that all protocols are available again, although the fault may not have been repaired yet. */
     public void served() {
-        silences.endRound();
+        outages.endRound();
     }
 
     /** Records that the fault has been repaired and all protocols are available. */
@@ -158,7 +158,7 @@ public final class TortureLoad implements AutoCloseable {
 
     /** Returns the outages of each protocol after faults. */
     public OutageTracker outages() {
-        return silences;
+        return outages;
     }
 
     public HalfMessageCounts halfMessageCounts() {
@@ -172,19 +172,19 @@ public final class TortureLoad implements AutoCloseable {
 
     /** Returns the number of sends acknowledged so far. A send may contain several messages. */
     public long acknowledged() {
-        return silences.acknowledged();
+        return outages.acknowledged();
     }
 
     /**
      * Returns the number of acknowledged messages, counting each once regardless of how many subscriptions received it.
      */
     public long messages() {
-        return silences.messages();
+        return outages.messages();
     }
 
     /** Returns the protocols without an acknowledged send that began at or after the given time. */
     public List<LoadProtocol> notServedSince(long time) {
-        return silences.notServedSince(time);
+        return outages.notServedSince(time);
     }
 
     /** Returns whether every protocol has an acknowledged send that began at or after the given time. */
@@ -236,7 +236,7 @@ public final class TortureLoad implements AutoCloseable {
      * @throws LoadFailure if a producer hangs or has died
      */
     public void stopSending() throws InterruptedException {
-        silences.endRound();
+        outages.endRound();
         senders.permanentWorkers().stop();
     }
 

@@ -26,7 +26,7 @@ import org.eclipse.paho.client.mqttv3.MqttClient;
 import org.eclipse.paho.client.mqttv3.MqttConnectOptions;
 
 /**
- * Runs after Fill.java and uses the features that the first release did not have, for StoredLevel3HomesTest to find. make.sh has
+ * Runs after Fill.java and uses the features that the first release did not have, for StoredLevel3DataTest to find. make.sh has
  * created the tenant and the credentials.
  */
 final class FillLevel3 {

@@ -19,6 +19,7 @@ import jakarta.jms.XAConnection;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.URI;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -185,6 +186,12 @@ final class StoredCluster implements AutoCloseable, InstantSource {
     /** Returns the URLs of all nodes' main acceptors, of which only the leader's is open. */
     List<String> acceptorUrls() {
         return urls(running.nodes, "core", "tcp");
+    }
+
+    /** Returns the port of the leader's main acceptor, for clients that cannot try several nodes. */
+    int leaderPort() {
+        var leader = nodes().indexOf(status().shards().get(0).leader());
+        return URI.create(acceptorUrls().get(leader)).getPort();
     }
 
     /** Returns a session that uses the CMQ port and the admin port of the first node. */

@@ -6,7 +6,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorummq.cmqclient.CmqReply;
 import io.quorummq.cmqclient.QueueEntry;
@@ -17,10 +16,8 @@ import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
 import jakarta.jms.TextMessage;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -57,15 +54,7 @@ final class StoredLevel3DataTest extends StoredDataContract {
     private static Path directory = Path.of("");
 
     StoredLevel3DataTest(StoredCluster cluster) {
-        super(cluster, furtherQueues(cluster));
-    }
-
-    private static List<String> furtherQueues(StoredCluster cluster) {
-        var queues = new ArrayList<>(List.of("fruit", "half", "kept", "north", "other-protocols", "traced"));
-        if (cluster.nodes().size() == 1) {
-            queues.add("half-of-writer");
-        }
-        return queues;
+        super(cluster, List.of("fruit", "half", "half-of-writer", "kept", "north", "other-protocols", "traced"));
     }
 
     static Stream<StoredCluster> clusters() {
@@ -169,7 +158,6 @@ final class StoredLevel3DataTest extends StoredDataContract {
 
     @Test
     void aSenderWithoutFurtherPermissionsIsAskedAboutItsHalfMessagesAndDecidesThem() {
-        assumeSingleNode();
         var queue = "half-of-writer";
         var toCommit = cluster.fact(queue + ".to-commit");
         var toRollBack = cluster.fact(queue + ".to-roll-back");
@@ -228,8 +216,7 @@ final class StoredLevel3DataTest extends StoredDataContract {
 
     @Test
     void anMqtt5SessionKeepsItsSubscriptionAndMessage() throws IOException {
-        assumeSingleNode();
-        var port = port();
+        var port = cluster.leaderPort();
         try (var publisher = new Mqtt5Connection(port, USER, KEY, "publisher", 0)) {
             publisher.publish("tariffs/night", "new");
         }
@@ -243,9 +230,8 @@ final class StoredLevel3DataTest extends StoredDataContract {
 
     @Test
     void aDurableStompSubscriptionIsResumed() throws Exception {
-        assumeSingleNode();
         var stomp = new StompConnection();
-        stomp.open("127.0.0.1", port());
+        stomp.open("127.0.0.1", cluster.leaderPort());
         try {
             stomp.connect(USER, KEY, "stomp-client");
             stomp.subscribe(
@@ -265,8 +251,8 @@ final class StoredLevel3DataTest extends StoredDataContract {
 
     @Test
     void aDurableOpenWireSubscriptionKeepsItsSelectorAndMessage() throws JMSException {
-        assumeSingleNode();
-        try (var connection = ClassicClient.at("tcp://127.0.0.1:" + port()).createConnection(USER, KEY)) {
+        try (var connection =
+                ClassicClient.at("tcp://127.0.0.1:" + cluster.leaderPort()).createConnection(USER, KEY)) {
             connection.setClientID("openwire-client");
             connection.start();
             var session = connection.createSession(false, AUTO_ACKNOWLEDGE);
@@ -283,14 +269,6 @@ final class StoredLevel3DataTest extends StoredDataContract {
             }
             assertThat(subscriber.receiveNoWait()).isNull();
         }
-    }
-
-    private void assumeSingleNode() {
-        assumeTrue(cluster.nodes().size() == 1, "recorded on the single node only");
-    }
-
-    private int port() {
-        return URI.create(cluster.acceptorUrls().get(0)).getPort();
     }
 
     /** Calls an action, given as its name followed by its parameters as {@code name=value}. */

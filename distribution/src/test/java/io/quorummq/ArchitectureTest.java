@@ -129,7 +129,7 @@ final class ArchitectureTest {
                 .that()
                 .resideInAPackage("io.quorummq.core..")
                 .and()
-                .resideOutsideOfPackage("io.quorummq.core.artemis..")
+                .resideOutsideOfPackages("io.quorummq.core.artemis..", "io.quorummq.core.json")
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage("io.quorummq.core..", "java..", "javax.crypto..", "org.jspecify..", "org.slf4j..")

@@ -8,10 +8,9 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import io.quorummq.core.CmqError;
+import io.quorummq.core.json.JsonTreeReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -25,6 +24,8 @@ public final class JsonValues {
                     .maxStringLength(Integer.MAX_VALUE)
                     .build())
             .build();
+    private static final JsonTreeReader TREE =
+            JsonTreeReader.omittingNulls(JsonParser::getNumberValue, JsonParser::getText);
 
     private JsonValues() {}
 
@@ -34,7 +35,7 @@ public final class JsonValues {
     public static Map<String, Object> parse(byte[] text) {
         try (var json = JSON.createParser(text)) {
             if (json.nextToken() == JsonToken.START_OBJECT) {
-                var members = object(json);
+                var members = TREE.object(json);
                 if (json.nextToken() == null) {
                     return members;
                 }
@@ -43,37 +44,6 @@ public final class JsonValues {
             // The parser's message is not passed on, because it refers to the parser's own settings.
         }
         throw CmqError.CANNOT_PARSE.because("body", text.length + " bytes", "one JSON object");
-    }
-
-    private static Map<String, Object> object(JsonParser json) throws IOException {
-        var members = new LinkedHashMap<String, Object>();
-        while (json.nextToken() == JsonToken.FIELD_NAME) {
-            var name = json.currentName();
-            if (json.nextToken() != JsonToken.VALUE_NULL) {
-                members.put(name, value(json));
-            }
-        }
-        return members;
-    }
-
-    private static List<Object> array(JsonParser json) throws IOException {
-        var elements = new ArrayList<Object>();
-        while (json.nextToken() != JsonToken.END_ARRAY) {
-            if (json.currentToken() != JsonToken.VALUE_NULL) {
-                elements.add(value(json));
-            }
-        }
-        return elements;
-    }
-
-    private static Object value(JsonParser json) throws IOException {
-        return switch (json.currentToken()) {
-            case START_OBJECT -> object(json);
-            case START_ARRAY -> array(json);
-            case VALUE_NUMBER_INT -> json.getNumberValue();
-            case VALUE_TRUE, VALUE_FALSE -> json.getBooleanValue();
-            default -> json.getText();
-        };
     }
 
     public static byte[] bytes(Map<String, ?> members) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.quorummq.core.json.JsonTreeReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Json {
     private static final JsonFactory FACTORY = new JsonFactory();
+    private static final JsonTreeReader TREE =
+            JsonTreeReader.keepingNullMembers(JsonParser::getLongValue, JsonParser::getDoubleValue);
 
     private final Map<String, Object> members;
 
@@ -136,37 +139,7 @@ public final class Json {
 
     /** Reads the object at whose start token the parser is positioned. */
     public static Map<String, Object> object(JsonParser parser) throws IOException {
-        var object = new LinkedHashMap<String, Object>();
-        for (var name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
-            parser.nextToken();
-            object.put(name, value(parser));
-        }
-        return object;
-    }
-
-    private static List<Object> array(JsonParser parser) throws IOException {
-        var items = new ArrayList<Object>();
-        while (parser.nextToken() != JsonToken.END_ARRAY) {
-            var item = value(parser);
-            if (item != null) {
-                items.add(item);
-            }
-        }
-        return items;
-    }
-
-    private static @Nullable Object value(JsonParser parser) throws IOException {
-        return switch (parser.currentToken()) {
-            case START_OBJECT -> object(parser);
-            case START_ARRAY -> array(parser);
-            case VALUE_NUMBER_INT -> parser.getLongValue();
-            case VALUE_NUMBER_FLOAT -> parser.getDoubleValue();
-            case VALUE_TRUE -> true;
-            case VALUE_FALSE -> false;
-            case VALUE_STRING -> parser.getText();
-            case VALUE_NULL -> null;
-            default -> throw new IOException("invalid JSON: unexpected " + parser.currentToken());
-        };
+        return TREE.object(parser);
     }
 
     /**

@@ -4,6 +4,7 @@ package io.quorummq.cmqclient;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.quorummq.core.json.JsonTreeReader;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,6 +18,8 @@ import java.util.Map;
  */
 public record CmqReply(int code, String message, String requestId, Map<String, Object> members) {
     private static final JsonFactory JSON = new JsonFactory();
+    private static final JsonTreeReader TREE =
+            JsonTreeReader.omittingNulls(JsonParser::getNumberValue, JsonParser::getNumberValue);
 
     /**
      * Parses a JSON object. Throws {@code IOException} for any other input, and for an object without a numeric
@@ -53,38 +56,10 @@ public record CmqReply(int code, String message, String requestId, Map<String, O
     }
 
     private static void put(Map<String, Object> members, String name, JsonParser json) throws IOException {
-        switch (json.currentToken()) {
-            case START_OBJECT -> members.put(name, object(json));
-            case START_ARRAY -> members.put(name, array(json));
-            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> members.put(name, json.getNumberValue());
-            case VALUE_TRUE, VALUE_FALSE -> members.put(name, json.getBooleanValue());
-            case VALUE_STRING -> members.put(name, json.getText());
-            case VALUE_NULL -> members.remove(name);
-            default ->
-                throw new IOException("unexpected " + json.currentToken() + " at " + name + " in the response's JSON");
+        var value = TREE.value(json);
+        if (value != null) {
+            members.put(name, value);
         }
-    }
-
-    private static Map<String, Object> object(JsonParser json) throws IOException {
-        var members = new LinkedHashMap<String, Object>();
-        for (var name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
-            json.nextToken();
-            put(members, name, json);
-        }
-        return members;
-    }
-
-    private static List<Object> array(JsonParser json) throws IOException {
-        var items = new ArrayList<Object>();
-        var item = new LinkedHashMap<String, Object>();
-        while (json.nextToken() != JsonToken.END_ARRAY) {
-            put(item, "item", json);
-            var value = item.remove("item");
-            if (value != null) {
-                items.add(value);
-            }
-        }
-        return items;
     }
 
     /** Returns a field as a string, or an empty string if the response has no such field. */

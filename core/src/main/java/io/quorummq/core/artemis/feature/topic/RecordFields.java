@@ -2,11 +2,11 @@
 package io.quorummq.core.artemis.feature.topic;
 
 import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.JsonParser;
+import io.quorummq.core.json.JsonTreeReader;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +18,7 @@ import java.util.Optional;
  */
 final class RecordFields {
     private static final JsonFactory JSON = new JsonFactory();
+    private static final JsonTreeReader TREE = JsonTreeReader.omittingNulls(JsonParser::getText, JsonParser::getText);
 
     private final Map<String, List<String>> texts = new LinkedHashMap<>();
 
@@ -25,19 +26,10 @@ final class RecordFields {
         var fields = new RecordFields();
         try (var json = JSON.createParser(record)) {
             json.nextToken();
-            while (json.nextToken() == JsonToken.FIELD_NAME) {
-                var name = json.currentName();
-                var values = new ArrayList<String>();
-                if (json.nextToken() == JsonToken.START_ARRAY) {
-                    while (json.nextToken() != JsonToken.END_ARRAY) {
-                        values.add(json.getText());
-                        json.skipChildren();
-                    }
-                } else {
-                    values.add(json.getText());
-                    json.skipChildren();
-                }
-                fields.texts.put(name, values);
+            for (var field : TREE.object(json).entrySet()) {
+                List<?> values = field.getValue() instanceof List<?> list ? list : List.of(field.getValue());
+                fields.texts.put(
+                        field.getKey(), values.stream().map(String::valueOf).toList());
             }
             return fields;
         } catch (IOException e) {

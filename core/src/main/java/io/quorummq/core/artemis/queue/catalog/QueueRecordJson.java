@@ -2,7 +2,8 @@
 package io.quorummq.core.artemis.queue.catalog;
 
 import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.JsonParser;
+import io.quorummq.core.json.JsonTreeReader;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.queue.DeadLetterPolicy;
 import io.quorummq.core.queue.QueueAttribute;
@@ -27,6 +28,7 @@ import java.util.stream.Stream;
  */
 final class QueueRecordJson {
     private static final JsonFactory JSON = new JsonFactory();
+    private static final JsonTreeReader TREE = JsonTreeReader.omittingNulls(JsonParser::getText, JsonParser::getText);
 
     private QueueRecordJson() {}
 
@@ -67,13 +69,8 @@ final class QueueRecordJson {
     static QueueRecord read(QueueName name, String id, String text) {
         var fields = new HashMap<String, String>();
         try (var json = JSON.createParser(text)) {
-            while (json.nextToken() != null) {
-                if (json.currentToken() == JsonToken.FIELD_NAME) {
-                    var field = json.currentName();
-                    json.nextToken();
-                    fields.put(field, json.getText());
-                }
-            }
+            json.nextToken();
+            TREE.object(json).forEach((field, value) -> fields.put(field, value.toString()));
         } catch (IOException e) {
             throw new IllegalStateException("the stored attributes of queue " + name + " cannot be read: " + text, e);
         }

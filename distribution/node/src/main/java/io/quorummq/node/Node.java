@@ -14,6 +14,7 @@ import io.quorummq.admin.console.ConsoleClusterHandler;
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.InstanceDirectoryLock;
 import io.quorummq.config.Port;
+import io.quorummq.core.CauseChain;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.QueuePlugin;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
@@ -292,21 +293,13 @@ public final class Node implements AutoCloseable {
         } catch (ConfigurationException e) {
             throw e;
         } catch (Exception e) {
-            var reason = isBindFailure(e) ? "the port is in use" : String.valueOf(e.getMessage());
+            var reason =
+                    CauseChain.contains(e, BindException.class) ? "the port is in use" : String.valueOf(e.getMessage());
             throw new ConfigurationException(
                     "admin: cannot listen on " + admin.endpoint().getAuthority() + ": " + reason
                             + "; change the port with " + Port.ADMIN.option() + " or --port-offset",
                     e);
         }
-    }
-
-    private static boolean isBindFailure(Throwable failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof BindException) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private static void closeAndLogFailure(String part, AutoCloseable closeable) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.logging;
 
+import io.quorummq.core.CauseChain;
 import org.apache.logging.log4j.core.LogEvent;
 import org.apache.logging.log4j.core.config.Configuration;
 import org.apache.logging.log4j.core.filter.AbstractFilter;
@@ -19,11 +20,6 @@ final class ServerNotReadyLogFilter extends AbstractFilter {
 
     @Override
     public Result filter(LogEvent event) {
-        for (var cause = event.getThrown(); cause != null; cause = cause.getCause()) {
-            if (cause instanceof ServerNotReadyException) {
-                return Result.DENY;
-            }
-        }
-        return Result.NEUTRAL;
+        return CauseChain.contains(event.getThrown(), ServerNotReadyException.class) ? Result.DENY : Result.NEUTRAL;
     }
 }

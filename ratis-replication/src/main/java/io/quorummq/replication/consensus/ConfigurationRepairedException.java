@@ -10,13 +10,4 @@ final class ConfigurationRepairedException extends IOException {
     ConfigurationRepairedException(String shard) {
         super("shard " + shard + ": the stored Raft configuration was repaired; the Raft server will be restarted");
     }
-
-    static boolean isCauseOf(Throwable failure) {
-        for (var cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof ConfigurationRepairedException) {
-                return true;
-            }
-        }
-        return false;
-    }
 }

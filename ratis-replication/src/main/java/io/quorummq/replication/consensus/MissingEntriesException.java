@@ -2,7 +2,6 @@
 package io.quorummq.replication.consensus;
 
 import java.io.IOException;
-import java.util.Optional;
 
 /**
  * Thrown when entries are missing between the last checkpoint and the first entry of the Raft log. Only a snapshot
@@ -18,16 +17,6 @@ public final class MissingEntriesException extends IOException {
                 + ". This node neither votes nor serves clients until it has received a snapshot up to entry "
                 + indexWanted + " from another node");
         this.indexWanted = indexWanted;
-    }
-
-    /** Returns the exception of this type in the cause chain of a failure, if there is one. */
-    static Optional<MissingEntriesException> in(Throwable failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof MissingEntriesException missing) {
-                return Optional.of(missing);
-            }
-        }
-        return Optional.empty();
     }
 
     /** Returns the lowest index that a snapshot transfer must reach to connect to the log. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.consensus;
 
+import io.quorummq.core.CauseChain;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.replication.consensus.MemberState.Closed;
@@ -143,11 +144,11 @@ public final class RaftMember implements AutoCloseable {
             opened.start();
         } catch (CompletionException e) {
             opened.close();
-            if (ConfigurationRepairedException.isCauseOf(e)) {
+            if (CauseChain.contains(e, ConfigurationRepairedException.class)) {
                 openNow(formation);
                 return;
             }
-            var missing = MissingEntriesException.in(e);
+            var missing = CauseChain.find(e, MissingEntriesException.class);
             var others = directory.others(contents);
             if (missing.isPresent() && installer.isPresent() && !isReceivingSnapshot() && !others.isEmpty()) {
                 LOG.error("{}", missing.get().getMessage());

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.peer;
 
+import io.quorummq.core.CauseChain;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -294,7 +295,7 @@ public final class GrpcPeerClient implements PeerClient, AutoCloseable {
                     status.getDescription() == null
                             ? status.getCode()
                             : PeerProtocol.shortened(status.getDescription())));
-            for (var cause = status.getCause(); cause != null; cause = cause.getCause()) {
+            for (var cause : CauseChain.of(status.getCause())) {
                 if (cause.getMessage() != null && causes.indexOf(cause.getMessage()) < 0) {
                     causes.append(": ").append(cause.getMessage());
                 }
@@ -303,12 +304,9 @@ public final class GrpcPeerClient implements PeerClient, AutoCloseable {
         }
 
         static boolean nobodyListens(Status status) {
-            for (var cause = status.getCause(); cause != null; cause = cause.getCause()) {
-                if (cause instanceof ConnectException || cause instanceof UnresolvedAddressException) {
-                    return true;
-                }
-            }
-            return status.getCode() != Status.Code.UNAVAILABLE;
+            return CauseChain.contains(status.getCause(), ConnectException.class)
+                    || CauseChain.contains(status.getCause(), UnresolvedAddressException.class)
+                    || status.getCode() != Status.Code.UNAVAILABLE;
         }
 
         /**
@@ -316,12 +314,7 @@ public final class GrpcPeerClient implements PeerClient, AutoCloseable {
          * port.
          */
         static Optional<String> tlsFailure(Status status) {
-            for (var cause = status.getCause(); cause != null; cause = cause.getCause()) {
-                if (cause instanceof SSLException) {
-                    return Optional.of("TLS failed: " + reason(status));
-                }
-            }
-            return Optional.empty();
+            return CauseChain.find(status.getCause(), SSLException.class).map(tls -> "TLS failed: " + reason(status));
         }
     }
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.configuration;
 
+import io.quorummq.core.CauseChain;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.PluginSettings;
 import io.quorummq.core.artemis.QueuePlugin;
@@ -144,7 +145,7 @@ public final class BrokerConfiguration {
 
     /** Returns an error prefix that names the plugin that threw the exception, or an empty string if no plugin did. */
     private static String failedPluginPrefix(Throwable failure, List<String> plugins) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+        for (var cause : CauseChain.of(failure)) {
             for (var frame : cause.getStackTrace()) {
                 if (plugins.contains(frame.getClassName())) {
                     return "broker-plugin " + frame.getClassName() + ": ";
@@ -330,10 +331,7 @@ public final class BrokerConfiguration {
     }
 
     private static String firstLine(Throwable failure) {
-        var cause = failure;
-        while (cause.getCause() != null) {
-            cause = cause.getCause();
-        }
+        var cause = CauseChain.root(failure);
         var text = cause instanceof ClassNotFoundException
                 ? "class " + cause.getMessage() + " was not found; put its jar into lib/ in the instance directory"
                 : cause.getMessage();

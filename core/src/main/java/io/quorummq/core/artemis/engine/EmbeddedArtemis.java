@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
+import io.quorummq.core.CauseChain;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.configuration.AcceptorChecks;
@@ -331,10 +332,8 @@ public final class EmbeddedArtemis implements AutoCloseable {
     }
 
     private ConfigurationException startupError(Throwable failed) {
-        for (var cause = failed; cause != null; cause = cause.getCause()) {
-            if (cause instanceof BindException) {
-                return new ConfigurationException("a port is already in use: " + failed.getMessage(), failed);
-            }
+        if (CauseChain.contains(failed, BindException.class)) {
+            return new ConfigurationException("a port is already in use: " + failed.getMessage(), failed);
         }
         return new ConfigurationException(
                 "failed to start the engine configured in " + configuration.file() + ": " + failed.getMessage(),

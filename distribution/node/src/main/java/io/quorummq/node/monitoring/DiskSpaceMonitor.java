@@ -3,6 +3,7 @@ package io.quorummq.node.monitoring;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorummq.core.CauseChain;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.DaemonThreadFactory;
@@ -134,7 +135,7 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, AutoCloseable 
 
     /** Returns whether a write to the Raft log or the files failed because the disk is full. */
     private static boolean isFull(@Nullable Throwable failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+        for (var cause : CauseChain.of(failure)) {
             var message = cause.getMessage();
             if (cause instanceof IOException && message != null && message.contains(NO_SPACE)) {
                 return !isFsync(cause);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage.survey;
 
+import io.quorummq.core.CauseChain;
 import io.quorummq.core.ConfigurationException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -84,10 +85,9 @@ final class SourceJournal {
         try {
             JournalImpl.readJournalFile(files, file, callback, buffer);
         } catch (Exception e) {
-            for (Throwable cause = e; cause != null; cause = cause.getCause()) {
-                if (cause instanceof ConfigurationException refusal) {
-                    throw refusal;
-                }
+            var rejection = CauseChain.find(e, ConfigurationException.class);
+            if (rejection.isPresent()) {
+                throw rejection.get();
             }
             throw new IOException(path(file) + " cannot be read: " + e.getMessage(), e);
         }

@@ -58,6 +58,7 @@
     <assertj.version>3.27.6</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
+    <asm.version>9.10.1</asm.version>
     <cmq-sdk.version>1.0.7</cmq-sdk.version>
     <!-- RerunGuard in test-support, on which every module depends, limits reruns to failures caused by the environment. -->
     <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
@@ -321,6 +322,11 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.ow2.asm</groupId>
+        <artifactId>asm-util</artifactId>
+        <version>${asm.version}</version>
       </dependency>
       <dependency>
         <groupId>com.qcloud</groupId>

@@ -131,6 +131,11 @@
       <artifactId>archunit</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.ow2.asm</groupId>
+      <artifactId>asm-util</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Separate class paths for tests. These dependencies only set the build order and add nothing to our class path. -->
     <dependency>
       <groupId>io.quorummq.clients</groupId>

@@ -1,0 +1,128 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.upstream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Fails when an upgrade changes code of Artemis, Proton-J or Ratis that the product replaces or relies on, and when the
+ * product gains such a dependency that is not recorded. See docs/internals/upstream-dependencies.md.
+ */
+final class UpstreamFingerprintTest {
+    private static final Path FINGERPRINTS = Path.of("src/test/resources/upstream/fingerprints.txt");
+    private static final Path PAGE = Path.of("../docs/internals/upstream-dependencies.md");
+    private static final List<String> MODULES = List.of("core", "ratis-replication");
+    private static final Pattern FIELD_ACCESS = Pattern.compile(
+            "(?:PrivateField\\.(?:of|ofStatic|replace|writable)|getDeclaredField|OptionalField(?:\\.read)?)"
+                    + "\\([^;\"]*\"(\\w+)\"");
+
+    private static final Bytecode BYTECODE = new Bytecode();
+    private static final List<Entry> RECORDED = new ArrayList<>();
+    /** The names of the private fields that each of our classes accesses. */
+    private static final Map<String, List<String>> ACCESSED_FIELDS = new TreeMap<>();
+    /** The upstream methods that each of our classes replaces. */
+    private static final Map<String, Set<String>> REPLACED_METHODS = new TreeMap<>();
+
+    /** One line of the file: the upstream code, its fingerprint, and our classes that depend on it. */
+    private record Entry(String target, String fingerprint, String users) {}
+
+    @BeforeAll
+    static void read() throws IOException {
+        for (var line : Files.readAllLines(FINGERPRINTS)) {
+            if (!line.isBlank() && !line.startsWith("#")) {
+                var columns = line.split(" ", 3);
+                RECORDED.add(new Entry(columns[1], columns[0], columns[2]));
+            }
+        }
+        for (var module : MODULES) {
+            var sources = Path.of("..", module, "src/main/java");
+            try (var files = Files.walk(sources.resolve("io"))) {
+                for (var file :
+                        files.filter(f -> f.toString().endsWith(".java")).toList()) {
+                    scan(sources.relativize(file).toString().replace(".java", ""), Files.readString(file));
+                }
+            }
+        }
+    }
+
+    private static void scan(String className, String source) {
+        var simpleName = Path.of(className).getFileName().toString();
+        var fields = FIELD_ACCESS.matcher(source).results().map(r -> r.group(1)).toList();
+        if (!fields.isEmpty()) {
+            ACCESSED_FIELDS.put(simpleName, fields);
+        }
+        var methods = source.contains("import org.apache.") ? BYTECODE.methodsReplacedBy(className) : Set.<String>of();
+        if (!methods.isEmpty()) {
+            REPLACED_METHODS.put(simpleName, methods);
+        }
+    }
+
+    @Test
+    void upstreamCodeIsUnchangedSinceItWasReviewed() {
+        var changed = new ArrayList<String>();
+        for (var entry : RECORDED) {
+            var actual = BYTECODE.fingerprint(entry.target());
+            if (actual.equals(Bytecode.MISSING) || !actual.equals(entry.fingerprint())) {
+                changed.add(actual + " " + entry.target() + " " + entry.users());
+            }
+        }
+
+        assertThat(changed)
+                .withFailMessage(
+                        "This upstream code has changed. For each line, compare its source in the old and the new"
+                                + " version, adapt the classes named last, and then replace the line in %s:%n%s",
+                        FINGERPRINTS, String.join("\n", changed))
+                .isEmpty();
+    }
+
+    @Test
+    void everyReplacedMethodHasFingerprint() {
+        var targets = RECORDED.stream().map(Entry::target).toList();
+        var unrecorded = new ArrayList<String>();
+        REPLACED_METHODS.forEach((user, methods) -> methods.stream()
+                .filter(method -> !targets.contains(method))
+                .forEach(method -> unrecorded.add(BYTECODE.fingerprint(method) + " " + method + " " + user)));
+
+        assertThat(REPLACED_METHODS).containsKey("TenantSessionServer");
+        assertThat(unrecorded)
+                .withFailMessage(
+                        "These overrides do not call the upstream method, so they miss its fixes. Add to %s:%n%s",
+                        FINGERPRINTS, String.join("\n", unrecorded))
+                .isEmpty();
+    }
+
+    @Test
+    void everyPrivateFieldHasFingerprint() {
+        var unrecorded = new ArrayList<String>();
+        ACCESSED_FIELDS.forEach((user, fields) -> fields.stream()
+                .filter(field -> RECORDED.stream().noneMatch(e -> e.target().endsWith("#" + field)))
+                .forEach(field -> unrecorded.add(field + " in " + user)));
+
+        assertThat(ACCESSED_FIELDS).containsKey("VoteDurability");
+        assertThat(unrecorded)
+                .as("private fields that have no line in %s", FINGERPRINTS)
+                .isEmpty();
+    }
+
+    @Test
+    void pageExplainsEveryClassThatUsesInternals() throws IOException {
+        var page = Files.readString(PAGE);
+        var users = new TreeSet<>(ACCESSED_FIELDS.keySet());
+        users.addAll(REPLACED_METHODS.keySet());
+        users.removeIf(user -> page.contains("`" + user + "`"));
+
+        assertThat(users).as("classes that have no row in %s", PAGE).isEmpty();
+    }
+}

@@ -49,8 +49,8 @@ final class MockPeers implements AutoCloseable {
     private final RaftSafetyChecker checker;
     private final Semaphore appendsFromNode = new Semaphore(0);
     private final AtomicLong candidacies = new AtomicLong();
+    private final AtomicLong ignoredVoteRequests = new AtomicLong();
     private volatile boolean ignoresVoteRequests;
-    private volatile boolean hasIgnoredVoteRequest;
     private ModelEntry committed;
     private long highestTerm;
     private long termWonByNode;
@@ -98,8 +98,8 @@ final class MockPeers implements AutoCloseable {
         ignoresVoteRequests = true;
     }
 
-    boolean hasIgnoredVoteRequest() {
-        return hasIgnoredVoteRequest;
+    long ignoredVoteRequests() {
+        return ignoredVoteRequests.get();
     }
 
     /** Returns a term without a leader that the node cannot win from now on. It may already be a candidate in it. */
@@ -220,7 +220,7 @@ final class MockPeers implements AutoCloseable {
         @Override
         public void requestVote(RequestVoteRequestProto request, StreamObserver<RequestVoteReplyProto> replies) {
             if (ignoresVoteRequests) {
-                hasIgnoredVoteRequest = true;
+                ignoredVoteRequests.incrementAndGet();
                 return;
             }
             var term = request.getCandidateTerm();

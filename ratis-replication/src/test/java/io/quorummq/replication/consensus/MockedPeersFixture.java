@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /** A test fixture with one real node whose other group members are {@link MockPeers}. */
 final class MockedPeersFixture implements AutoCloseable {
@@ -24,8 +25,15 @@ final class MockedPeersFixture implements AutoCloseable {
     record Observation(long term, ModelEntry log) {}
 
     MockedPeersFixture(Path directory, RaftSettings settings, long seed) throws IOException {
+        this(directory, settings, seed, unused -> {});
+    }
+
+    /** Prepares the mock peers before the node opens and can start an election. */
+    MockedPeersFixture(Path directory, RaftSettings settings, long seed, Consumer<MockPeers> preparation)
+            throws IOException {
         var self = new Member(UUID.randomUUID(), "n1", "127.0.0.1", FreePort.next());
         mocks = new MockPeers(self, seed);
+        preparation.accept(mocks);
         state = new SafetyReportingState(mocks.checker());
         node = new TestCluster.Node(
                 new ShardId("0", UUID.randomUUID()),

@@ -95,16 +95,18 @@ final class RaftRaceTest {
     /** An append that ends a candidacy waits for the election thread, which makes the gap between its check and its write long. */
     @Test
     void voteDoesNotOvertakeAcceptedAppend() throws Exception {
-        try (var node = new MockedPeersFixture(directory, TestCluster.settings(), seed)) {
+        try (var node =
+                new MockedPeersFixture(directory, TestCluster.settings(), seed, MockPeers::ignoreVoteRequests)) {
             var mocks = node.mocks();
             // Open both connections in advance, so that the requests below arrive before the election times out.
             node.endRound();
             node.requests().append(Transport.LINK, new Append(mocks.peers().get(0), 0, null, null, -1));
-            mocks.ignoreVoteRequests();
+            var ignoredBefore = mocks.ignoredVoteRequests();
             var leader = mocks.elect(mocks.peers().get(0), 100, mocks.emptyLog());
             leader.write();
             var often = await().atMost(TestCluster.PATIENCE).pollInterval(Duration.ofMillis(5));
-            often.until(mocks::hasIgnoredVoteRequest);
+            often.until(() ->
+                    mocks.ignoredVoteRequests() >= ignoredBefore + mocks.peers().size());
 
             var append =
                     senders.submit(() -> node.requests().append(Transport.LINK, leader.entriesAfter(mocks.emptyLog())));

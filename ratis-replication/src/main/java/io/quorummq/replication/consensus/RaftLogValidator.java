@@ -58,16 +58,12 @@ final class RaftLogValidator {
             OptionalLong cutAt,
             NavigableMap<Long, Long> terms,
             NavigableMap<Long, LogEntryProto> configurations) {
-        static final Extent EMPTY = new Extent(-1, -1, OptionalLong.empty(), Collections.emptyNavigableMap());
+        static final Extent EMPTY = new Extent(
+                -1, -1, OptionalLong.empty(), Collections.emptyNavigableMap(), Collections.emptyNavigableMap());
 
         Extent {
             terms = Collections.unmodifiableNavigableMap(new TreeMap<>(terms));
             configurations = Collections.unmodifiableNavigableMap(new TreeMap<>(configurations));
-        }
-
-        /** Describes a log without configuration entries. */
-        Extent(long first, long last, OptionalLong cutAt, NavigableMap<Long, Long> terms) {
-            this(first, last, cutAt, terms, Collections.emptyNavigableMap());
         }
 
         boolean contains(long index) {

@@ -106,7 +106,7 @@ final class FileStateMachineTest {
 
     @Test
     void rejectsGapBetweenCheckpointAndLog() {
-        var gapped = machine(new RaftLogValidator.Extent(10, 20, OptionalLong.empty(), new TreeMap<>(Map.of(10L, 3L))));
+        var gapped = machine(log(10, 20, Map.of(10L, 3L)));
 
         assertThatThrownBy(gapped::load)
                 .isInstanceOfSatisfying(
@@ -136,8 +136,7 @@ final class FileStateMachineTest {
         files.skip(new LogPosition(5, 10));
         files.checkpoint().get(10, TimeUnit.SECONDS);
         RaftConfigurationFiles.makeDurable(directory, RaftConfigurationFilesTest.configuration(9));
-        var recovery = recovery(
-                files, new RaftLogValidator.Extent(8, 15, OptionalLong.empty(), new TreeMap<>(Map.of(8L, 3L))));
+        var recovery = recovery(files, log(8, 15, Map.of(8L, 3L)));
 
         recovery.reconcileConfiguration(directory, recovery.recover().index());
 
@@ -146,9 +145,13 @@ final class FileStateMachineTest {
     }
 
     private boolean isOver(StoreState files, Map<Long, Long> terms) throws IOException {
-        var recovery = recovery(files, new RaftLogValidator.Extent(8, 15, OptionalLong.empty(), new TreeMap<>(terms)));
+        var recovery = recovery(files, log(8, 15, terms));
         recovery.recover();
         return recovery.isLogObsolete();
+    }
+
+    private static RaftLogValidator.Extent log(long first, long last, Map<Long, Long> terms) {
+        return new RaftLogValidator.Extent(first, last, OptionalLong.empty(), new TreeMap<>(terms), new TreeMap<>());
     }
 
     private static LogRecovery recovery(ReplicatedState replicated, RaftLogValidator.Extent log) {

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -196,7 +197,11 @@ final class SimulatedReplica implements LogSink, LeadershipControl {
         var log = member().last() < member().first()
                 ? RaftLogValidator.Extent.EMPTY
                 : new RaftLogValidator.Extent(
-                        member().first(), member().last(), OptionalLong.empty(), member().terms());
+                        member().first(),
+                        member().last(),
+                        OptionalLong.empty(),
+                        member().terms(),
+                        Collections.emptyNavigableMap());
         broker.processBegins();
         var begun = new ProcessState(log);
         process = begun;

@@ -45,7 +45,7 @@ import io.quorummq.core.artemis.queue.send.DeletedQueueSendGuard;
 import io.quorummq.core.artemis.queue.send.FederationDurabilityPlugin;
 import io.quorummq.core.artemis.queue.send.MemoryAlarmRule;
 import io.quorummq.core.artemis.queue.send.ProducerRulesPlugin;
-import io.quorummq.core.artemis.queue.send.SendLimits;
+import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.security.AcceptorSecurity;
 import io.quorummq.core.artemis.security.AuthorizationPolicy;
 import io.quorummq.core.artemis.security.CallerPermissions;
@@ -81,7 +81,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
     private final BrokerConfiguration configuration;
     private final EngineSettings settings;
     private final MemoryAlarm alarm;
-    private final SendLimits sendLimits;
+    private final SendPolicy sendPolicy;
     private final IncomingFlowControl incomingFlow;
     private final EngineContext context;
     private final Credentials credentials;
@@ -108,7 +108,6 @@ public final class EmbeddedArtemis implements AutoCloseable {
         this.configuration = configuration;
         this.settings = settings;
         this.alarm = alarm;
-        this.sendLimits = settings.sendLimits(new MemoryAlarmRule(alarm, System::nanoTime));
         this.incomingFlow = new IncomingFlowControl(settings.budget(), alarm, System::nanoTime);
         this.credentials = credentials;
         this.context = new EngineContext(settings.leaseLimits(), settings.budget(), clock, random, level);
@@ -117,7 +116,9 @@ public final class EmbeddedArtemis implements AutoCloseable {
         this.security = new CredentialSecurityManager(
                 credentials, new AuthorizationPolicy(configuration.artemis(), this::server), clock, random);
         configuration.artemis().getIncomingInterceptorClassNames().add(CoreSelectorInterceptor.class.getName());
-        this.server = new EngineServer(configuration.artemis(), security, storage, context);
+        var sendLimits = settings.sendLimits(new MemoryAlarmRule(alarm, System::nanoTime));
+        this.server = new EngineServer(configuration.artemis(), security, storage, context, sendLimits);
+        this.sendPolicy = server.sendPolicy();
         context.parts(parts());
     }
 
@@ -128,7 +129,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         var creationTimes = new QueueCreationTimes(server);
         var limits = new ResourceLimitEngine(server, settings.limits(), alarm, context.clock());
         var tenants = new TenantEngine(server, security.owners(), context.totals(), limits.queues());
-        var topics = new TopicEngine(server, context, sendLimits, tenants);
+        var topics = new TopicEngine(server, context, sendPolicy, tenants);
         return List.of(
                 limits,
                 tenants,
@@ -143,8 +144,8 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 topics,
                 new PushQueues(server, context, settings.pushedBytesMax(), settings.ageScan()),
                 new PageTransactionCleaner(server, context.budget()),
-                new HalfMessageEngine(server, context, sendLimits, server.answers(), permissions::mayManageItsTenant),
-                new ManagementEngine(server, context, permissions, sendLimits, System::nanoTime),
+                new HalfMessageEngine(server, context, sendPolicy, server.answers(), permissions::mayManageItsTenant),
+                new ManagementEngine(server, context, permissions, sendPolicy, System::nanoTime),
                 new MqttEngine(server, context, security, credentials, incomingFlow.frameBytesMax()),
                 new ClientStateLimits(server, context.budget()),
                 new MessageAgeScanner(server, queues, settings.ageScan()));
@@ -159,7 +160,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 unsafe,
                 new UnsafeCorePacketGuard(),
                 new SelectorDepthLimit(),
-                new ProducerRulesPlugin(server, context.queues(), sendLimits, context.totals(), context.clock()),
+                new ProducerRulesPlugin(server, context.queues(), sendPolicy, context.clock()),
                 server.repeatedSends(),
                 server.branches(),
                 server.owners(),
@@ -179,7 +180,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new StompConnectionPlugin(
                         context.part(ResourceLimitEngine.class),
                         incomingFlow.frameBytesMax(),
-                        sendLimits::storesAsSent),
+                        sendPolicy.limits()::storesAsSent),
                 new AmqpConnectionPlugin(
                         ConsumerRejections::reject,
                         settings.readCoalescing(),
@@ -225,7 +226,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
             throw e;
         }
         broker = new ArtemisBroker(
-                server, context, security, sendLimits, server.repeatedSends(), server.answers(), credentials);
+                server, context, security, sendPolicy, server.repeatedSends(), server.answers(), credentials);
     }
 
     private void startListeningLast() throws Exception {

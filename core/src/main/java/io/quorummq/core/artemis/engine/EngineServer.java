@@ -23,6 +23,7 @@ import io.quorummq.core.artemis.queue.catalog.QueueLookup;
 import io.quorummq.core.artemis.queue.catalog.SharedAddressRouter;
 import io.quorummq.core.artemis.queue.consumer.SuspendedConsumers;
 import io.quorummq.core.artemis.queue.consumer.UnconvertibleMessagePlugin;
+import io.quorummq.core.artemis.queue.send.SendLimits;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.security.OpenWireCallerTracker;
 import io.quorummq.core.artemis.storage.Storage;
@@ -99,8 +100,12 @@ final class EngineServer extends TenantSessionServer {
     private volatile MessageHookDispatcher hooks = new MessageHookDispatcher(List.of());
 
     EngineServer(
-            Configuration configuration, CredentialSecurityManager security, Storage storage, EngineContext context) {
-        super(configuration, security, context);
+            Configuration configuration,
+            CredentialSecurityManager security,
+            Storage storage,
+            EngineContext context,
+            SendLimits sendLimits) {
+        super(configuration, security, context, sendLimits);
         this.openWireClients = new OpenWireCallerTracker(security);
         this.owners = new XaOwnerRegistry(security, configuration.getManagementAddress(), this::getStorageManager);
         this.storage = storage;

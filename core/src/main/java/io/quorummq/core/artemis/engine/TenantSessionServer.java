@@ -5,6 +5,8 @@ import io.quorummq.core.artemis.extension.PrivateField;
 import io.quorummq.core.artemis.protocol.session.ClientAdmission;
 import io.quorummq.core.artemis.protocol.session.TenantSession;
 import io.quorummq.core.artemis.queue.EngineContext;
+import io.quorummq.core.artemis.queue.send.SendLimits;
+import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.security.SessionSecurityStore;
 import io.quorummq.core.artemis.storage.message.OpenWire;
@@ -35,6 +37,7 @@ abstract class TenantSessionServer extends ActiveMQServerImpl {
             PrivateField.of(ActiveMQServerImpl.class, "totalSessionCount", AtomicLong.class);
 
     private final CredentialSecurityManager security;
+    private final SendPolicy sendPolicy;
     private final ClientAdmission admission;
 
     /**
@@ -43,14 +46,23 @@ abstract class TenantSessionServer extends ActiveMQServerImpl {
      */
     private final ThreadLocal<@Nullable String> newcomer = new ThreadLocal<>();
 
-    TenantSessionServer(Configuration configuration, CredentialSecurityManager security, EngineContext context) {
+    TenantSessionServer(
+            Configuration configuration,
+            CredentialSecurityManager security,
+            EngineContext context,
+            SendLimits sendLimits) {
         super(configuration, null, security);
         this.security = security;
-        this.admission = new ClientAdmission(this, context, security);
+        this.sendPolicy = new SendPolicy(this, context, sendLimits);
+        this.admission = new ClientAdmission(this, context, security, sendPolicy);
     }
 
     /** Wraps a protocol's session callback. The session delivers messages through the returned callback. */
     abstract SessionCallback wrapCallback(SessionCallback callback);
+
+    SendPolicy sendPolicy() {
+        return sendPolicy;
+    }
 
     ClientAdmission admission() {
         return admission;

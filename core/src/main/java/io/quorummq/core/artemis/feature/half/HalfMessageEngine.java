@@ -6,8 +6,7 @@ import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.send.ProducerRulesPlugin;
-import io.quorummq.core.artemis.queue.send.SendCapacity;
-import io.quorummq.core.artemis.queue.send.SendLimits;
+import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.storage.commit.DeferredResponses;
 import io.quorummq.core.queue.BrokerClosedException;
 import io.quorummq.core.queue.HalfMessages;
@@ -42,7 +41,7 @@ public final class HalfMessageEngine implements EnginePart, ActiveMQServerQueueP
 
     private final ActiveMQServer server;
     private final EngineContext context;
-    private final SendCapacity room;
+    private final SendPolicy policy;
     private final JmsHalfMessageHandler jms;
     private final HalfMessageMemory memory;
     private final Predicate<String> managers;
@@ -61,17 +60,17 @@ public final class HalfMessageEngine implements EnginePart, ActiveMQServerQueueP
     public HalfMessageEngine(
             ActiveMQServer server,
             EngineContext context,
-            SendLimits limits,
+            SendPolicy policy,
             DeferredResponses answers,
             Predicate<String> managers) {
         this.managers = managers;
         this.server = server;
         this.context = context;
         this.memory = new HalfMessageMemory(context.budget().heapBytes() / HEAP_DIVISOR);
-        this.room = new SendCapacity(server, limits);
+        this.policy = policy;
         this.jms = new JmsHalfMessageHandler(
                 server,
-                new ProducerRulesPlugin(server, context.queues(), limits, context.totals(), context.clock()),
+                new ProducerRulesPlugin(server, context.queues(), policy, context.clock()),
                 answers,
                 this::queueOf);
     }
@@ -88,7 +87,7 @@ public final class HalfMessageEngine implements EnginePart, ActiveMQServerQueueP
 
     private HalfMessageQueue queueOf(GateQueue queue) {
         var halfMessages = queues.computeIfAbsent(
-                queue.getID(), id -> new HalfMessageQueue(server, queue, room, memory, context.clock(), managers));
+                queue.getID(), id -> new HalfMessageQueue(server, queue, policy, memory, context.clock(), managers));
         if (isClosed) {
             halfMessages.endPolls(new BrokerClosedException());
         }

@@ -5,9 +5,10 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.feature.half.CheckBackPolls.Poll;
 import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.send.ApiSend;
 import io.quorummq.core.artemis.queue.send.DeletedQueueSendGuard;
-import io.quorummq.core.artemis.queue.send.SendCapacity;
-import io.quorummq.core.artemis.storage.EnginePagingStore;
+import io.quorummq.core.artemis.queue.send.SendPath;
+import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.message.MessageId;
@@ -16,7 +17,6 @@ import io.quorummq.core.queue.HalfMessages;
 import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueRecord;
-import io.quorummq.core.queue.SendRules;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -54,7 +54,7 @@ final class HalfMessageQueue implements HalfMessages {
 
     private final ActiveMQServer server;
     private final GateQueue queue;
-    private final SendCapacity room;
+    private final SendPolicy policy;
     private final HalfMessageMemory memory;
     private final InstantSource clock;
     private final Predicate<String> managers;
@@ -74,13 +74,13 @@ final class HalfMessageQueue implements HalfMessages {
     HalfMessageQueue(
             ActiveMQServer server,
             GateQueue queue,
-            SendCapacity room,
+            SendPolicy policy,
             HalfMessageMemory memory,
             InstantSource clock,
             Predicate<String> managers) {
         this.server = server;
         this.queue = queue;
-        this.room = room;
+        this.policy = policy;
         this.memory = memory;
         this.clock = clock;
         this.managers = managers;
@@ -93,8 +93,8 @@ final class HalfMessageQueue implements HalfMessages {
 
     @Override
     public CompletionStage<List<MessageId>> prepare(List<NewMessage> messages, String account, Duration firstQuery) {
-        requireCapacity(messages.size(), false);
-        room.admit(queue, messages);
+        var record = queue.rules().record().orElseThrow();
+        policy.check(SendPath.HALF_PREPARE, ApiSend.request(queue, record, messages));
         var halfMessages = new ArrayList<HalfMessage>();
         for (var message : messages) {
             var id = server.getStorageManager().generateID();
@@ -243,7 +243,8 @@ final class HalfMessageQueue implements HalfMessages {
         }
         message.reencode();
         try {
-            requireCapacity(1, MessageMapper.dueMillis(message) > clock.millis());
+            var isDelayed = MessageMapper.dueMillis(message) > clock.millis();
+            policy.check(SendPath.HALF_COMMIT, ApiSend.forward(queue, List.of(message), isDelayed));
             var toQueue = new RoutingContextImpl(tx)
                     .setRoutingType(RoutingType.ANYCAST)
                     .setDuplicateDetection(false);
@@ -256,13 +257,6 @@ final class HalfMessageQueue implements HalfMessages {
             throw CmqError.CONFIRMATION_FAILED.naming(String.valueOf(full.getMessage()));
         }
         DeletedQueueSendGuard.requireOpen(queue);
-    }
-
-    private void requireCapacity(int messages, boolean areDelayed) {
-        room.check(queue, SendRules.of(queue.rules().record().orElseThrow()), messages, areDelayed);
-        if (queue.getPagingStore() instanceof EnginePagingStore pages && pages.dropsMessages()) {
-            throw CmqError.TOO_MANY_MESSAGES.because("queueName", queue.getName());
-        }
     }
 
     @Override

@@ -4,8 +4,7 @@ package io.quorummq.core.artemis.feature.management;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.feature.tenant.TenantEngine;
 import io.quorummq.core.artemis.queue.EngineContext;
-import io.quorummq.core.artemis.queue.send.SendCapacity;
-import io.quorummq.core.artemis.queue.send.SendLimits;
+import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.security.CallerPermissions;
 import io.quorummq.core.management.Inventory;
 import io.quorummq.core.management.QueueManagement;
@@ -41,13 +40,13 @@ public final class ManagementEngine implements EnginePart, ActiveMQServerQueuePl
             ActiveMQServer server,
             EngineContext context,
             CallerPermissions permissions,
-            SendLimits limits,
+            SendPolicy policy,
             LongSupplier nanoTime) {
         this.server = server;
         this.context = context;
         this.permissions = permissions;
         this.nanoTime = nanoTime;
-        this.transfers = new MessageTransferService(server, new SendCapacity(server, limits), context.clock());
+        this.transfers = new MessageTransferService(server, policy, context.clock());
         this.census = new DeadLetterCounter(server, context.queues(), nanoTime);
     }
 

@@ -2,12 +2,12 @@
 package io.quorummq.core.artemis.feature.management;
 
 import io.quorummq.core.CmqError;
-import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.feature.trace.TraceableQueue;
 import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.send.ApiSend;
 import io.quorummq.core.artemis.queue.send.BodySizeRule;
-import io.quorummq.core.artemis.queue.send.SendCapacity;
-import io.quorummq.core.artemis.storage.EnginePagingStore;
+import io.quorummq.core.artemis.queue.send.SendPath;
+import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.artemis.storage.message.DeadLetterHistory;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
@@ -20,7 +20,6 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
 import org.apache.activemq.artemis.api.core.Message;
@@ -37,20 +36,18 @@ import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
  * Stores messages directly in a target queue, bypassing the diverts, filters and other queues of its address, and
  * removes them from a source queue.
  */
-record MessageTransferService(ActiveMQServer server, SendCapacity room, InstantSource clock) {
+record MessageTransferService(ActiveMQServer server, SendPolicy policy, InstantSource clock) {
     /** Stores a new message in the queue. The result completes when the message is durable. */
     CompletionStage<MessageId> put(Queue target, String body) throws Exception {
         var id = new MessageId(server.getStorageManager().generateID());
-        var message = MessageMapper.stored(
-                new NewMessage(body, Duration.ZERO), id.value(), id, target.getAddress(), clock.millis());
-        requireSize(target, message);
-        if (target instanceof GateQueue gate) {
-            room.admit(gate, List.of(new NewMessage(body, Duration.ZERO)));
-        }
+        var original = new NewMessage(body, Duration.ZERO);
+        var message = MessageMapper.stored(original, id.value(), id, target.getAddress(), clock.millis());
+        // A last-value queue has no CMQ attributes or rate limits, so only its capacity is checked, as for a move.
+        var path = target instanceof GateQueue ? SendPath.MANAGEMENT_PUT : SendPath.MANAGEMENT_MOVE;
+        policy.check(path, ApiSend.put(target, original, message));
         try (var operation = new StorageOperation(server)) {
             var tx = new TransactionImpl(server.getStorageManager());
             try {
-                requireCapacity(target, 1);
                 route(message, target, tx);
             } catch (Exception e) {
                 tx.rollback();
@@ -112,7 +109,8 @@ record MessageTransferService(ActiveMQServer server, SendCapacity room, InstantS
         for (var ref : refs) {
             var target = targets.get(ref.getMessageID());
             if (target != null) {
-                requireCapacity(target, added.merge(target.getID(), 1, Integer::sum));
+                var count = added.merge(target.getID(), 1, Integer::sum);
+                policy.check(SendPath.MANAGEMENT_MOVE, ApiSend.move(target, count));
                 var copy = ref.getMessage().copy(server.getStorageManager().generateID(), true);
                 DeadLetterHistory.clearDeadLetterMarkers(ref.getMessage(), copy);
                 MessageMapper.stamp(copy, clock.millis());
@@ -123,21 +121,8 @@ record MessageTransferService(ActiveMQServer server, SendCapacity room, InstantS
 
     /** Rejects a message that is larger than the queue allows with error 4400/10230. */
     static void requireSize(Queue target, Message message) {
-        rulesOf(target).ifPresent(rules -> BodySizeRule.check(rules, message));
-    }
-
-    private static Optional<SendRules> rulesOf(Queue queue) {
-        return queue instanceof GateQueue gate ? gate.rules().record().map(SendRules::of) : Optional.empty();
-    }
-
-    private void requireCapacity(Queue target, int messages) {
-        room.rejectIfDiskFull();
-        rulesOf(target).ifPresent(rules -> rules.checkCapacity(target.getMessageCount(), messages));
-        if (target.getPagingStore() instanceof EnginePagingStore pages) {
-            SendCapacity.rejectIfAddressBlocked(pages);
-            if (pages.dropsMessages()) {
-                throw queueFullError(target);
-            }
+        if (target instanceof GateQueue gate) {
+            gate.rules().record().ifPresent(record -> BodySizeRule.check(SendRules.of(record), message));
         }
     }
 
@@ -165,15 +150,11 @@ record MessageTransferService(ActiveMQServer server, SendCapacity room, InstantS
                             false,
                             binding);
         } catch (ActiveMQAddressFullException refused) {
-            throw queueFullError(target);
+            throw CmqError.TOO_MANY_MESSAGES.because("queueName", target.getName());
         }
         if (context.getQueueCount() == 0) {
             throw CmqError.PARAMETERS_ERROR.because(
                     "queueName", target.getName(), "an enabled queue; this one is disabled");
         }
-    }
-
-    private static CmqException queueFullError(Queue target) {
-        return CmqError.TOO_MANY_MESSAGES.because("queueName", target.getName());
     }
 }

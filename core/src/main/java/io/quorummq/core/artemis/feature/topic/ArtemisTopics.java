@@ -4,8 +4,7 @@ package io.quorummq.core.artemis.feature.topic;
 import io.quorummq.core.Permission;
 import io.quorummq.core.artemis.extension.CmqResourceIds;
 import io.quorummq.core.artemis.feature.tenant.TenantEngine;
-import io.quorummq.core.artemis.queue.send.SendCapacity;
-import io.quorummq.core.artemis.queue.send.SendLimits;
+import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.security.CallerPermissions;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.thread.FutureExecutor;
@@ -47,7 +46,7 @@ public final class ArtemisTopics implements TopicBroker {
             ActiveMQServer server,
             TopicEngine engine,
             CallerPermissions permissions,
-            SendLimits limits,
+            SendPolicy policy,
             InstantSource clock,
             FutureExecutor control) {
         this.server = server;
@@ -55,7 +54,7 @@ public final class ArtemisTopics implements TopicBroker {
         this.tenants = engine.tenants();
         this.subscriptions = engine.subscriptions();
         this.permissions = permissions;
-        this.publisher = new CmqTopicPublisher(server, engine.subscribers(), new SendCapacity(server, limits), clock);
+        this.publisher = new CmqTopicPublisher(server, engine.subscribers(), policy, clock);
         this.clock = clock;
         this.control = control;
     }

@@ -2,7 +2,9 @@
 package io.quorummq.core.artemis.feature.topic;
 
 import io.quorummq.core.CmqError;
-import io.quorummq.core.artemis.queue.send.SendCapacity;
+import io.quorummq.core.artemis.queue.send.ApiSend;
+import io.quorummq.core.artemis.queue.send.SendPath;
+import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.message.MessageId;
@@ -27,13 +29,13 @@ import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 final class CmqTopicPublisher {
     private final ActiveMQServer server;
     private final SubscriberValidator subscribers;
-    private final SendCapacity room;
+    private final SendPolicy policy;
     private final InstantSource clock;
 
-    CmqTopicPublisher(ActiveMQServer server, SubscriberValidator subscribers, SendCapacity room, InstantSource clock) {
+    CmqTopicPublisher(ActiveMQServer server, SubscriberValidator subscribers, SendPolicy policy, InstantSource clock) {
         this.server = server;
         this.subscribers = subscribers;
-        this.room = room;
+        this.policy = policy;
         this.clock = clock;
     }
 
@@ -42,10 +44,8 @@ final class CmqTopicPublisher {
         var made = messages.stream().map(message -> toMessage(message, address)).toList();
         try (var operation = new StorageOperation(server)) {
             subscribers.requireSubscribers(address, made);
-            room.rejectIfDiskFull();
-            room.checkMemoryAlarm(
-                    () -> made.stream().mapToLong(Message::getEncodeSize).sum());
-            SendCapacity.rejectIfAddressBlocked(server.getPagingManager().getPageStore(address));
+            var pages = server.getPagingManager().getPageStore(address);
+            policy.check(SendPath.CMQ_PUBLISH, ApiSend.publish(address, pages, made));
             subscribers.requireCapacity(address, made);
             var tx = new TransactionImpl(server.getStorageManager());
             try {

@@ -5,10 +5,10 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.catalog.QueueLookup;
-import io.quorummq.core.artemis.queue.send.BodySizeRule;
-import io.quorummq.core.artemis.queue.send.SendCapacity;
+import io.quorummq.core.artemis.queue.send.ApiSend;
+import io.quorummq.core.artemis.queue.send.SendPath;
+import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
-import io.quorummq.core.queue.SendRules;
 import java.time.InstantSource;
 import java.util.List;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
@@ -27,13 +27,13 @@ import org.jspecify.annotations.Nullable;
 final class SubscriberValidator {
     private final ActiveMQServer server;
     private final QueueLookup lookup;
-    private final SendCapacity room;
+    private final SendPolicy policy;
     private final InstantSource clock;
 
-    SubscriberValidator(ActiveMQServer server, QueueLookup lookup, SendCapacity room, InstantSource clock) {
+    SubscriberValidator(ActiveMQServer server, QueueLookup lookup, SendPolicy policy, InstantSource clock) {
         this.server = server;
         this.lookup = lookup;
-        this.room = room;
+        this.policy = policy;
         this.clock = clock;
     }
 
@@ -81,14 +81,11 @@ final class SubscriberValidator {
     }
 
     private void requireCapacity(GateQueue queue, List<Message> messages) {
-        var record = queue.rules().record();
-        if (messages.isEmpty() || record.isEmpty()) {
+        if (messages.isEmpty() || queue.rules().record().isEmpty()) {
             return;
         }
-        var rules = SendRules.of(record.get());
-        messages.forEach(message -> BodySizeRule.check(rules, message));
         var areDelayed = MessageMapper.dueMillis(messages.get(0)) > clock.millis();
-        room.check(queue, rules, messages.size(), areDelayed);
+        policy.check(SendPath.SUBSCRIBED_QUEUE, ApiSend.forward(queue, messages, areDelayed));
     }
 
     private List<Binding> of(SimpleString topic) throws ActiveMQException {

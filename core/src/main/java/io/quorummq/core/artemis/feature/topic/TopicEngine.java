@@ -9,8 +9,7 @@ import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import io.quorummq.core.artemis.queue.catalog.QueueLookup;
-import io.quorummq.core.artemis.queue.send.SendCapacity;
-import io.quorummq.core.artemis.queue.send.SendLimits;
+import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.topic.Subscription;
 import io.quorummq.core.topic.Topic;
 import io.quorummq.core.topic.TopicName;
@@ -42,7 +41,7 @@ public final class TopicEngine implements EnginePart, ActiveMQServerQueuePlugin,
     private final PublishRulesPlugin rules;
     private boolean isRead;
 
-    public TopicEngine(ActiveMQServer server, EngineContext context, SendLimits limits, TenantEngine tenants) {
+    public TopicEngine(ActiveMQServer server, EngineContext context, SendPolicy policy, TenantEngine tenants) {
         this.tenants = tenants;
         this.server = server;
         var clock = context.clock();
@@ -50,8 +49,8 @@ public final class TopicEngine implements EnginePart, ActiveMQServerQueuePlugin,
         this.catalog = new TopicCatalog(server, records, clock, context.level(), tenants);
         this.subscriptions = new SubscriptionManager(server, records, clock);
         var lookup = new QueueLookup(server, context.queues());
-        this.subscribers = new SubscriberValidator(server, lookup, new SendCapacity(server, limits), clock);
-        this.rules = new PublishRulesPlugin(subscribers, limits, clock);
+        this.subscribers = new SubscriberValidator(server, lookup, policy, clock);
+        this.rules = new PublishRulesPlugin(subscribers, policy.limits(), clock);
     }
 
     /** Returns the view of the topics that message tracing needs. */

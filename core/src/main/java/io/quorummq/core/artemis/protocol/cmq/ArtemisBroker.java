@@ -21,7 +21,7 @@ import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import io.quorummq.core.artemis.queue.catalog.QueueAliases;
 import io.quorummq.core.artemis.queue.catalog.QueueLookup;
 import io.quorummq.core.artemis.queue.catalog.QueueRecords;
-import io.quorummq.core.artemis.queue.send.SendLimits;
+import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.security.CallerPermissions;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.storage.StorageOperation;
@@ -89,7 +89,7 @@ public final class ArtemisBroker implements Broker {
             ActiveMQServer server,
             EngineContext context,
             CredentialSecurityManager security,
-            SendLimits limits,
+            SendPolicy policy,
             DuplicateSendHandler repeatedSends,
             DeferredResponses answers,
             Credentials credentials) {
@@ -101,7 +101,7 @@ public final class ArtemisBroker implements Broker {
         this.spellings = context.part(QueueAliases.class);
         this.lookup = new QueueLookup(server, context.queues());
         this.records = context.part(QueueRecords.class);
-        this.sender = new CmqSender(server, repeatedSends, limits, context.clock());
+        this.sender = new CmqSender(server, repeatedSends, policy, context.clock());
         this.deletion = new LeasedMessageDeleter(server, answers);
         this.control = new FutureExecutor(server.getExecutorFactory().getExecutor());
         this.tenants = new ArtemisTenants(
@@ -113,7 +113,7 @@ public final class ArtemisBroker implements Broker {
                 control,
                 context.clock());
         this.topics = new ArtemisTopics(
-                server, context.part(TopicEngine.class), permissions, limits, context.clock(), control);
+                server, context.part(TopicEngine.class), permissions, policy, context.clock(), control);
     }
 
     @Override

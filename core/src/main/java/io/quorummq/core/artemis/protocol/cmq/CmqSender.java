@@ -3,9 +3,10 @@ package io.quorummq.core.artemis.protocol.cmq;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.send.ApiSend;
 import io.quorummq.core.artemis.queue.send.DeletedQueueSendGuard;
-import io.quorummq.core.artemis.queue.send.SendCapacity;
-import io.quorummq.core.artemis.queue.send.SendLimits;
+import io.quorummq.core.artemis.queue.send.SendPath;
+import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.artemis.storage.commit.DuplicateSendHandler;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
@@ -13,7 +14,6 @@ import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.queue.QueueRecord;
-import io.quorummq.core.queue.SendRules;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -37,13 +37,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class CmqSender {
     private final ActiveMQServer server;
-    private final SendCapacity room;
+    private final SendPolicy policy;
     private final InstantSource clock;
     private final IdempotentSender sendsOnce;
 
-    CmqSender(ActiveMQServer server, DuplicateSendHandler repeatedSends, SendLimits limits, InstantSource clock) {
+    CmqSender(ActiveMQServer server, DuplicateSendHandler repeatedSends, SendPolicy policy, InstantSource clock) {
         this.server = server;
-        this.room = new SendCapacity(server, limits);
+        this.policy = policy;
         this.clock = clock;
         this.sendsOnce = new IdempotentSender(server, repeatedSends);
     }
@@ -88,12 +88,7 @@ final class CmqSender {
     }
 
     private void checkCapacity(GateQueue queue, QueueRecord rules, List<NewMessage> messages) {
-        room.check(
-                queue,
-                SendRules.of(rules),
-                messages.size(),
-                !messages.get(0).delay().isZero());
-        room.admit(queue, messages);
+        policy.check(SendPath.CMQ_SEND, ApiSend.request(queue, rules, messages));
     }
 
     /**

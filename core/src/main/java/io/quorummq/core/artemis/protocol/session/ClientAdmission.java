@@ -6,16 +6,17 @@ import io.quorummq.core.artemis.feature.half.HalfMessageEngine;
 import io.quorummq.core.artemis.feature.half.JmsHalfMessageHandler;
 import io.quorummq.core.artemis.feature.tenant.SendRateLimits;
 import io.quorummq.core.artemis.feature.tenant.TenantEngine;
-import io.quorummq.core.artemis.feature.tenant.TenantUsage;
 import io.quorummq.core.artemis.limit.LimitExceededException;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import io.quorummq.core.artemis.protocol.amqp.TenantPrefixes;
 import io.quorummq.core.artemis.protocol.mqtt.MqttEngine;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.send.ClientSend;
+import io.quorummq.core.artemis.queue.send.SendPath;
+import io.quorummq.core.artemis.queue.send.SendPolicy;
+import io.quorummq.core.artemis.queue.send.SendRejectedException;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
-import io.quorummq.core.artemis.storage.message.MessageMapper;
-import io.quorummq.core.tenant.Quota;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,23 +26,26 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.postoffice.impl.LocalQueueBinding;
 import org.apache.activemq.artemis.core.remoting.CloseListener;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.ServerSession;
+import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingConnection;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.jspecify.annotations.Nullable;
 
 /** Admits the connections and messages of JMS and AMQP clients within the limits of their tenants and queues. */
 public final class ClientAdmission {
-    private static final SimpleString CLASSIC_DELAY = SimpleString.of("AMQ_SCHEDULED_DELAY");
-
     private final ActiveMQServer server;
     private final EngineContext context;
     private final CredentialSecurityManager security;
+    private final SendPolicy policy;
     private final Set<Object> counted = ConcurrentHashMap.newKeySet();
 
-    public ClientAdmission(ActiveMQServer server, EngineContext context, CredentialSecurityManager security) {
+    public ClientAdmission(
+            ActiveMQServer server, EngineContext context, CredentialSecurityManager security, SendPolicy policy) {
         this.server = server;
         this.context = context;
         this.security = security;
+        this.policy = policy;
     }
 
     TenantEngine tenants() {
@@ -112,15 +116,8 @@ public final class ClientAdmission {
     }
 
     SendRateLimits ratesAt(SimpleString address) {
-        return ratesAt(address, queueAt(address));
-    }
-
-    private SendRateLimits ratesAt(SimpleString address, @Nullable GateQueue queue) {
-        var ofTenant = usageAt(address, queue).rate();
-        if (queue != null && queue.rules().rate().isLimited()) {
-            return new SendRateLimits(List.of(queue.rules().rate(), ofTenant));
-        }
-        return ofTenant.isLimited() ? new SendRateLimits(List.of(ofTenant)) : SendRateLimits.NONE;
+        var queue = queueAt(address);
+        return ClientSend.rateLimits(policy.tenantOf(address, queue), queue);
     }
 
     @Nullable
@@ -131,20 +128,14 @@ public final class ClientAdmission {
                 : null;
     }
 
-    private TenantUsage usageAt(SimpleString address, @Nullable GateQueue queue) {
-        return queue == null ? tenants().at(address) : queue.rules().tenant();
-    }
-
     /** Counts a message against the limits of its tenant and queue, or rejects it. */
-    void admit(SimpleString address, @Nullable GateQueue queue, Message message) {
-        var usage = usageAt(address, queue);
-        if (usage.tenant().limit(Quota.DELAYED) != Quota.NONE
-                && (MessageMapper.dueMillis(message) > context.now() || message.containsProperty(CLASSIC_DELAY))) {
-            usage.requireDelayedCapacity(1);
-        }
-        var rates = ratesAt(address, queue);
-        if (rates.isLimited()) {
-            rates.admit(message);
-        }
+    void admit(
+            ServerSession session,
+            @Nullable Transaction tx,
+            SimpleString address,
+            @Nullable GateQueue queue,
+            Message message)
+            throws SendRejectedException {
+        policy.check(SendPath.CLIENT_SESSION, new ClientSend(session, tx, message, address, queue, context.clock()));
     }
 }

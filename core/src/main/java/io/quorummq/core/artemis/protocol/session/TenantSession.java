@@ -439,15 +439,17 @@ public final class TenantSession extends ServerSessionImpl {
         }
         try {
             var queue = admission.queueAt(own);
-            admission.admit(own, queue, message);
+            admission.admit(this, tx, own, queue, message);
             if (queue != null
                     && routing != RoutingType.MULTICAST
                     && JmsHalfMessageHandler.isTransactionRequest(queue, message)) {
                 admission.halfMessages().perform(this, queue, message, tx != null && !autoCommitSends);
                 return RoutingStatus.OK;
             }
-        } catch (CmqException tooMuch) {
-            throw failTransaction(tx, new SendRejectedException(tooMuch.message()));
+        } catch (SendRejectedException rejection) {
+            throw failTransaction(tx, rejection);
+        } catch (CmqException halfMessageError) {
+            throw failTransaction(tx, new SendRejectedException(halfMessageError.message()));
         }
         return super.send(tx, named, routing, message, direct, sender, noAutoCreateQueue, context);
     }

@@ -15,7 +15,7 @@ import org.apache.activemq.artemis.core.server.ServerSession;
  * the delay property, and only as a long; it would deliver all other scheduled messages immediately.
  */
 final class ClassicDelayHandler {
-    private static final SimpleString DELAY = SimpleString.of("AMQ_SCHEDULED_DELAY");
+    static final SimpleString DELAY = SimpleString.of("AMQ_SCHEDULED_DELAY");
     /** The message's arrival time on this node's local clock. */
     private static final SimpleString ARRIVAL = SimpleString.of("__HDR_BROKER_IN_TIME");
 

@@ -1,19 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.send;
 
-import io.quorummq.core.CmqError;
-import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.protocol.amqp.LinkRoutingHandler;
-import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.GateQueueRegistry;
 import io.quorummq.core.artemis.queue.catalog.QueueLookup;
-import io.quorummq.core.artemis.storage.DiskLimit;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.queue.QueueRecord;
-import io.quorummq.core.queue.SendRules;
 import io.quorummq.core.thread.OffsetClock;
-import io.quorummq.core.visibility.HiddenMessageTotals;
 import java.time.InstantSource;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
@@ -22,7 +16,6 @@ import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
-import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
 import org.apache.activemq.artemis.core.transaction.Transaction;
@@ -35,29 +28,18 @@ import org.apache.activemq.artemis.utils.CompositeAddress;
  */
 public final class ProducerRulesPlugin implements ActiveMQServerMessagePlugin {
     private final ActiveMQServer server;
-    private final SendLimits limits;
-    private final HiddenMessageTotals hidden;
+    private final SendPolicy policy;
     private final InstantSource clock;
     private final DelayRules delays;
     private final ClassicDelayHandler classicDelays;
     private final QueueLookup lookup;
 
-    /**
-     * Creates the plugin.
-     *
-     * @param hidden the totals of the hidden messages that all queues hold in memory
-     */
     public ProducerRulesPlugin(
-            ActiveMQServer server,
-            GateQueueRegistry queues,
-            SendLimits limits,
-            HiddenMessageTotals hidden,
-            InstantSource clock) {
+            ActiveMQServer server, GateQueueRegistry queues, SendPolicy policy, InstantSource clock) {
         this.server = server;
-        this.limits = limits;
-        this.hidden = hidden;
+        this.policy = policy;
         this.clock = clock;
-        this.delays = new DelayRules(clock, limits.delayMax());
+        this.delays = new DelayRules(clock, policy.limits().delayMax());
         this.classicDelays = new ClassicDelayHandler(clock);
         this.lookup = new QueueLookup(server, queues);
     }
@@ -71,10 +53,10 @@ public final class ProducerRulesPlugin implements ActiveMQServerMessagePlugin {
             return;
         }
         try {
-            if (!address.equals(server.getConfiguration().getManagementAddress())) {
-                limits.alarm().check(session, message, SendTransaction.includesSend(session, tx));
-            }
-            checkMessage(session, message, address);
+            var send = new ClientSend(session, tx, message, address, null, clock);
+            var isManagement = address.equals(server.getConfiguration().getManagementAddress());
+            policy.check(isManagement ? SendPath.CLIENT_MANAGEMENT : SendPath.CLIENT_BROKER, send);
+            prepare(send);
         } catch (ActiveMQException refusal) {
             SendTransaction.fail(session, tx, refusal);
             if ("STOMP".equals(session.getRemotingConnection().getProtocolName())) {
@@ -87,12 +69,16 @@ public final class ProducerRulesPlugin implements ActiveMQServerMessagePlugin {
 
     /** Rejects a message that is sent outside a transaction, or prepares it for being stored. */
     public void check(ServerSession session, Message message, SimpleString address) throws ActiveMQException {
-        limits.alarm().check(session, message, false);
-        checkMessage(session, message, address);
+        var send = new ClientSend(session, null, message, address, null, clock);
+        policy.check(SendPath.CLIENT_BROKER, send);
+        prepare(send);
     }
 
-    private void checkMessage(ServerSession session, Message message, SimpleString address) throws ActiveMQException {
-        rejectIfDiskFull(address);
+    /** Validates the message, sets its delivery time, arrival time and durability, and checks the remaining limits. */
+    private void prepare(ClientSend send) throws ActiveMQException {
+        var session = send.session();
+        var message = send.message();
+        var address = send.address();
         var internal = InternalQueues.of(
                 CompositeAddress.isFullyQualified(address) ? CompositeAddress.extractQueueName(address) : address);
         if (internal.isPresent()) {
@@ -117,11 +103,10 @@ public final class ProducerRulesPlugin implements ActiveMQServerMessagePlugin {
                 }
                 return;
             }
-            rejectIfTooManyDelayed(message, queue);
-            var record = queue.rules().record().filter(QueueRecord::governed);
-            if (record.isPresent()) {
-                applyQueueRules(SendRules.of(record.get()), message, queue);
-                governed = true;
+            policy.check(SendPath.CLIENT_QUEUE, send.withQueue(queue));
+            governed = queue.rules().record().filter(QueueRecord::governed).isPresent();
+            if (governed) {
+                MessageMapper.stamp(message, clock.millis());
             }
         }
         // If the clock has been advanced, the producer's timestamp would make the message appear old already.
@@ -131,7 +116,7 @@ public final class ProducerRulesPlugin implements ActiveMQServerMessagePlugin {
             changed |= MessageMapper.removeStamp(message);
         }
         changed |= makeDurable(message, address);
-        rejectIfDelayMemoryFull(message, address);
+        policy.check(SendPath.CLIENT_STORAGE, send);
         if (changed) {
             message.reencode();
         }
@@ -145,60 +130,12 @@ public final class ProducerRulesPlugin implements ActiveMQServerMessagePlugin {
         return message.getTimestamp() <= 0;
     }
 
-    private void rejectIfDiskFull(SimpleString address) throws ActiveMQException {
-        var paging = server.getPagingManager();
-        if (paging.isDiskFull()) {
-            throw new SendRejectedException("the disk is full: " + paging.getDiskUsableSpace()
-                    + " bytes are free, fewer than "
-                    + DiskLimit.of(server.getConfiguration()).description() + "; message to " + address + " rejected");
-        }
-    }
-
-    private void rejectIfTooManyDelayed(Message message, GateQueue queue) throws ActiveMQException {
-        var due = message.getScheduledDeliveryTime();
-        if (due != null && due > clock.millis() && queue.hidden().delayed() >= limits.delayedMessagesMax()) {
-            throw rejection(CmqError.TOO_MANY_INACTIVE.because("queueName", queue.getName()));
-        }
-    }
-
-    /**
-     * Rejects a delayed message that would exceed the memory limit. A message that is not stored, or that goes to a
-     * non-durable subscription, waits in memory however long its delay is.
-     */
-    private void rejectIfDelayMemoryFull(Message message, SimpleString address) throws ActiveMQException {
-        var due = message.getScheduledDeliveryTime();
-        if (due != null
-                && due > clock.millis()
-                && hidden.delayedBytes() >= limits.delayedBytesMax()
-                && (!message.isDurable() || hasNonDurableQueue(address))) {
-            throw rejection(CmqError.TOO_MANY_INACTIVE.because(
-                    "bytes of delayed messages in memory",
-                    hidden.delayedBytes(),
-                    "at most delayed-bytes-max for messages that are not stored"));
-        }
-    }
-
-    private boolean hasNonDurableQueue(SimpleString address) throws ActiveMQException {
-        return lookup.bindings(address).stream()
-                .anyMatch(binding -> binding.getBindable() instanceof Queue queue && !queue.isDurable());
-    }
-
-    private void applyQueueRules(SendRules rules, Message message, GateQueue queue) throws ActiveMQException {
-        try {
-            BodySizeRule.check(rules, message);
-            rules.checkCapacity(queue.getMessageCount(), 1);
-        } catch (CmqException refused) {
-            throw rejection(refused);
-        }
-        MessageMapper.stamp(message, clock.millis());
-    }
-
     /**
      * Makes a non-durable message to a queue durable. AMQP messages are non-durable by default, so they would be
      * accepted from memory and lost with the node.
      */
     private boolean makeDurable(Message message, SimpleString address) throws ActiveMQException {
-        if (message.isDurable() || limits.storesAsSent(address.toString())) {
+        if (message.isDurable() || policy.limits().storesAsSent(address.toString())) {
             return false;
         }
         var known = server.getAddressInfo(address);
@@ -209,9 +146,5 @@ public final class ProducerRulesPlugin implements ActiveMQServerMessagePlugin {
         }
         DurabilityUpgrade.makeDurable(message);
         return true;
-    }
-
-    private static SendRejectedException rejection(CmqException refused) {
-        return new SendRejectedException(refused.message());
     }
 }

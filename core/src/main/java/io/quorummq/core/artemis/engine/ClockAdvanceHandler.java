@@ -28,7 +28,7 @@ record ClockAdvanceHandler(EngineContext context) {
         repeat(() -> context.part(DelayEngine.class).moveUntil(now));
         for (var queue : queues) {
             if (queue.rules().limitsAge()) {
-                repeatOn(queue, queue.removals()::removeFromHead);
+                repeatOn(queue, queue.evictor()::removeFromHead);
             }
         }
     }

@@ -46,7 +46,7 @@ final class LeaseLoader implements EnginePart {
         recordsWithoutQueue.forEach(this::deleteOrphan);
         recordsWithoutQueue.clear();
         for (var queue : queues.all()) {
-            queue.removals().hideExhaustedOnLoad(queue.leases().takeReloaded());
+            queue.evictor().hideExhaustedOnLoad(queue.leases().takeReloaded());
         }
     }
 

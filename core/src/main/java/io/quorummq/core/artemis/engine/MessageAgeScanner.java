@@ -34,7 +34,7 @@ final class MessageAgeScanner implements EnginePart {
     private void scan() {
         for (var queue : queues.all()) {
             if (queue.rules().limitsAge()) {
-                queue.removals().scanAges();
+                queue.evictor().scanAges();
             }
         }
     }

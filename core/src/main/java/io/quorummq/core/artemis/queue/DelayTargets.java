@@ -63,7 +63,7 @@ public final class DelayTargets implements DelayDestinations {
 
         @Override
         public long clearedBelow() {
-            return gate.clearing().clearedBelow();
+            return gate.clearedBelow();
         }
 
         @Override

@@ -52,7 +52,7 @@ public final class DueMessages {
             var isNew = due > 0 && due == MessageMapper.dueMillis(ref.getMessage());
             traceEndOfLease(ref);
             ref.setScheduledDeliveryTime(0);
-            if (queue.removals().tryEvict(ref) || (isNew && tryMoveBehindPagedBacklog(ref, due))) {
+            if (queue.evictor().tryEvict(ref) || (isNew && tryMoveBehindPagedBacklog(ref, due))) {
                 continue;
             }
             (isNew ? arrived : returned).add(ref);
@@ -114,7 +114,7 @@ public final class DueMessages {
                     e);
         }
         queue.flushOnIntermediate(() -> arrived.forEach(ref -> {
-            if (!queue.purge().deleteIfCleared(ref, false)) { // This check needs the old sequence number.
+            if (!queue.purger().deleteIfCleared(ref, false)) { // This check needs the old sequence number.
                 queue.reloadSequence(ref);
                 queue.addSorted(ref, true);
             }

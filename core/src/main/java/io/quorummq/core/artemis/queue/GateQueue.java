@@ -51,10 +51,8 @@ public final class GateQueue extends QueueImpl implements TraceableQueue, DeadLe
     private final VisibilityGate gate;
     private final LeaseManager leases;
     private final HiddenMessages hidden;
-    private final ClearWatermark clearing;
-    private final ClearedMessages cleared;
-    private final QueuePurger purge;
-    private final MessageEvictor removals;
+    private final QueuePurger purger;
+    private final MessageEvictor evictor;
     private final RedeliveryHandler redelivery;
     private final LongPollConsumer receiver;
     private final QueueTrace trace;
@@ -94,11 +92,9 @@ public final class GateQueue extends QueueImpl implements TraceableQueue, DeadLe
                 this, table, rules, places, context.clock(), context.alarm(server, this, due::release));
         this.leases = new LeaseManager(this, gate, context.leaseLimits(rules), server, context.random());
         this.hidden = new HiddenMessages(this, table, delays);
-        this.clearing = new ClearWatermark(this, storage);
-        this.cleared = new ClearedMessages(this, storage);
-        this.purge = new QueuePurger(this, storage, delays, clearing, cleared, branches);
+        this.purger = new QueuePurger(this, storage, delays, branches);
         var deadLetters = new DeadLetterMover(server, context.clock());
-        this.removals = new MessageEvictor(this, rules, deadLetters);
+        this.evictor = new MessageEvictor(this, rules, deadLetters);
         this.redelivery = new RedeliveryHandler(this, rules, deadLetters, leases, delays, server, context);
         this.receiver = new LongPollConsumer(this, server, new BodySizeLimit(context.budget()));
     }
@@ -128,20 +124,21 @@ public final class GateQueue extends QueueImpl implements TraceableQueue, DeadLe
         return due;
     }
 
-    public ClearWatermark clearing() {
-        return clearing;
+    /** Returns the storage ID below which the queue was cleared, or 0 if it never was. */
+    public long clearedBelow() {
+        return purger.watermark();
     }
 
-    QueuePurger purge() {
-        return purge;
+    QueuePurger purger() {
+        return purger;
     }
 
     public HiddenMessages hidden() {
         return hidden;
     }
 
-    public MessageEvictor removals() {
-        return removals;
+    public MessageEvictor evictor() {
+        return evictor;
     }
 
     public LongPollConsumer receiver() {
@@ -210,9 +207,9 @@ public final class GateQueue extends QueueImpl implements TraceableQueue, DeadLe
 
     @Override
     public synchronized void addSorted(MessageReference ref, boolean scheduling) {
-        if (!purge.deleteIfCleared(ref, false)
+        if (!purger.deleteIfCleared(ref, false)
                 && (scheduling || !gate.hideAgain(ref))
-                && new RingSizeEnforcer(this).makeRoomFor(ref)) {
+                && evictor.makeRoomInRing(ref)) {
             super.addSorted(ref, true);
         }
     }
@@ -320,7 +317,7 @@ public final class GateQueue extends QueueImpl implements TraceableQueue, DeadLe
         if (getQueueConfiguration().isInternal()) {
             return super.checkRedelivery(ref, timeBase, ignoreDelay);
         }
-        var returns = !purge.deleteIfCleared(ref, true) && redelivery.prepareRedelivery(ref, ignoreDelay);
+        var returns = !purger.deleteIfCleared(ref, true) && redelivery.prepareRedelivery(ref, ignoreDelay);
         if (returns) {
             decDelivering(ref);
         }
@@ -356,7 +353,7 @@ public final class GateQueue extends QueueImpl implements TraceableQueue, DeadLe
     @Override
     public boolean sendToDeadLetterAddress(@Nullable Transaction tx, MessageReference ref) throws Exception {
         if (tx == null || !redelivery.isAdministratorRequest()) {
-            return purge.deleteIfCleared(ref, true) || redelivery.reject(ref);
+            return purger.deleteIfCleared(ref, true) || redelivery.reject(ref);
         }
         redelivery.requireDeadLetters(ref);
         beforeDeadLetter(ref, "by an administrator");
@@ -365,7 +362,7 @@ public final class GateQueue extends QueueImpl implements TraceableQueue, DeadLe
 
     @Override
     public void beforeDeadLetter(MessageReference ref, String detail) {
-        removals.recordDeadLetter(ref, detail);
+        evictor.recordDeadLetter(ref, detail);
     }
 
     /** Sends the message to the dead-letter queue that Artemis auto-creates for this queue. */
@@ -380,20 +377,20 @@ public final class GateQueue extends QueueImpl implements TraceableQueue, DeadLe
      */
     @Override
     public void expire(MessageReference ref, @Nullable ServerConsumer consumer, boolean delivering) throws Exception {
-        if (!purge.deleteIfCleared(ref, delivering)) {
+        if (!purger.deleteIfCleared(ref, delivering)) {
             super.expire(ref, consumer, delivering);
         }
     }
 
     @Override
     public int deleteMatchingReferences(int flushLimit, @Nullable Filter filter, AckReason reason) throws Exception {
-        return purge.delete(filter, reason, paced -> super.deleteMatchingReferences(flushLimit, paced, reason));
+        return purger.delete(filter, reason, paced -> super.deleteMatchingReferences(flushLimit, paced, reason));
     }
 
     @Override
     public void postAcknowledge(MessageReference ref, AckReason reason, boolean delivering) {
         super.postAcknowledge(ref, reason, delivering);
-        cleared.ended(ref);
+        purger.acknowledged(ref);
     }
 
     @Override
@@ -408,7 +405,7 @@ public final class GateQueue extends QueueImpl implements TraceableQueue, DeadLe
     @Override
     @SuppressWarnings("UnsynchronizedOverridesSynchronized")
     public boolean deleteReference(long id) throws Exception {
-        return purge.deleteHiddenMessage(id)
+        return purger.deleteHiddenMessage(id)
                 || DepageLock.callWithLock(this, () -> super.deleteReference(id))
                 || hidden.deleteInBucket(id);
     }
@@ -423,7 +420,7 @@ public final class GateQueue extends QueueImpl implements TraceableQueue, DeadLe
     @Override
     public long getMessageCount() {
         // For a queue without pages, the superclass count already excludes cleared messages.
-        var gone = pageSubscription == null ? 0 : cleared.count(super.getDeliveringCount());
+        var gone = pageSubscription == null ? 0 : purger.heldCount(super.getDeliveringCount());
         return super.getMessageCount() + hidden.count() - gone;
     }
 
@@ -433,7 +430,7 @@ public final class GateQueue extends QueueImpl implements TraceableQueue, DeadLe
     @Override
     public int getDeliveringCount() {
         var delivering = super.getDeliveringCount();
-        return delivering - cleared.count(delivering);
+        return delivering - purger.heldCount(delivering);
     }
 
     @Override
@@ -457,7 +454,7 @@ public final class GateQueue extends QueueImpl implements TraceableQueue, DeadLe
     public void deleteQueue(boolean removeConsumers) throws Exception {
         closed = true;
         receiver.close();
-        clearing.deleteRecord();
+        purger.deleteWatermark();
         super.deleteQueue(removeConsumers);
     }
 }

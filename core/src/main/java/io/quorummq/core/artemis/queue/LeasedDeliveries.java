@@ -51,7 +51,7 @@ final class LeasedDeliveries {
                 var isLast = i == fitting.size() - 1;
                 var lease = queue.leases().grant(ref, receive.visibility().toMillis(), isLast, operation.completion());
                 unleased.remove();
-                queue.purge().deleteLeasedIfCleared(ref);
+                queue.purger().deleteLeasedIfCleared(ref);
                 read(receive.reading(), ref, lease).ifPresent(deliveries::add);
             }
             release(unleased);

@@ -270,7 +270,7 @@ public final class LongPollConsumer implements Consumer {
     private void respond(PendingReceive<?> request) {
         var fresh = new ArrayList<MessageReference>();
         for (var ref : request.taken()) {
-            if (!queue.removals().tryEvict(ref)) {
+            if (!queue.evictor().tryEvict(ref)) {
                 fresh.add(ref);
             }
         }

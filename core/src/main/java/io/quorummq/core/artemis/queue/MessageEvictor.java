@@ -15,7 +15,9 @@ import org.apache.activemq.artemis.core.server.impl.AckReason;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Dead-letters or deletes messages that exceed their queue's maximum age or maximum receive count. */
+/**
+ * Dead-letters or deletes messages that exceed their queue's maximum age, maximum receive count or {@code ring-size}.
+ */
 public final class MessageEvictor {
     private static final Logger LOG = LoggerFactory.getLogger(MessageEvictor.class);
 
@@ -120,7 +122,7 @@ public final class MessageEvictor {
      */
     boolean tryEvict(MessageReference ref) {
         try {
-            return queue.purge().deleteIfCleared(ref, false) || evictIfRequired(ref);
+            return queue.purger().deleteIfCleared(ref, false) || evictIfRequired(ref);
         } catch (Throwable e) {
             LOG.error(
                     "Queue {}: failed to remove message {}. It stays in the queue.",
@@ -151,5 +153,32 @@ public final class MessageEvictor {
         }
         queue.acknowledge(null, ref, AckReason.EXPIRED, null, false);
         return true;
+    }
+
+    /**
+     * Makes room in a queue with a {@code ring-size} for a message that returns to it or arrives after its delay, so
+     * that the newest messages are kept. Artemis would drop the incoming message regardless of its age, and its message
+     * count would be one too low from then on. The caller must hold the queue's lock.
+     *
+     * @return false if all other messages are newer, in which case this message has been dropped
+     */
+    boolean makeRoomInRing(MessageReference ref) {
+        if (queue.getRingSize() < 0 || queue.getPendingMessageCount() < queue.getRingSize()) {
+            return true;
+        }
+        var older = queue.take(first -> first.getSequence() < ref.getSequence(), 1, true);
+        var oldest = older.isEmpty() ? ref : older.get(0);
+        try {
+            queue.acknowledge(null, oldest, AckReason.REPLACED, null, false);
+            oldest.setAlreadyAcked();
+        } catch (Exception e) {
+            LOG.error(
+                    "Queue {}: failed to drop message {} from the full ring queue. The message is"
+                            + " unavailable until the next start.",
+                    queue.getName(),
+                    oldest.getMessageID(),
+                    e);
+        }
+        return oldest != ref;
     }
 }

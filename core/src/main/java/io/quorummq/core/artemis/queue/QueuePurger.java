@@ -1,17 +1,24 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
+import io.quorummq.core.artemis.extension.KeyValueRecords;
 import io.quorummq.core.artemis.feature.delay.DelayEngine;
 import io.quorummq.core.artemis.storage.commit.XaBranchTracker;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.apache.activemq.artemis.api.core.ActiveMQShutdownException;
 import org.apache.activemq.artemis.core.filter.Filter;
+import org.apache.activemq.artemis.core.paging.cursor.PagedReference;
+import org.apache.activemq.artemis.core.paging.cursor.QueryPagedReferenceImpl;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.impl.AckReason;
+import org.apache.activemq.artemis.core.server.impl.MessageReferenceImpl;
 import org.apache.activemq.artemis.core.server.impl.RefsOperation;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.TransactionPropertyIndexes;
@@ -22,7 +29,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Deletes a queue's messages in every state and location. Artemis' own deletion covers only the messages that wait in
- * memory or on pages.
+ * memory or on pages, and this class adds the hidden ones. Clearing a queue also has to cover two kinds of messages
+ * that cannot be taken from it:
+ *
+ * <ul>
+ *   <li>Delayed messages share buckets with those of other queues, so clearing does not search for them. It stores a
+ *       watermark instead, and a message whose original storage ID is below the watermark is deleted whenever it is
+ *       encountered.
+ *   <li>Messages that a consumer or an open transaction holds are deleted durably at once. The holder may still
+ *       acknowledge such a message; if the holder releases it instead, it is discarded.
+ * </ul>
  */
 final class QueuePurger {
     private static final Logger LOG = LoggerFactory.getLogger(QueuePurger.class);
@@ -31,32 +47,40 @@ final class QueuePurger {
     private static final int ARRIVED_MAX = 1000;
 
     private static final int ROUNDS_MAX = 1000;
+    private static final long NOT_LOADED = -1;
+    private static final long NO_RECORD = -1;
 
     private final GateQueue queue;
     private final StorageManager storage;
     private final DelayEngine delays;
-    private final ClearWatermark clearing;
-    private final ClearedMessages cleared;
     private final XaBranchTracker branches;
+    private final KeyValueRecords watermarks;
+    private volatile long watermark = NOT_LOADED;
+
+    /** All messages up to and including this sequence number of the queue are deleted. */
+    private volatile long lastClearedSequence;
+
+    /**
+     * The cleared messages that are still held. A paged message maps to the ID of the journal record that marks it as
+     * deleted until the acknowledgement reaches its page.
+     */
+    private final IdentityHashMap<MessageReference, Long> held = new IdentityHashMap<>();
+
+    private final Set<MessageReference> endedMeanwhile = Collections.newSetFromMap(new IdentityHashMap<>());
+    private int searches;
+    private volatile int heldCount;
 
     /** Artemis' own deletion of the messages that match a filter. */
     interface Deletion {
         int of(Filter matching) throws Exception;
     }
 
-    QueuePurger(
-            GateQueue queue,
-            StorageManager storage,
-            DelayEngine delays,
-            ClearWatermark clearing,
-            ClearedMessages cleared,
-            XaBranchTracker branches) {
+    QueuePurger(GateQueue queue, StorageManager storage, DelayEngine delays, XaBranchTracker branches) {
         this.queue = queue;
         this.storage = storage;
         this.delays = delays;
-        this.clearing = clearing;
-        this.cleared = cleared;
         this.branches = branches;
+        this.watermarks = new KeyValueRecords("quorummq.cleared", () -> storage);
     }
 
     /**
@@ -67,8 +91,8 @@ final class QueuePurger {
      */
     int delete(@Nullable Filter filter, AckReason reason, Deletion waiting) throws Exception {
         if (filter == null) {
-            cleared.markAllCleared(); // Prevents messages that are released in the meantime from being moved to a
-            // bucket.
+            // Prevents messages that are released in the meantime from being moved to a bucket.
+            markAllCleared();
         }
         // Buckets come first, because messages that become due in the meantime move from their bucket into the queue.
         var count = filter == null ? clearBuckets() : deleteInBuckets(filter);
@@ -105,7 +129,7 @@ final class QueuePurger {
     private int clearBuckets() throws Exception {
         var count = delays.count(queue.getID());
         if (!queue.isClosed()) { // If the queue is being deleted, its delayed messages have no destination anyway.
-            clearing.clear();
+            raiseWatermark();
             if (count > 0) {
                 delays.awaitMoves();
             }
@@ -114,10 +138,36 @@ final class QueuePurger {
         return Math.toIntExact(Math.min(count, Integer.MAX_VALUE));
     }
 
+    /** Marks all messages stored so far as deleted. The change is durable when this method returns. */
+    private void raiseWatermark() throws Exception {
+        var next = storage.generateID();
+        watermarks.store(watermarkKey(), Long.toString(next));
+        watermark = next;
+    }
+
+    /** Returns the storage ID below which the queue was cleared, or 0 if it never was. */
+    long watermark() {
+        if (watermark == NOT_LOADED) {
+            watermark = watermarks.find(watermarkKey()).map(Long::parseLong).orElse(0L);
+        }
+        return watermark;
+    }
+
+    /** Deletes the stored watermark when the queue is deleted. */
+    void deleteWatermark() throws Exception {
+        if (watermark() > 0) {
+            watermarks.delete(watermarkKey());
+        }
+    }
+
+    private String watermarkKey() {
+        return Long.toString(queue.getID());
+    }
+
     /** Takes the messages that returned to the queue in the meantime. No cleared message can return after this call. */
     private List<MessageReference> takeRest() {
         synchronized (queue) {
-            cleared.markAllCleared();
+            markAllCleared();
             return queue.take(ref -> true, Integer.MAX_VALUE, true);
         }
     }
@@ -139,16 +189,16 @@ final class QueuePurger {
 
     /** Deletes the message with the given ID if it is currently hidden, and returns whether it was. */
     boolean deleteHiddenMessage(long id) throws Exception {
-        var keptBack = queue.table().takeMessage(id);
-        if (keptBack.isPresent()) {
-            queue.acknowledge(null, keptBack.get(), AckReason.KILLED, null, false);
+        var hidden = queue.table().takeMessage(id);
+        if (hidden.isPresent()) {
+            queue.acknowledge(null, hidden.get(), AckReason.KILLED, null, false);
         }
-        return keptBack.isPresent();
+        return hidden.isPresent();
     }
 
     /** Deletes a message that was just leased, if the queue was cleared while the message was being taken from it. */
     void deleteLeasedIfCleared(MessageReference ref) {
-        if (cleared.contains(ref)) {
+        if (isCleared(ref)) {
             queue.table().takeMessage(ref.getMessageID()).ifPresent(leased -> deleteIfCleared(leased, false));
         }
     }
@@ -158,7 +208,7 @@ final class QueuePurger {
      * whether that was the case.
      */
     boolean deleteIfCleared(MessageReference ref, boolean delivering) {
-        if (!cleared.contains(ref) && !cleared.containedBeforeStart(ref)) {
+        if (!isCleared(ref) && !wasClearedBeforeStart(ref)) {
             return false;
         }
         try {
@@ -179,7 +229,31 @@ final class QueuePurger {
     }
 
     private boolean isDeletedWithItsPage(MessageReference ref) {
-        return ref.isPaged() && (queue.isClosed() || cleared.containedBeforeStart(ref));
+        return ref.isPaged() && (queue.isClosed() || wasClearedBeforeStart(ref));
+    }
+
+    /** Marks every message that has entered the queue so far as cleared. */
+    private void markAllCleared() {
+        synchronized (queue) {
+            var next = new MessageReferenceImpl();
+            queue.reloadSequence(next);
+            lastClearedSequence = next.getSequence();
+        }
+    }
+
+    /** Returns whether the message was in the queue when the queue was cleared. */
+    private boolean isCleared(MessageReference ref) {
+        var place = ref.getSequence(); // A message has no sequence number yet while it is being delivered directly.
+        return place <= lastClearedSequence && place > 0;
+    }
+
+    /**
+     * Returns whether the message was cleared before the engine started. An XA branch that was prepared before the
+     * start can still hold such a message.
+     */
+    private boolean wasClearedBeforeStart(MessageReference ref) {
+        return ref instanceof QueryPagedReferenceImpl paged
+                && queue.getPageSubscription().isAcked(paged.getPagedMessage());
     }
 
     /**
@@ -187,14 +261,14 @@ final class QueuePurger {
      * messages move from consumers to transactions and could otherwise be missed.
      */
     private int deleteReceived() throws Exception {
-        cleared.beginSearch();
+        beginSearch();
         try {
             var received = new ArrayList<MessageReference>();
             queue.getDeliveringMessages().values().forEach(received::addAll);
             branches.undecided().forEach(tx -> received.addAll(acknowledgedIn(tx)));
-            return cleared.delete(received);
+            return deleteHeld(received);
         } finally {
-            cleared.endSearch();
+            endSearch();
         }
     }
 
@@ -206,5 +280,88 @@ final class QueuePurger {
                             .toList()
                     : List.of();
         }
+    }
+
+    /**
+     * Starts recording which cleared messages are no longer held. Must be called before collecting the messages that
+     * consumers and transactions hold.
+     */
+    private synchronized void beginSearch() {
+        searches++;
+    }
+
+    private synchronized void endSearch() {
+        searches--;
+        if (searches == 0) {
+            endedMeanwhile.clear();
+        }
+    }
+
+    /**
+     * Deletes those of the given messages that are cleared, although they are still held, and returns how many were
+     * deleted.
+     */
+    private synchronized int deleteHeld(Collection<MessageReference> received) throws Exception {
+        var before = held.size();
+        for (var ref : received) {
+            if (isCleared(ref) && !endedMeanwhile.contains(ref) && !held.containsKey(ref)) {
+                held.put(ref, storeDeletion(ref));
+            }
+        }
+        heldCount = held.size();
+        return heldCount - before;
+    }
+
+    /**
+     * Stores the deletion of a held message. If the message is acknowledged later, the journal contains the deletion
+     * twice. That is harmless, and Artemis still needs the acknowledgement from the holder.
+     */
+    private long storeDeletion(MessageReference ref) throws Exception {
+        var lease = queue.table().lease(ref.getMessageID());
+        if (lease.isPresent()) {
+            queue.leases().end(null, lease.get());
+        }
+        if (!ref.isDurable() || !queue.isDurable()) {
+            return NO_RECORD;
+        }
+        if (ref instanceof PagedReference paged) {
+            var position = paged.getPagedMessage().newPositionObject();
+            storage.storeCursorAcknowledge(queue.getPageSubscription().getId(), position);
+            return position.getRecordID();
+        }
+        storage.storeAcknowledge(queue.getID(), ref.getMessageID());
+        return NO_RECORD;
+    }
+
+    /** Records that the message is no longer held and that the engine has deleted it. */
+    void acknowledged(MessageReference ref) {
+        if (isCleared(ref)) {
+            endHold(ref);
+        }
+    }
+
+    private synchronized void endHold(MessageReference ref) {
+        var record = held.remove(ref);
+        heldCount = held.size();
+        if (record == null) {
+            if (searches > 0) {
+                endedMeanwhile.add(ref);
+            }
+        } else if (record != NO_RECORD) {
+            try {
+                storage.deleteCursorAcknowledge(record);
+            } catch (Exception e) {
+                LOG.warn(
+                        "Queue {}: failed to delete journal record {} of a cleared message",
+                        queue.getName(),
+                        record,
+                        e);
+            }
+        }
+    }
+
+    /** Returns how many of the messages in delivery no longer belong to the queue because it was cleared. */
+    int heldCount(int delivering) {
+        return Math.min(heldCount, delivering);
     }
 }

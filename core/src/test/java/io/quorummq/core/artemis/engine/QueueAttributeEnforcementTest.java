@@ -75,7 +75,7 @@ class QueueAttributeEnforcementTest {
     /** Runs the age scan that the engine performs periodically, and returns the queue's message count afterward. */
     private long countAfterAging(String queue) {
         var gate = engine.gate(queue);
-        gate.removals().scanAges();
+        gate.evictor().scanAges();
         CompletableFuture.runAsync(() -> {}, gate.getExecutor()).join();
         return gate.getMessageCount();
     }

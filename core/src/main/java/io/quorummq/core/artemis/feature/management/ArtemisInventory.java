@@ -81,7 +81,7 @@ record ArtemisInventory(ActiveMQServer server, EngineContext context, TopicBroke
                 queue.getMessagesAdded(),
                 queue.getMessagesAcknowledged(),
                 queue.getMessagesExpired(),
-                queue instanceof GateQueue gate ? gate.removals().deadLettered() : queue.getMessagesKilled());
+                queue instanceof GateQueue gate ? gate.evictor().deadLettered() : queue.getMessagesKilled());
     }
 
     @Override

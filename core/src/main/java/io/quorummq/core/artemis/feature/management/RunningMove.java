@@ -122,8 +122,7 @@ final class RunningMove {
     }
 
     private CompletionStage<Integer> moveBatch() throws Exception {
-        if (source instanceof GateQueue gate
-                && (gate.isClosed() || gate.clearing().clearedBelow() > id)) {
+        if (source instanceof GateQueue gate && (gate.isClosed() || gate.clearedBelow() > id)) {
             isCancelled = true; // The purge or deletion iterates over the queue's pages on another thread.
         }
         if (isCancelled) {

@@ -203,7 +203,7 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
     @SuppressWarnings("try") // The storage context only has to be held here.
     private void maintain(GateQueue queue, PageRetention retention) {
         try (var operation = new StorageOperation(server)) {
-            retention.maintain(queue.clearing().clearedBelow());
+            retention.maintain(queue.clearedBelow());
         } catch (Exception e) {
             if (server.isStarted()) {
                 LOG.warn(
@@ -233,11 +233,8 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
     public CompletionStage<RewindPreview> preview(GateQueue queue, Instant since) {
         var retention = retentionOf(queue);
         return new FutureExecutor(retention.store().getExecutor())
-                .call(() -> new RewindPreviewCalculator(
-                                retention,
-                                since.toEpochMilli(),
-                                queue.clearing().clearedBelow())
-                        .of(queue));
+                .call(() ->
+                        new RewindPreviewCalculator(retention, since.toEpochMilli(), queue.clearedBelow()).of(queue));
     }
 
     private PageRetention retentionOf(GateQueue queue) {

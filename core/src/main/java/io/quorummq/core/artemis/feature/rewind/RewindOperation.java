@@ -62,7 +62,7 @@ final class RewindOperation {
         this.retention = retention;
         this.cursor = retention.cursor();
         this.since = since;
-        this.clearedBelow = queue.clearing().clearedBelow();
+        this.clearedBelow = queue.clearedBelow();
     }
 
     /** Runs the rewind and returns a future that completes when it is durable. */

@@ -127,8 +127,7 @@ public final class DeletedQueueSendGuard implements ActiveMQServerMessagePlugin 
                 }
                 // A cleared queue discards delayed messages based on their IDs.
                 if (queue instanceof GateQueue gate
-                        && delayed.getOrDefault(queue.getID(), NONE)
-                                < gate.clearing().clearedBelow()) {
+                        && delayed.getOrDefault(queue.getID(), NONE) < gate.clearedBelow()) {
                     refuse(tx, "queue " + queue.getName() + " was cleared");
                 }
             }

@@ -2,21 +2,38 @@
 package io.quorummq.core.artemis.queue;
 
 import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.apache.activemq.artemis.api.core.SimpleString;
 
-/** Indexes the {@code GateQueue} instances of one engine by queue ID. Queue IDs are never reused. */
+/** Indexes the {@code GateQueue} instances of one engine by queue ID and by name. Queue IDs are never reused. */
 public final class GateQueueRegistry {
     private final Map<Long, GateQueue> queues = new ConcurrentHashMap<>();
 
+    /** The queues by their name in lower case. The lists are immutable, and nearly all have one element. */
+    private final Map<String, List<GateQueue>> byLowerCaseName = new ConcurrentHashMap<>();
+
     void add(GateQueue queue) {
         queues.put(queue.getID(), queue);
+        byLowerCaseName.merge(
+                lowerCase(queue.getName()),
+                List.of(queue),
+                (known, added) -> Stream.concat(known.stream(), added.stream()).toList());
         queue.rules().tenant().queues().add(queue);
     }
 
     void remove(GateQueue queue) {
         queues.remove(queue.getID(), queue);
+        byLowerCaseName.computeIfPresent(lowerCase(queue.getName()), (name, known) -> {
+            var rest = known.stream()
+                    .filter(other -> !other.getID().equals(queue.getID()))
+                    .toList();
+            return rest.isEmpty() ? null : rest;
+        });
         queue.rules().tenant().queues().remove(queue);
         queue.table().close();
     }
@@ -27,5 +44,14 @@ public final class GateQueueRegistry {
 
     public Collection<GateQueue> all() {
         return queues.values();
+    }
+
+    /** Returns the queues that have this name in any letter case. */
+    public List<GateQueue> namedIgnoringCase(SimpleString name) {
+        return byLowerCaseName.getOrDefault(lowerCase(name), List.of());
+    }
+
+    private static String lowerCase(SimpleString name) {
+        return name.toString().toLowerCase(Locale.ROOT);
     }
 }

@@ -86,7 +86,7 @@ public final class CaseConflicts implements EnginePart, ActiveMQServerQueuePlugi
             return;
         }
         var name = queue.getName().toString();
-        for (var other : queues.all()) {
+        for (var other : queues.namedIgnoringCase(queue.getName())) {
             if (differsOnlyInCase(other.getName(), name) && QueueLookup.isShared(other) && isCreatedByApi(other)) {
                 mark(other, name);
             }

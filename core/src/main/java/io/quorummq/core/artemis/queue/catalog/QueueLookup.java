@@ -62,10 +62,8 @@ public final class QueueLookup {
 
     /** Returns the queue with exactly this name, or else the oldest queue whose name differs only in case. */
     public Optional<GateQueue> findIgnoringCase(QueueName name) {
-        var address = QueueAddress.of(name).toString();
         return findExact(name)
-                .or(() -> queues.all().stream()
-                        .filter(queue -> queue.getName().toString().equalsIgnoreCase(address))
+                .or(() -> queues.namedIgnoringCase(QueueAddress.of(name)).stream()
                         .filter(QueueLookup::isShared)
                         .min(Comparator.comparingLong(GateQueue::getID)));
     }

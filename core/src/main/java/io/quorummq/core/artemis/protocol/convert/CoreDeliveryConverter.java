@@ -75,7 +75,7 @@ final class CoreDeliveryConverter implements DeliveryConverter {
                 body,
                 footer == null ? null : new Footer(annotations(footer.getValue())));
         // STOMP and OpenWire consumers would otherwise see this property.
-        converted.removeProperty(EnqueueStamp.PROPERTY);
+        converted.removeProperty(InternalProperties.ENQUEUED);
         if (head != null && head.getMessageId() != null) {
             ids.assignSubstituteId(head.getMessageId(), head.getReplyTo() != null, converted);
         }

@@ -7,7 +7,6 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPLargeMessage;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPStandardMessage;
-import org.apache.activemq.artemis.reader.MessageUtil;
 
 /**
  * Preserves the delivery mode of non-persistent messages that the broker stores anyway. The engine treats them as
@@ -18,8 +17,7 @@ public final class DeliveryModes {
      * The property that marks a message that was sent as non-persistent. Artemis hides properties with this prefix from
      * clients.
      */
-    public static final SimpleString NON_PERSISTENT =
-            SimpleString.of(MessageUtil.CONNECTION_ID_PROPERTY_NAME + "_QMQ_NON_PERSISTENT");
+    public static final SimpleString NON_PERSISTENT = SimpleString.of(InternalProperties.PREFIX + "NON_PERSISTENT");
 
     private DeliveryModes() {}
 

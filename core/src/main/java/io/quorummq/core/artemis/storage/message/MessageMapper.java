@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage.message;
 
-import io.quorummq.core.artemis.protocol.convert.EnqueueStamp;
+import io.quorummq.core.artemis.protocol.convert.InternalProperties;
 import io.quorummq.core.message.DeadLetter;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.message.MessageId;
@@ -21,7 +21,6 @@ import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPStandardMessage;
-import org.apache.activemq.artemis.reader.MessageUtil;
 import org.apache.activemq.artemis.utils.UUID;
 import org.apache.qpid.proton.amqp.Symbol;
 import org.apache.qpid.proton.amqp.UnsignedLong;
@@ -34,14 +33,13 @@ import org.apache.qpid.proton.amqp.messaging.Properties;
  * the size of core ones and which every JMS client reads as a TextMessage.
  */
 public final class MessageMapper {
-    private static final SimpleString ENQUEUED = EnqueueStamp.PROPERTY;
+    private static final SimpleString ENQUEUED = InternalProperties.ENQUEUED;
 
     /**
      * The property that holds the id that CMQ callers see, if it differs from the internal id. Its value is the
      * internal id followed by the visible one.
      */
-    private static final SimpleString MESSAGE_ID =
-            SimpleString.of(MessageUtil.CONNECTION_ID_PROPERTY_NAME + "_QMQ_MESSAGE_ID");
+    private static final SimpleString MESSAGE_ID = SimpleString.of(InternalProperties.PREFIX + "MESSAGE_ID");
 
     /**
      * The property that holds the dead-letter reason, alongside Artemis' {@code _AMQ_ORIG_QUEUE}. AMQP consumers see

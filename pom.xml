@@ -23,6 +23,7 @@
     <module>distribution/src/test/clients/spring-boot</module>
     <module>distribution/node</module>
     <module>distribution/tools</module>
+    <module>distribution/load-tools</module>
     <module>distribution</module>
     <module>distribution/junit</module>
   </modules>
@@ -145,6 +146,11 @@
         <artifactId>tools</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.quorummq</groupId>
+        <artifactId>load-tools</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.artemis</groupId>

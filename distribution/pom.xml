@@ -37,6 +37,12 @@
       <artifactId>tools</artifactId>
     </dependency>
     <dependency>
+      <!-- Optional, so that the JUnit extension does not inherit it. The assembly puts it into lib/tools. -->
+      <groupId>io.quorummq</groupId>
+      <artifactId>load-tools</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
@@ -356,7 +362,7 @@
                 <data>
                   <type>directory</type>
                   <src>${project.build.directory}/quorummq</src>
-                  <includes>etc/*,lib/*.jar</includes>
+                  <includes>etc/*,lib/*.jar,lib/tools/*.jar</includes>
                   <mapper>
                     <type>perm</type>
                     <prefix>/usr/lib/quorummq</prefix>

@@ -23,14 +23,6 @@
       <artifactId>core</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.quorummq</groupId>
-      <artifactId>ratis-replication</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.quorummq</groupId>
-      <artifactId>jms-adapter</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.apache.artemis</groupId>
       <artifactId>artemis-jakarta-client</artifactId>
     </dependency>
@@ -45,10 +37,6 @@
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.hdrhistogram</groupId>
-      <artifactId>HdrHistogram</artifactId>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
@@ -72,7 +60,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Packages this module's test doubles for the command-line tests. -->
+        <!-- Packages this module's test doubles for the tests of the command line and of load-tools. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>

@@ -122,7 +122,7 @@ start empty
 java -cp "classes:$installation/lib/*" io.quorummq.upgrade.Session "$release/session.txt" empty \
     $((8080 + offset)) $((9090 + offset)) $QUORUMMQ_SECRET_ID $QUORUMMQ_SECRET_KEY
 stop
-java -cp "classes:$installation/lib/*" io.quorummq.upgrade.PublicInterface >"$release/interface.txt"
+java -cp "classes:$installation/lib/*:$installation/lib/tools/*" io.quorummq.upgrade.PublicInterface >"$release/interface.txt"
 grep -o '[$]{quorummq[^}]*}' "$installation/etc/broker.xml" | sort -u >"$release/properties.txt"
 
 "$installation/bin/quorummq" create three-nodes --nodes 3 --port-offset "$offset" --raft-port "$raft_port"

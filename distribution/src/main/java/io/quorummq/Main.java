@@ -86,8 +86,10 @@ public final class Main {
         all.put(
                 "cluster",
                 () -> new ClusterCommand(new PeerConnector(), CLOCK, RANDOM, RetrySleeper.real(), System::nanoTime));
-        all.put("bench", () -> new BenchCommand(login(), CLOCK, RANDOM));
-        all.put("torture", () -> new TortureCommand(RANDOM, CLOCK, System.getenv(), System::nanoTime));
+        if (hasLoadTools()) {
+            all.put("bench", () -> new BenchCommand(login(), CLOCK, RANDOM));
+            all.put("torture", () -> new TortureCommand(RANDOM, CLOCK, System.getenv(), System::nanoTime));
+        }
         all.put("backup", () -> new BackupCommand(new PeerConnector()));
         all.put("restore", RestoreCommand::new);
         all.put("import", () -> new ImportCommand(CLOCK));
@@ -95,6 +97,11 @@ public final class Main {
         all.put("completion", CompletionCommand::new);
         all.put("help", HelpCommand::new);
         return all;
+    }
+
+    /** The module {@code load-tools} is not on the class path of a node or of the JUnit extension. */
+    private static boolean hasLoadTools() {
+        return Main.class.getResource("bench/BenchCommand.class") != null;
     }
 
     private static CmqCommandSupport cmq() {

@@ -91,6 +91,8 @@ final class ArchitectureTest {
         String[] tools = {
             "io.quorummq.bench..",
             "io.quorummq.torture..",
+            "io.quorummq.probe..",
+            "io.quorummq.localcluster..",
             "io.quorummq.demo..",
             "io.quorummq.cmqclient..",
             "io.quorummq.endpoints..",
@@ -166,24 +168,29 @@ final class ArchitectureTest {
                 .check(product);
     }
 
-    /**
-     * Faults depend on the cluster that they break. Neither depends on the clients, and the clients do not depend on
-     * them.
-     */
+    /** These classes are missing from the class path of a node, and only {@code Main} checks for that. */
+    @Test
+    void onlyMainDependsOnLoadTools() {
+        String[] loadTools = {"io.quorummq.bench..", "io.quorummq.torture..", "io.quorummq.probe.."};
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(loadTools)
+                .and()
+                .doNotBelongToAnyOf(Main.class)
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(loadTools)
+                .check(product);
+    }
+
+    /** Faults do not depend on the clients, and the clients do not depend on them. */
     @Test
     void torturePackagesDependOnlyDownward() {
         noClasses()
                 .that()
-                .resideInAPackage("io.quorummq.torture.cluster..")
-                .should()
-                .dependOnClassesThat(packagesExcept("io.quorummq.torture..", "io.quorummq.torture.cluster.."))
-                .check(product);
-        noClasses()
-                .that()
                 .resideInAPackage("io.quorummq.torture.fault..")
                 .should()
-                .dependOnClassesThat(packagesExcept(
-                        "io.quorummq.torture..", "io.quorummq.torture.fault..", "io.quorummq.torture.cluster.."))
+                .dependOnClassesThat(packagesExcept("io.quorummq.torture..", "io.quorummq.torture.fault.."))
                 .check(product);
         slices().matching("io.quorummq.torture.(*)..").should().beFreeOfCycles().check(product);
     }

@@ -4,8 +4,8 @@ package io.quorummq.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.config.Port;
-import io.quorummq.torture.cluster.FaultPrerequisite;
-import io.quorummq.torture.cluster.LocalNode;
+import io.quorummq.localcluster.FaultPrerequisite;
+import io.quorummq.localcluster.LocalNode;
 import jakarta.jms.JMSContext;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,9 +4,9 @@ package io.quorummq.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.localcluster.LocalCluster;
+import io.quorummq.localcluster.NodeCommandResult;
 import io.quorummq.node.restore.OldBrokerFiles;
-import io.quorummq.torture.cluster.LocalCluster;
-import io.quorummq.torture.cluster.NodeCommandResult;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.config.Port;
+import io.quorummq.localcluster.LocalCluster;
+import io.quorummq.localcluster.NodeCommandResult;
 import io.quorummq.torture.ResourceBaseline;
-import io.quorummq.torture.cluster.LocalCluster;
-import io.quorummq.torture.cluster.NodeCommandResult;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.endpoints.ClusterEndpoints;
-import io.quorummq.torture.cluster.LocalCluster;
-import io.quorummq.torture.cluster.NodeCommandResult;
+import io.quorummq.localcluster.LocalCluster;
+import io.quorummq.localcluster.NodeCommandResult;
 import io.quorummq.torture.history.ClientHistory;
 import io.quorummq.torture.load.LoadSettings;
 import io.quorummq.torture.load.TortureLoad;

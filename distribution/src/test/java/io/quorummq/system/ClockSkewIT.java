@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorummq.cluster.ClusterStatus;
 import io.quorummq.cluster.ClusterStatus.ReplicaStatus;
-import io.quorummq.torture.cluster.FaultPrerequisite;
-import io.quorummq.torture.cluster.LocalCluster;
-import io.quorummq.torture.cluster.LocalNode;
+import io.quorummq.localcluster.FaultPrerequisite;
+import io.quorummq.localcluster.LocalCluster;
+import io.quorummq.localcluster.LocalNode;
 import io.quorummq.torture.history.ClientHistory;
 import io.quorummq.torture.load.LoadSettings;
 import io.quorummq.torture.load.TortureLoad;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.cmqclient.CmqClient;
-import io.quorummq.torture.cluster.BrokerXmlEditor;
-import io.quorummq.torture.cluster.LocalCluster;
-import io.quorummq.torture.cluster.NodeCommandResult;
+import io.quorummq.localcluster.BrokerXmlEditor;
+import io.quorummq.localcluster.LocalCluster;
+import io.quorummq.localcluster.NodeCommandResult;
 import io.quorummq.torture.history.ClientHistory;
 import io.quorummq.torture.load.LoadDestinationKind;
 import io.quorummq.torture.load.LoadProtocol;

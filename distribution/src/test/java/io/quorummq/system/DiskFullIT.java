@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqErrorResponseException;
 import io.quorummq.cmqclient.ReceivedMessage;
-import io.quorummq.torture.cluster.FaultPrerequisite;
+import io.quorummq.localcluster.FaultPrerequisite;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.TextMessage;

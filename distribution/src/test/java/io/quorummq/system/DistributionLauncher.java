@@ -4,8 +4,8 @@ package io.quorummq.system;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.config.Port;
-import io.quorummq.torture.cluster.FreePortFinder;
-import io.quorummq.torture.cluster.NodeCommandResult;
+import io.quorummq.localcluster.FreePortFinder;
+import io.quorummq.localcluster.NodeCommandResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.system;
 
-import io.quorummq.torture.cluster.NodeCommandResult;
+import io.quorummq.localcluster.NodeCommandResult;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.system;
 
-import io.quorummq.torture.cluster.LocalNode;
+import io.quorummq.localcluster.LocalNode;
 
 /** Clients of one protocol that leave state on the leader before it is killed, and check that state on its successor. */
 interface FailoverScenario extends AutoCloseable {

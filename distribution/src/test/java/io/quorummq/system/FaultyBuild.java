@@ -2,7 +2,7 @@
 package io.quorummq.system;
 
 import io.quorummq.config.InstallationDirectory;
-import io.quorummq.torture.cluster.BrokerXmlEditor;
+import io.quorummq.localcluster.BrokerXmlEditor;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;

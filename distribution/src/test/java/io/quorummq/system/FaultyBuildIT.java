@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.endpoints.ClusterEndpoints;
-import io.quorummq.torture.cluster.ClusterSettings;
+import io.quorummq.localcluster.ClusterSettings;
 import io.quorummq.torture.history.ChecksummedBody;
 import io.quorummq.torture.history.ClientHistory;
 import io.quorummq.torture.history.GuaranteeViolation;

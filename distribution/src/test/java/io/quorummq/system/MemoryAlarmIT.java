@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.config.Port;
+import io.quorummq.localcluster.FreePortFinder;
 import io.quorummq.openwire.ClassicClient;
 import io.quorummq.queues.TestNode;
-import io.quorummq.torture.cluster.FreePortFinder;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.TextMessage;
 import java.io.IOException;

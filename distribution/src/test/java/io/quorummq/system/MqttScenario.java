@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.config.Port;
 import io.quorummq.core.credential.Credential;
-import io.quorummq.torture.cluster.LocalNode;
+import io.quorummq.localcluster.LocalNode;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -4,8 +4,8 @@ package io.quorummq.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.endpoints.ClusterEndpoints;
+import io.quorummq.localcluster.LocalNode;
 import io.quorummq.openwire.ClassicClient;
-import io.quorummq.torture.cluster.LocalNode;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.config.Port;
-import io.quorummq.torture.cluster.LocalCluster;
-import io.quorummq.torture.cluster.NodeCommandResult;
+import io.quorummq.localcluster.LocalCluster;
+import io.quorummq.localcluster.NodeCommandResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

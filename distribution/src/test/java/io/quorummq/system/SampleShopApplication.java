@@ -7,7 +7,7 @@ import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqReply;
 import io.quorummq.config.Port;
 import io.quorummq.core.thread.BackgroundTasks;
-import io.quorummq.torture.cluster.LocalCluster;
+import io.quorummq.localcluster.LocalCluster;
 import jakarta.jms.JMSContext;
 import java.time.Duration;
 import java.util.Collections;

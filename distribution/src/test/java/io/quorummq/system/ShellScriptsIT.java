@@ -3,7 +3,7 @@ package io.quorummq.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorummq.torture.cluster.NodeCommandResult;
+import io.quorummq.localcluster.NodeCommandResult;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

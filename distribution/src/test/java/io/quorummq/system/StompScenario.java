@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.config.Port;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.localcluster.LocalNode;
 import io.quorummq.queues.StompTestClient;
-import io.quorummq.torture.cluster.LocalNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;

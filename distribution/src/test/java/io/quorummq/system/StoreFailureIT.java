@@ -3,8 +3,8 @@ package io.quorummq.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.localcluster.FaultPrerequisite;
 import io.quorummq.replication.consensus.HaltHandler;
-import io.quorummq.torture.cluster.FaultPrerequisite;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -4,9 +4,9 @@ package io.quorummq.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.config.InstallationDirectory;
-import io.quorummq.torture.cluster.ClusterSettings;
-import io.quorummq.torture.cluster.FaultPrerequisite;
-import io.quorummq.torture.cluster.LocalCluster;
+import io.quorummq.localcluster.ClusterSettings;
+import io.quorummq.localcluster.FaultPrerequisite;
+import io.quorummq.localcluster.LocalCluster;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;

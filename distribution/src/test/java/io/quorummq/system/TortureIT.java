@@ -6,9 +6,9 @@ import static java.util.concurrent.CompletableFuture.supplyAsync;
 import static java.util.stream.Collectors.partitioningBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.localcluster.FaultPrerequisite;
+import io.quorummq.localcluster.NodeCommandResult;
 import io.quorummq.testing.TestSeed;
-import io.quorummq.torture.cluster.FaultPrerequisite;
-import io.quorummq.torture.cluster.NodeCommandResult;
 import io.quorummq.torture.fault.Fault;
 import io.quorummq.torture.fault.FaultCatalog;
 import java.io.IOException;

@@ -2,7 +2,7 @@
 package io.quorummq.junit;
 
 import io.quorummq.config.Port;
-import io.quorummq.torture.cluster.LocalNode;
+import io.quorummq.localcluster.LocalNode;
 import java.net.URI;
 import java.nio.file.Path;
 

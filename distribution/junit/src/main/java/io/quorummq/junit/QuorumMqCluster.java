@@ -3,9 +3,9 @@ package io.quorummq.junit;
 
 import io.quorummq.config.Port;
 import io.quorummq.endpoints.ClusterEndpoints;
-import io.quorummq.torture.cluster.ClusterSettings;
-import io.quorummq.torture.cluster.LocalCluster;
-import io.quorummq.torture.cluster.LocalNode;
+import io.quorummq.localcluster.ClusterSettings;
+import io.quorummq.localcluster.LocalCluster;
+import io.quorummq.localcluster.LocalNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.security.SecureRandom;

@@ -2,7 +2,7 @@
 package io.quorummq.junit;
 
 import io.quorummq.config.InstanceDirectory;
-import io.quorummq.torture.cluster.BrokerXmlEditor;
+import io.quorummq.localcluster.BrokerXmlEditor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@
 package io.quorummq.demo;
 
 import io.quorummq.config.InstallationDirectory;
-import io.quorummq.torture.cluster.ClusterSettings;
-import io.quorummq.torture.cluster.LocalCluster;
+import io.quorummq.localcluster.ClusterSettings;
+import io.quorummq.localcluster.LocalCluster;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.security.SecureRandom;

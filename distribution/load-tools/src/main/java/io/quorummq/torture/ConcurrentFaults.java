@@ -1,0 +1,156 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.torture;
+
+import io.quorummq.localcluster.FaultPrerequisite;
+import io.quorummq.localcluster.LocalCluster;
+import io.quorummq.torture.fault.Fault;
+import io.quorummq.torture.fault.FaultContext;
+import io.quorummq.torture.fault.TemporaryClients;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.random.RandomGenerator;
+
+/** Injects two independent faults concurrently. Only the first may take nodes down. */
+record ConcurrentFaults(Fault first, Fault second) implements Fault {
+    @Override
+    public String name() {
+        return first.name() + "+" + second.name();
+    }
+
+    @Override
+    public String description() {
+        return first.description() + "; meanwhile: " + second.description();
+    }
+
+    @Override
+    public Set<FaultPrerequisite> prerequisites() {
+        var needs = EnumSet.noneOf(FaultPrerequisite.class);
+        needs.addAll(first.prerequisites());
+        needs.addAll(second.prerequisites());
+        return needs;
+    }
+
+    @Override
+    public void inject(FaultContext ground) throws Exception {
+        var mine = new Random(ground.random().nextLong());
+        var others = new Random(ground.random().nextLong());
+        var beside = CompletableFuture.runAsync(() -> {
+            try {
+                second.inject(new SharedFaultContext(ground, others, false));
+            } catch (RuntimeException e) {
+                throw e;
+            } catch (Exception e) {
+                throw new CompletionException(e);
+            }
+        });
+        try {
+            first.inject(new SharedFaultContext(ground, mine, true));
+        } finally {
+            // Wait for the second fault to repair its damage, even if the first has failed.
+            beside.handle((done, failure) -> failure == null).join();
+        }
+        beside.join();
+    }
+
+    /**
+     * One fault's view of the shared context. It has its own random generator, so that its choices do not depend on the
+     * timing of the other fault.
+     */
+    private record SharedFaultContext(FaultContext ground, RandomGenerator random, boolean takesNodes)
+            implements FaultContext {
+        @Override
+        public LocalCluster cluster() {
+            return ground.cluster();
+        }
+
+        @Override
+        public void markDisruption() {
+            ground.markDisruption();
+        }
+
+        @Override
+        public void awaitService(Duration max) throws InterruptedException {
+            ground.awaitService(max);
+        }
+
+        /**
+         * Waits only on behalf of the fault that may take nodes down, because only that fault knows when they return.
+         */
+        @Override
+        public void awaitHealthy() throws InterruptedException {
+            if (takesNodes) {
+                ground.awaitHealthy();
+            }
+        }
+
+        @Override
+        public List<String> queues() {
+            return ground.queues();
+        }
+
+        @Override
+        public long acknowledged() {
+            return ground.acknowledged();
+        }
+
+        @Override
+        public long closedConnections() {
+            return ground.closedConnections();
+        }
+
+        @Override
+        public Duration longestWait() {
+            return ground.longestWait();
+        }
+
+        @Override
+        public void sendAtMost(double perSecond) {
+            ground.sendAtMost(perSecond);
+        }
+
+        @Override
+        public void sendAsUsual() {
+            ground.sendAsUsual();
+        }
+
+        @Override
+        public void pause(Duration time) throws InterruptedException {
+            ground.pause(time);
+        }
+
+        @Override
+        public void pauseConsumers() {
+            ground.pauseConsumers();
+        }
+
+        @Override
+        public void resumeConsumers() {
+            ground.resumeConsumers();
+        }
+
+        @Override
+        public TemporaryClients repeatSends() throws Exception {
+            return ground.repeatSends();
+        }
+
+        @Override
+        public TemporaryClients commitInTwoPhases() throws Exception {
+            return ground.commitInTwoPhases();
+        }
+
+        @Override
+        public void note(String what) {
+            ground.note(what);
+        }
+
+        @Override
+        public void reportLimitViolation(String limit) {
+            ground.reportLimitViolation(limit);
+        }
+    }
+}

@@ -1,0 +1,272 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.torture;
+
+import io.quorummq.localcluster.FaultPrerequisite;
+import io.quorummq.torture.fault.Fault;
+import io.quorummq.torture.fault.FaultCatalog;
+import io.quorummq.torture.load.LoadDestinationKind;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/**
+ * The command that injects every fault that this machine supports into a temporary cluster under load, and checks that
+ * the delivery guarantees hold.
+ */
+@Command(
+        name = "torture",
+        description = "Run a fault-injection test. Creates a three-node cluster on this machine, sends messages to"
+                + " its queues and a topic over all protocols, injects faults, and checks what the clients"
+                + " observed: no acknowledged message is lost, there are no forbidden duplicates, and no message"
+                + " is delivered early. Exit code 0 means that all guarantees held.",
+        mixinStandardHelpOptions = true)
+public final class TortureCommand implements Callable<Integer> {
+    private static final int FAILED = 1;
+    private static final String ALL = "all";
+    private static final int RATE_MAX = 100_000;
+    private static final int BODY_MIN = 64;
+    private static final int BODY_MAX = 65_536;
+
+    private final SecureRandom random;
+    private final InstantSource clock;
+    private final Map<String, String> environment;
+    private final LongSupplier nanoTime;
+
+    @Option(names = "--minutes", paramLabel = "N", description = "Stop injecting new faults after N minutes")
+    private @Nullable Integer minutes;
+
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            defaultValue = "1",
+            description = "Number of times each fault is injected, unless --minutes is given (default: 1)")
+    private int rounds;
+
+    @Option(names = "--seed", paramLabel = "S", description = "Random seed (default: chosen at random and printed)")
+    private @Nullable Long seed;
+
+    @Option(
+            names = "--faults",
+            paramLabel = "NAME",
+            split = ",",
+            defaultValue = ALL,
+            description = "Comma-separated names of the faults to inject, or all for every fault that this machine"
+                    + " supports (default: all)")
+    private List<String> names = List.of(ALL);
+
+    @Option(names = "--list", description = "List the faults and any prerequisites that this machine lacks, then exit")
+    private boolean isList;
+
+    @Option(
+            names = "--longest",
+            paramLabel = "SECONDS",
+            defaultValue = "10",
+            description = "Maximum time for which a fault is deliberately kept active (default: 10)")
+    private int longest;
+
+    @Option(
+            names = "--pairs",
+            description = "Combine every third fault with a lossy network or a slow disk on the leader")
+    private boolean pairs;
+
+    @Option(
+            names = "--rate",
+            paramLabel = "N",
+            defaultValue = "400",
+            description = "Total messages per second across all protocols, counting each copy that a"
+                    + " subscription receives (default: 400)")
+    private int rate;
+
+    @Option(
+            names = "--load",
+            paramLabel = "KIND",
+            defaultValue = "all",
+            description = "Destinations to send to: queues, topic (in batches, for high rates) or all (default: all)")
+    private LoadDestinationKind outlets = LoadDestinationKind.ALL;
+
+    @Option(
+            names = "--message-size",
+            paramLabel = "BYTES",
+            defaultValue = "512",
+            description = "Size of each message (default: 512)")
+    private int messageSize;
+
+    @Option(
+            names = "--heap",
+            paramLabel = "SIZE",
+            defaultValue = "256m",
+            description = "Heap size of each node, in the format of -Xmx (default: 256m)")
+    private String heap = "256m";
+
+    @Option(
+            names = "--optimizing-compiler",
+            description = "Run the nodes with the optimizing JIT compiler, as in production. Startup is slower, but"
+                    + " a large backlog is processed faster")
+    private boolean usesOptimizingCompiler;
+
+    @Mixin
+    private BacklogOptions backlog = new BacklogOptions();
+
+    @Option(
+            names = "--election-timeout",
+            paramLabel = "MS",
+            defaultValue = "1500",
+            description = "Time after which an unresponsive leader is replaced, in milliseconds (default: 1500)")
+    private int electionTimeout;
+
+    @Option(
+            names = "--directory",
+            paramLabel = "DIR",
+            description = "Directory in which to create the cluster. It must not exist yet and is deleted"
+                    + " afterward (default: in the system's temporary directory)")
+    private @Nullable Path directory;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    /**
+     * Creates the command. A seed is chosen at random if none is given. If the environment has CI=true, an unsupported
+     * fault is an error instead of being skipped.
+     */
+    public TortureCommand(
+            SecureRandom random, InstantSource clock, Map<String, String> environment, LongSupplier nanoTime) {
+        this.random = random;
+        this.clock = clock;
+        this.environment = Map.copyOf(environment);
+        this.nanoTime = nanoTime;
+    }
+
+    @Override
+    public Integer call() throws Exception {
+        var out = spec.commandLine().getOut();
+        if (isList) {
+            list(out);
+            return 0;
+        }
+        return new TortureRun(settings(out), out, nanoTime, clock, random).run() ? 0 : FAILED;
+    }
+
+    private void list(PrintWriter out) {
+        for (var fault : known()) {
+            var missing = missing(fault);
+            out.printf("%-34s %s%n", fault.name(), fault.description());
+            if (!missing.isEmpty()) {
+                out.printf("%-34s   not supported on this machine: %s%n", "", String.join("; ", missing));
+            }
+        }
+    }
+
+    private TortureSettings settings(PrintWriter out) throws IOException {
+        require("--minutes", minutes == null ? 1 : minutes, 1, 7 * 24 * 60);
+        require("--rounds", rounds, 1, 100_000);
+        require("--longest", longest, 1, 3600);
+        require("--rate", rate, 1, RATE_MAX);
+        require("--message-size", messageSize, BODY_MIN, BODY_MAX);
+        require("--election-timeout", electionTimeout, 100, 60_000);
+        if (!heap.matches("[1-9][0-9]{0,6}[mg]")) {
+            throw invalidOption("--heap=" + heap, "a number followed by m or g");
+        }
+        return new TortureSettings(
+                clusterDirectory(),
+                seed == null ? random.nextLong(Integer.MAX_VALUE) : seed,
+                faults(out),
+                minutes == null ? Duration.ZERO : Duration.ofMinutes(minutes),
+                rounds,
+                pairs,
+                rate,
+                outlets,
+                messageSize,
+                heap,
+                usesOptimizingCompiler,
+                electionTimeout);
+    }
+
+    private Path clusterDirectory() throws IOException {
+        var place = directory;
+        if (place == null) {
+            return Files.createTempDirectory("quorummq-torture-").resolve("cluster");
+        }
+        if (Files.exists(place)) {
+            throw invalidOption("--directory=" + place, "a directory that does not exist yet");
+        }
+        return place.toAbsolutePath().normalize();
+    }
+
+    private List<Fault> faults(PrintWriter out) {
+        var isAll = names.equals(List.of(ALL));
+        var chosen = new ArrayList<Fault>();
+        for (var fault : isAll ? known() : named()) {
+            var missing = missing(fault);
+            if (missing.isEmpty()) {
+                chosen.add(fault);
+            } else if (isAll && !"true".equals(environment.get("CI"))) {
+                out.println("*** " + fault.name() + " is SKIPPED: " + String.join("; ", missing) + " ***");
+            } else {
+                throw invalidOption("--faults: " + fault.name(), String.join("; ", missing));
+            }
+        }
+        return chosen;
+    }
+
+    private List<Fault> known() {
+        try {
+            return FaultCatalog.upTo(Duration.ofSeconds(longest), backlog.size())
+                    .all();
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+        }
+    }
+
+    private List<Fault> named() {
+        var known = known().stream().collect(Collectors.toMap(Fault::name, fault -> fault));
+        var chosen = new ArrayList<Fault>();
+        for (var name : names) {
+            var fault = known.get(name);
+            if (fault == null) {
+                throw invalidOption(
+                        "--faults=" + name,
+                        "all, or some of "
+                                + String.join(
+                                        ", ", known.keySet().stream().sorted().toList()));
+            }
+            chosen.add(fault);
+        }
+        return chosen;
+    }
+
+    private static List<String> missing(Fault fault) {
+        return fault.prerequisites().stream()
+                .sorted()
+                .map(FaultPrerequisite::missing)
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    private void require(String option, int value, int least, int most) {
+        if (value < least || value > most) {
+            throw invalidOption(option + "=" + value, least + " to " + most);
+        }
+    }
+
+    private ParameterException invalidOption(String what, String allowed) {
+        return new ParameterException(spec.commandLine(), what + ", allowed: " + allowed);
+    }
+}

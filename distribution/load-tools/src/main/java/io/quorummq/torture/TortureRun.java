@@ -1,0 +1,301 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.torture;
+
+import io.quorummq.config.InstallationDirectory;
+import io.quorummq.localcluster.ClusterFailure;
+import io.quorummq.localcluster.ClusterSettings;
+import io.quorummq.localcluster.FaultPrerequisite;
+import io.quorummq.localcluster.LocalCluster;
+import io.quorummq.replication.identity.RetrySleeper;
+import io.quorummq.torture.fault.FaultFailure;
+import io.quorummq.torture.history.ClientHistory;
+import io.quorummq.torture.load.HalfMessageCounts;
+import io.quorummq.torture.load.LoadFailure;
+import io.quorummq.torture.load.LoadSettings;
+import io.quorummq.torture.load.TortureLoad;
+import java.io.PrintWriter;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * One torture run. It creates a cluster, puts it under load, injects one fault after another, drains the queues, and
+ * checks the history that the clients recorded.
+ */
+public final class TortureRun {
+    private static final Duration WHOLE_MAX = Duration.ofMinutes(2);
+    private static final Duration DRAIN_MAX = Duration.ofMinutes(10);
+    private static final Duration DISK_BACK_MAX = Duration.ofMinutes(2);
+    private static final Duration POLL = Duration.ofSeconds(1);
+    /**
+     * A short checkpoint interval, because each checkpoint reclaims disk space and purges the Raft log, which forces a
+     * lagging follower into a snapshot transfer.
+     */
+    private static final String CHECKPOINT_SECONDS = "5";
+
+    /**
+     * Disables the optimizing JIT compiler, which short-lived nodes gain little from and which would use most of the
+     * machine's CPU.
+     */
+    private static final String SHORT_LIVED = " -XX:TieredStopAtLevel=1";
+
+    /** Without the optimizing compiler, one warm-up is enough to load and compile the code that a failover needs. */
+    private static final int REHEARSALS = 1;
+
+    /** The time allowed for all clients to connect. */
+    private static final Duration BEGINNING = Duration.ofSeconds(2);
+
+    private static final Duration WARM_UP = Duration.ofSeconds(5);
+
+    private final TortureSettings settings;
+    private final PrintWriter out;
+    private final LongSupplier nanoTime;
+    private final InstantSource clock;
+    private final SecureRandom secrets;
+    private final FaultStatistics strikes = new FaultStatistics();
+    private final long begun;
+
+    /**
+     * Creates a run.
+     *
+     * @param secrets the randomness for values that must not depend on the seed, such as credentials, ports and
+     *     subnets
+     */
+    TortureRun(
+            TortureSettings settings,
+            PrintWriter out,
+            LongSupplier nanoTime,
+            InstantSource clock,
+            SecureRandom secrets) {
+        this.settings = settings;
+        this.out = out;
+        this.nanoTime = nanoTime;
+        this.clock = clock;
+        this.secrets = secrets;
+        this.begun = nanoTime.getAsLong();
+    }
+
+    /**
+     * Runs the test and returns whether all guarantees held. If not, the findings are printed and the nodes' logs are
+     * kept.
+     */
+    boolean run() throws Exception {
+        print("seed %d, faults: %s".formatted(settings.seed(), names()));
+        try (var cluster = LocalCluster.create(clusterSettings(), secrets, nanoTime)) {
+            var isSound = false;
+            try {
+                cluster.setWarmUps(REHEARSALS);
+                cluster.startAll();
+                cluster.awaitStarted(WHOLE_MAX);
+                print(cluster.awaitLeader(WHOLE_MAX).label() + " is the leader");
+                isSound = torture(cluster, baseline(cluster))
+                        && cluster.outOfMemoryErrors().isEmpty();
+            } finally {
+                if (!isSound) {
+                    cluster.outOfMemoryErrors().forEach(error -> print("FAILED: " + error));
+                    var logs = settings.directory()
+                            .resolveSibling(settings.directory().getFileName() + "-logs");
+                    cluster.keepLogs(logs);
+                    print("the nodes' logs are kept in " + logs);
+                }
+            }
+            return isSound;
+        }
+    }
+
+    private ClusterSettings clusterSettings() {
+        return ClusterSettings.plain(InstallationDirectory.ofThisProcess(), settings.directory())
+                .withNeeds(needs())
+                .withJavaOptions("-Xmx" + settings.heap() + (settings.usesOptimizingCompiler() ? "" : SHORT_LIVED))
+                .withProperties(Map.of(
+                        "quorummq.raft.election.timeout.millis",
+                        Integer.toString(settings.electionTimeoutMillis()),
+                        "quorummq.raft.checkpoint.interval.seconds",
+                        CHECKPOINT_SECONDS,
+                        "quorummq.push.allowed.networks",
+                        LocalCluster.NETWORKS));
+    }
+
+    private Set<FaultPrerequisite> needs() {
+        var needs = EnumSet.noneOf(FaultPrerequisite.class);
+        settings.faults().forEach(fault -> needs.addAll(fault.prerequisites()));
+        return needs;
+    }
+
+    private String names() {
+        return settings.faults().stream().map(fault -> fault.name()).collect(Collectors.joining(" "));
+    }
+
+    private LoadSettings loadSettings() {
+        return LoadSettings.of(settings.bodyLength(), settings.messagesPerSecond())
+                .to(settings.outlets());
+    }
+
+    private TortureLoad load(LocalCluster cluster, ClientHistory history) {
+        return load(cluster, history, loadSettings());
+    }
+
+    private TortureLoad load(LocalCluster cluster, ClientHistory history, LoadSettings load) {
+        return new TortureLoad(cluster.access(), history, load, nanoTime, clock, new SplittableRandom(settings.seed()));
+    }
+
+    /**
+     * Measures the baseline after a short period of load, because a node that has not served any client has not even
+     * loaded its classes.
+     */
+    private ResourceBaseline baseline(LocalCluster cluster) throws Exception {
+        var history = new ClientHistory(nanoTime);
+        try (var load = load(cluster, history, loadSettings().withDelaysTo(1))) {
+            load.start();
+            RetrySleeper.real().sleep(WARM_UP);
+            load.stopSending();
+            load.drain(DRAIN_MAX);
+        }
+        requireValidWithoutFaults(history);
+        var baseline = ResourceBaseline.of(cluster.nodes());
+        print("baseline with empty queues: " + baseline);
+        return baseline;
+    }
+
+    private static void requireValidWithoutFaults(ClientHistory history) {
+        var verdict = history.check();
+        if (!verdict.isValid()) {
+            throw new FaultFailure(
+                    "guarantees were violated before any fault was injected: " + verdict.describeViolations());
+        }
+    }
+
+    private boolean torture(LocalCluster cluster, ResourceBaseline baseline) throws Exception {
+        var history = new ClientHistory(nanoTime);
+        boolean isWhole;
+        boolean isInTime;
+        HalfMessageCounts halfMessages;
+        try (var load = load(cluster, history)) {
+            halfMessages = load.halfMessageCounts();
+            load.failEndpoint(true);
+            if (settings.outlets().hasQueues()) {
+                load.keepForRewind();
+            }
+            load.start();
+            RetrySleeper.real().sleep(BEGINNING);
+            var before = load.messages();
+            RetrySleeper.real().sleep(WARM_UP);
+            print("%d messages per second are acknowledged"
+                    .formatted((load.messages() - before) / WARM_UP.toSeconds()));
+            var ground = new ClusterUnderTest(cluster, load, settings.seed(), this::print, nanoTime);
+            isWhole = injectFaults(ground);
+            isInTime = !ground.hasLimitViolation();
+            strikes.print(out, load.outages().rows());
+            if (isWhole) {
+                print("draining");
+                load.stopSending();
+                load.drain(DRAIN_MAX);
+                if (load.hasReconnected()) {
+                    print("a JMS consumer did not receive some messages until it reconnected");
+                }
+                load.failEndpoint(false);
+                if (settings.outlets().hasQueues()) {
+                    load.rewind();
+                }
+                restart(cluster, history);
+            }
+        }
+        var verdict = history.check();
+        print(verdict.summary());
+        if (settings.outlets().hasQueues()) {
+            print((halfMessages.arePlausible() ? "" : "FAILED: ") + halfMessages);
+        }
+        if (isWhole && !verdict.isValid()) {
+            print("FAILED: " + verdict.describeViolations());
+        }
+        return isWhole
+                && areReplicasEqual(cluster)
+                && returnsToBaseline(cluster, baseline)
+                && verdict.isValid()
+                && halfMessages.arePlausible()
+                && isInTime;
+    }
+
+    /**
+     * Kills and restarts all nodes, then drains again. This redelivers messages that were deleted only in memory, and
+     * delivers those that were waiting for the failing push endpoint.
+     */
+    private void restart(LocalCluster cluster, ClientHistory history) throws Exception {
+        print("drained; killing and restarting all nodes");
+        history.faultStarted();
+        cluster.killAll();
+        cluster.startAll();
+        cluster.awaitStarted(WHOLE_MAX);
+        history.faultEnded();
+        try (var load = load(cluster, history)) {
+            if (settings.outlets().hasQueues()) {
+                print(load.consumeRewound() + " messages were redelivered after a rewind");
+            }
+            load.startConsumers();
+            load.drain(DRAIN_MAX);
+        }
+    }
+
+    /** Injects the faults and returns whether the cluster recovered from each of them. */
+    private boolean injectFaults(ClusterUnderTest ground) throws Exception {
+        var nemesis = new FaultScheduler(settings.faults(), settings.pairs(), new Random(settings.seed()));
+        for (var rounds = 0; isTimeLeft(rounds); rounds += nemesis.isRoundOver() ? 1 : 0) {
+            var fault = nemesis.next();
+            print(fault.name());
+            try {
+                strikes.add(fault.name(), ground.inject(fault));
+                if (!ground.cluster().outOfMemoryErrors().isEmpty()) {
+                    throw new FaultFailure("a node ran out of memory");
+                }
+            } catch (FaultFailure | ClusterFailure | LoadFailure e) {
+                print("FAILED: " + fault.name() + ": " + e.getMessage());
+                ground.cluster().nodes().stream()
+                        .filter(node -> !node.isAlive())
+                        .forEach(ended -> print(ended.recentOutput()));
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean isTimeLeft(int rounds) {
+        return settings.time().isZero()
+                ? rounds < settings.rounds()
+                : nanoTime.getAsLong() - begun < settings.time().toNanos();
+    }
+
+    private boolean areReplicasEqual(LocalCluster cluster) throws Exception {
+        var outcome = cluster.command(cluster.awaitLeader(WHOLE_MAX), "cluster", "verify");
+        print(
+                outcome.exitCode() == 0
+                        ? "all replicas are equal"
+                        : "FAILED: the replicas differ: " + outcome.out() + outcome.err());
+        return outcome.exitCode() == 0;
+    }
+
+    private boolean returnsToBaseline(LocalCluster cluster, ResourceBaseline baseline) throws Exception {
+        var end = nanoTime.getAsLong() + DISK_BACK_MAX.toNanos();
+        var now = ResourceBaseline.of(cluster.nodes());
+        while (!baseline.excess(now).isEmpty() && nanoTime.getAsLong() < end) {
+            RetrySleeper.real().sleep(POLL);
+            now = ResourceBaseline.of(cluster.nodes());
+        }
+        var excess = baseline.excess(now);
+        print("drained: " + now);
+        excess.forEach(what -> print("FAILED: " + what));
+        return excess.isEmpty();
+    }
+
+    private void print(String what) {
+        out.printf(
+                "%6.1f s  %s%n", Duration.ofNanos(nanoTime.getAsLong() - begun).toMillis() / 1000.0, what);
+        out.flush();
+    }
+}

@@ -1,0 +1,109 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.torture.fault;
+
+import io.quorummq.localcluster.FaultPrerequisite;
+import io.quorummq.localcluster.LocalNode;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * A fault that pauses all consumers until the backlog exceeds the nodes' heaps, and checks that its disk space is
+ * reclaimed after it has been drained.
+ */
+final class BacklogFault implements Fault {
+    /** The nodes need some free disk space for themselves, and reject sends when it runs low. */
+    private static final long FREE_BYTES_MIN = 420L << 20;
+
+    private static final Duration DRAINED_MAX = Duration.ofMinutes(5);
+    private static final Duration POLL = Duration.ofMillis(200);
+    private static final int BALLAST_MEGABYTES = 16;
+    private static final int BALLAST_MEGABYTES_MAX = 1024;
+    private static final double LEFT_SHARE_MAX = 0.05;
+    private static final double LEFT_MIN = 2000;
+    private static final String WAITING = "quorummq_queue_messages{";
+
+    private final Duration max;
+
+    /** Creates the fault. The backlog grows for the given time, or until the disks are nearly full. */
+    BacklogFault(Duration max) {
+        this.max = max;
+    }
+
+    @Override
+    public String name() {
+        return "backlog";
+    }
+
+    @Override
+    public String description() {
+        return "consumers pause until the backlog is much larger than the nodes' heaps";
+    }
+
+    @Override
+    public Set<FaultPrerequisite> prerequisites() {
+        return Set.of();
+    }
+
+    @Override
+    public void inject(FaultContext ground) throws Exception {
+        var pids = new HashMap<LocalNode, Long>();
+        for (var node : ground.cluster().nodes()) {
+            pids.put(node, node.pid());
+        }
+        var disks = DiskUsageSnapshot.of(ground);
+        var waiting = queuedMessages(ground);
+        var sent = ground.acknowledged();
+        ground.pauseConsumers();
+        int ballast;
+        try {
+            ballast = buildBacklog(ground);
+        } finally {
+            ground.resumeConsumers();
+        }
+        var queued = ground.acknowledged() - sent;
+        ground.note("%d sends and %d MB of filler messages accumulated while consumers were paused"
+                .formatted(queued, ballast));
+        var left = waiting + Math.max(LEFT_MIN, queued * LEFT_SHARE_MAX);
+        FaultWaits.until(ground, DRAINED_MAX, "the backlog has not been drained", () -> queuedMessages(ground) <= left);
+        requireSameProcesses(pids);
+        disks.awaitReclaimed(ground);
+    }
+
+    /**
+     * Adds filler messages, because the regular load would take too long to exceed a heap. Returns the megabytes added.
+     */
+    private int buildBacklog(FaultContext ground) throws Exception {
+        var added = 0;
+        try (var ballast = FillerQueue.create(ground)) {
+            var end = System.nanoTime() + max.toNanos();
+            while (System.nanoTime() < end && hasDiskSpace(ground)) {
+                if (added < BALLAST_MEGABYTES_MAX) {
+                    ballast.add(BALLAST_MEGABYTES);
+                    added += BALLAST_MEGABYTES;
+                } else {
+                    ground.pause(POLL);
+                }
+            }
+        }
+        return added;
+    }
+
+    private static double queuedMessages(FaultContext ground) throws Exception {
+        return ground.cluster().awaitLeader(FaultWaits.WHOLE_MAX).metric(WAITING);
+    }
+
+    private static boolean hasDiskSpace(FaultContext ground) {
+        return ground.cluster().nodes().stream()
+                .allMatch(node -> node.data().toFile().getUsableSpace() > FREE_BYTES_MIN);
+    }
+
+    private static void requireSameProcesses(Map<LocalNode, Long> pids) {
+        pids.forEach((node, pid) -> {
+            if (!node.isAlive() || node.pid() != pid) {
+                throw new FaultFailure("%s exited under a backlog:%n%s".formatted(node.label(), node.recentOutput()));
+            }
+        });
+    }
+}

@@ -1,0 +1,116 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.torture.fault;
+
+import io.quorummq.localcluster.FaultPrerequisite;
+import io.quorummq.localcluster.LocalNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * A fault that limits all nodes together to a quarter of a CPU, as in containers with a tight limit, so that everything
+ * is slow but no node is down. The leader must remain the leader, or be replaced by one that does.
+ */
+final class CpuStarvationFault implements Fault {
+    private static final double PROCESSORS = 0.25;
+    /** Fifty messages per second for each protocol. */
+    private static final double MESSAGES_PER_SECOND = 150;
+
+    private static final int ELECTIONS_MAX = 1;
+    private static final Duration WAIT_MAX = Duration.ofSeconds(10);
+    /** A follower has started its warm-up by this time. */
+    private static final Duration REHEARSAL_BEGINS = Duration.ofSeconds(3);
+
+    private final Duration length;
+
+    CpuStarvationFault(Duration length) {
+        this.length = length;
+    }
+
+    @Override
+    public String name() {
+        return "starve";
+    }
+
+    @Override
+    public String description() {
+        return "all nodes share a quarter of a CPU for " + length.toSeconds()
+                + " s; the leader may change at most once, and no client may wait more than " + WAIT_MAX.toSeconds()
+                + " s";
+    }
+
+    @Override
+    public Set<FaultPrerequisite> prerequisites() {
+        return Set.of(FaultPrerequisite.PROCESSORS);
+    }
+
+    @Override
+    public void inject(FaultContext ground) throws Exception {
+        awaitWarmUps(ground);
+        var termBefore = term(ground);
+        ground.markDisruption();
+        ground.cluster().limitProcessors(PROCESSORS);
+        Duration wait;
+        try {
+            ground.sendAtMost(MESSAGES_PER_SECOND);
+            ground.pause(length);
+            wait = ground.longestWait();
+        } finally {
+            ground.cluster().unlimitProcessors();
+            ground.sendAsUsual();
+        }
+        ground.awaitHealthy();
+        var elections = term(ground) - termBefore;
+        ground.note("%d elections; the longest wait was %d ms".formatted(elections, wait.toMillis()));
+        if (elections > ELECTIONS_MAX || wait.compareTo(WAIT_MAX) > 0) {
+            ground.reportLimitViolation("%d elections, allowed: %d; a client waited for %d ms, allowed: %d"
+                    .formatted(elections, ELECTIONS_MAX, wait.toMillis(), WAIT_MAX.toMillis()));
+        }
+        ground.awaitService();
+    }
+
+    /**
+     * Waits for the warm-ups that nodes run once after startup. They take seconds of CPU time, which in production is
+     * the node's own but here would come from the shared limit.
+     */
+    private static void awaitWarmUps(FaultContext ground) throws Exception {
+        ground.pause(REHEARSAL_BEGINS);
+        for (var node : ground.cluster().nodes()) {
+            FaultWaits.until(
+                    ground, FaultWaits.WHOLE_MAX, node.label() + " is still warming up", () -> !isWarmingUp(node));
+        }
+    }
+
+    /**
+     * Returns whether the node is warming up. Files left over from a killed process's warm-up are ignored, because a
+     * node that immediately becomes the leader does not remove them.
+     */
+    private static boolean isWarmingUp(LocalNode node) throws IOException {
+        var begun =
+                ProcessHandle.of(node.pid()).flatMap(process -> process.info().startInstant());
+        try {
+            var changed = Files.getLastModifiedTime(node.data().resolve("rehearsal"));
+            return begun.isPresent() && changed.toInstant().isAfter(begun.get());
+        } catch (NoSuchFileException e) {
+            return false;
+        }
+    }
+
+    private static long term(FaultContext ground) throws Exception {
+        var latest = new AtomicLong();
+        for (var node : ground.cluster().nodes()) {
+            FaultWaits.until(ground, FaultWaits.WHOLE_MAX, node.label() + " has not reported its term", () -> {
+                try {
+                    latest.accumulateAndGet((long) node.metric("quorummq_raft_term{"), Math::max);
+                    return true;
+                } catch (IOException busy) {
+                    return false;
+                }
+            });
+        }
+        return latest.get();
+    }
+}

@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.torture.fault;
+
+import io.quorummq.localcluster.LocalNode;
+import io.quorummq.probe.DirectorySize;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+
+/** A snapshot of each node's disk usage, with which a torture fault checks that disk space is reclaimed. */
+record DiskUsageSnapshot(Map<LocalNode, Long> bytes) {
+    private static final long SLACK_BYTES = 200L << 20;
+    private static final Duration GIVEN_BACK_MAX = Duration.ofMinutes(3);
+
+    DiskUsageSnapshot {
+        bytes = Map.copyOf(bytes);
+    }
+
+    /** Measures the current disk usage. */
+    static DiskUsageSnapshot of(FaultContext ground) throws IOException {
+        var bytes = new HashMap<LocalNode, Long>();
+        for (var node : ground.cluster().nodes()) {
+            bytes.put(node, DirectorySize.of(node.data()));
+        }
+        return new DiskUsageSnapshot(bytes);
+    }
+
+    /** Waits until no node uses much more disk space than in this snapshot, and fails on timeout. */
+    void awaitReclaimed(FaultContext ground) throws Exception {
+        FaultWaits.until(ground, GIVEN_BACK_MAX, "the disk space has not been reclaimed", () -> isMetBy(of(ground)));
+    }
+
+    private boolean isMetBy(DiskUsageSnapshot now) {
+        return now.bytes().entrySet().stream()
+                .allMatch(node -> node.getValue() < bytes.getOrDefault(node.getKey(), 0L) + SLACK_BYTES);
+    }
+}

@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.torture.fault;
+
+import io.quorummq.localcluster.FaultPrerequisite;
+import java.util.Set;
+
+/** A failure that is injected into a cluster under load and that the cluster must tolerate. */
+public interface Fault {
+    /** Returns the name by which users select the fault, in lowercase words with hyphens. */
+    String name();
+
+    /** Returns a one-line description of the fault. */
+    String description();
+
+    /** Returns the capabilities that the fault requires of the machine. */
+    Set<FaultPrerequisite> prerequisites();
+
+    /**
+     * Returns whether the fault can be combined with any other, because it takes no node down and checks nothing that
+     * another fault could prevent.
+     */
+    default boolean isCombinable() {
+        return false;
+    }
+
+    /**
+     * Injects the fault, waits, repairs it, and returns once the cluster is healthy again. If this method throws, the
+     * run ends, so the fault may be left unrepaired.
+     */
+    void inject(FaultContext ground) throws Exception;
+}

@@ -1,0 +1,98 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.torture.fault;
+
+import io.quorummq.localcluster.LocalCluster;
+import java.time.Duration;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/** The context in which a fault runs: a healthy cluster under load, and the components that monitor it. */
+public interface FaultContext {
+    /** Returns the cluster, which is healthy when a fault begins. */
+    LocalCluster cluster();
+
+    /** Returns the generator for all of a fault's random choices, so that a seed reproduces them. */
+    RandomGenerator random();
+
+    /**
+     * Notifies the checker and the outage tracker that a disruption begins. Must be called immediately before each
+     * disruption.
+     */
+    void markDisruption();
+
+    /**
+     * Waits until every protocol has had sends acknowledged since the last {@link #markDisruption}, and fails after one minute.
+     */
+    default void awaitService() throws InterruptedException {
+        awaitService(Duration.ofMinutes(1));
+    }
+
+    /**
+     * Waits until every protocol has had sends acknowledged since the last {@link #markDisruption}, and fails after the given
+     * time.
+     */
+    void awaitService(Duration max) throws InterruptedException;
+
+    /** Returns the names of the queues that the load uses. */
+    List<String> queues();
+
+    /** Returns the number of sends acknowledged so far, across all protocols. */
+    long acknowledged();
+
+    /** Returns how often a JMS client found its connection closed instead of failed over to the new leader. */
+    long closedConnections();
+
+    /** Returns the longest time that a client has waited for an acknowledgment since the last {@link #markDisruption}. */
+    Duration longestWait();
+
+    /**
+     * Limits the total send rate of all clients to the given messages per second, until {@link #sendAsUsual} is called.
+     */
+    void sendAtMost(double perSecond);
+
+    /** See {@link #sendAtMost}. */
+    void sendAsUsual();
+
+    /** Waits for the given time while the load continues. */
+    void pause(Duration time) throws InterruptedException;
+
+    /** Stops all consumers from receiving. */
+    void pauseConsumers();
+
+    /** Lets the consumers receive again. */
+    void resumeConsumers();
+
+    /**
+     * Starts additional clients, which run until they are closed. They retry each send with the same duplicate
+     * detection ID until they receive a response.
+     */
+    TemporaryClients repeatSends() throws Exception;
+
+    /**
+     * Starts additional clients, which run until they are closed. They use two-phase commits and retry until they know
+     * the outcome of each transaction branch.
+     */
+    TemporaryClients commitInTwoPhases() throws Exception;
+
+    /** Prints a detail about this injection, such as the affected node. */
+    void note(String text);
+
+    /**
+     * Reports that the cluster exceeded a limit on time or on the number of elections. The run has failed but
+     * continues, because it is still useful to know whether messages are lost.
+     */
+    void reportLimitViolation(String limit);
+
+    /** Returns a random duration between the given bounds, inclusive. */
+    default Duration randomDuration(Duration min, Duration max) {
+        return Duration.ofMillis(random().nextLong(min.toMillis(), Math.max(min.toMillis(), max.toMillis()) + 1));
+    }
+
+    /**
+     * Waits until every node is running and ready and there is a leader. Fails if the cluster does not recover unaided
+     * within a timeout that allows for a busy machine.
+     */
+    default void awaitHealthy() throws InterruptedException {
+        cluster().awaitHealthy(Duration.ofMinutes(4));
+    }
+}

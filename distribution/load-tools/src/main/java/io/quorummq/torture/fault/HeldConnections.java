@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.torture.fault;
+
+import io.quorummq.localcluster.LocalCluster;
+import io.quorummq.localcluster.LocalNode;
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A set of JMS connections to one node that a torture fault keeps open until the set is closed. */
+final class HeldConnections implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(HeldConnections.class);
+
+    private final LocalCluster cluster;
+    private final LocalNode node;
+    private final List<Connection> connections = new ArrayList<>();
+
+    HeldConnections(LocalCluster cluster, LocalNode node) {
+        this.cluster = cluster;
+        this.node = node;
+    }
+
+    /** Opens, authenticates and starts a connection. */
+    Connection open(JmsProtocol protocol) throws JMSException {
+        var connection = protocol.connect(cluster, node);
+        connections.add(connection);
+        connection.start();
+        return connection;
+    }
+
+    @Override
+    public void close() {
+        connections.parallelStream().forEach(connection -> {
+            try {
+                connection.close();
+            } catch (JMSException | RuntimeException e) {
+                LOG.debug("Failed to close a connection", e);
+            }
+        });
+    }
+}

@@ -1,0 +1,51 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.torture.fault;
+
+import io.quorummq.localcluster.FaultPrerequisite;
+import java.time.Duration;
+import java.util.Set;
+
+/** A fault that kills one node without warning and restarts it. JMS connections must fail over to the new leader. */
+final class KillNodeFault implements Fault {
+    private static final Duration AWAY_MAX = Duration.ofSeconds(3);
+
+    private final FaultTargetRole role;
+
+    KillNodeFault(FaultTargetRole role) {
+        this.role = role;
+    }
+
+    @Override
+    public String name() {
+        return "kill-" + role.label();
+    }
+
+    @Override
+    public String description() {
+        return "kill -9 of the " + role.label()
+                + "; it is restarted after the other nodes have served clients without it";
+    }
+
+    @Override
+    public Set<FaultPrerequisite> prerequisites() {
+        return Set.of();
+    }
+
+    @Override
+    public void inject(FaultContext ground) throws Exception {
+        var node = role.pickNode(ground);
+        var closed = ground.closedConnections();
+        ground.note(node.label());
+        ground.markDisruption();
+        node.kill();
+        ground.awaitService();
+        ground.pause(ground.randomDuration(Duration.ZERO, AWAY_MAX));
+        node.start();
+        ground.awaitHealthy();
+        ground.awaitService();
+        if (ground.closedConnections() != closed) {
+            throw new FaultFailure(
+                    "a JMS connection was closed instead of failing over when " + node.label() + " was killed");
+        }
+    }
+}

@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.torture.fault;
+
+import io.quorummq.localcluster.ClusterFailure;
+import io.quorummq.localcluster.LocalNode;
+import java.io.IOException;
+import java.time.Duration;
+
+/**
+ * Runs the clients of a torture fault that connect directly to the leader, and runs them again if the leader changes,
+ * as it can on an overloaded machine.
+ */
+final class LeaderClients {
+    private static final Duration LEADER_MAX = Duration.ofMinutes(3);
+    private static final Duration ELECTION_MAX = Duration.ofSeconds(10);
+    private static final int FAILOVERS_MAX = 5;
+
+    private LeaderClients() {}
+
+    /**
+     * Runs the clients. Fails if an attempt throws a {@link FaultFailure}, or any other exception that is not explained
+     * by a leader change.
+     */
+    static void run(FaultContext ground, Attempt attempt) throws Exception {
+        for (var failovers = 0; ; failovers++) {
+            var leader = ground.cluster().awaitLeader(LEADER_MAX);
+            var term = term(leader);
+            try {
+                attempt.run(leader, failovers > 0);
+                return;
+            } catch (FaultFailure | ClusterFailure | InterruptedException e) {
+                throw e;
+            } catch (Exception e) {
+                if (failovers == FAILOVERS_MAX || !hasEnded(ground, term)) {
+                    throw new FaultFailure("a client failed with " + e);
+                }
+                ground.note("the leader changed; continuing on the new leader");
+            }
+        }
+    }
+
+    private static boolean hasEnded(FaultContext ground, long term) throws Exception {
+        return FaultWaits.holdsWithin(ground, ELECTION_MAX, () -> {
+            ground.cluster().requireAlive();
+            return term(ground.cluster().awaitLeader(LEADER_MAX)) != term;
+        });
+    }
+
+    private static long term(LocalNode node) throws IOException {
+        return (long) node.metric("quorummq_raft_term");
+    }
+
+    /** The work that the clients perform against one leader. */
+    interface Attempt {
+        void run(LocalNode leader, boolean isAfterFailover) throws Exception;
+    }
+}

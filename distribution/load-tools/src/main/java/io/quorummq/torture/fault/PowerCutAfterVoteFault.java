@@ -1,0 +1,108 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.torture.fault;
+
+import io.quorummq.localcluster.FaultPrerequisite;
+import io.quorummq.localcluster.LocalNode;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.Properties;
+import java.util.Set;
+
+/**
+ * A fault that kills the leader and cuts a follower's power right after it has voted for the other follower. A vote
+ * that was counted must be on disk, or the node could vote again in the same term and two leaders could be elected.
+ */
+final class PowerCutAfterVoteFault implements Fault {
+    private static final Duration CUT_MIN = Duration.ofMillis(1);
+    private static final Duration CUT_MAX = Duration.ofMillis(30);
+    private static final Duration VOTED_MAX = Duration.ofSeconds(30);
+
+    @Override
+    public String name() {
+        return "power-cut-after-vote";
+    }
+
+    @Override
+    public String description() {
+        return "the leader is killed, and a follower loses power right after voting for the new leader";
+    }
+
+    @Override
+    public Set<FaultPrerequisite> prerequisites() {
+        return Set.of(FaultPrerequisite.DISKS, FaultPrerequisite.SYNC);
+    }
+
+    @Override
+    public void inject(FaultContext ground) throws Exception {
+        var leader = FaultTargetRole.LEADER.pickNode(ground);
+        var voter = FaultTargetRole.FOLLOWER.pickNode(ground);
+        var next = ground.cluster().nodes().stream()
+                .filter(node -> node != leader && node != voter)
+                .findFirst()
+                .orElseThrow();
+        var later = ground.randomDuration(CUT_MIN, CUT_MAX);
+        ground.note("%s is killed; %s loses power %d ms after its vote"
+                .formatted(leader.label(), voter.label(), later.toMillis()));
+        ground.markDisruption();
+        voter.sync().cutPowerAfterVote(later);
+        leader.kill();
+        var counted = termOfLeaderUntilPowerIsCut(ground, voter, next);
+        voter.kill();
+        voter.sync().clearFaults();
+        voter.disk().remount();
+        requireDurable(ground, voter, counted);
+        leader.start();
+        voter.start();
+        ground.awaitHealthy();
+        ground.awaitService();
+    }
+
+    /**
+     * Returns the last term in which the other follower was the leader, which was possible only with this vote, or 0 if
+     * it never was.
+     */
+    private static long termOfLeaderUntilPowerIsCut(FaultContext ground, LocalNode voter, LocalNode next)
+            throws Exception {
+        var term = new long[1];
+        FaultWaits.until(
+                ground,
+                VOTED_MAX,
+                voter.label() + " did not vote",
+                () -> !voter.sync().isPowerCutPending());
+        FaultWaits.holdsWithin(ground, VOTED_MAX, () -> {
+            term[0] = Math.max(term[0], termIfLeader(next));
+            return !voter.isAlive();
+        });
+        return term[0];
+    }
+
+    /**
+     * Returns the node's term if it is the leader, or 0. The term is read first, so a node that then reports being the
+     * leader is so in that term or a later one.
+     */
+    private static long termIfLeader(LocalNode node) {
+        try {
+            var term = (long) node.metric("quorummq_raft_term{");
+            return node.metric("quorummq_raft_leader{") == 1 ? term : 0;
+        } catch (IOException noAnswer) {
+            return 0;
+        }
+    }
+
+    private static void requireDurable(FaultContext ground, LocalNode voter, long counted) throws IOException {
+        var vote = NodeFiles.of(voter).vote();
+        var properties = new Properties();
+        properties.load(new StringReader(Files.readString(vote)));
+        var kept = Long.parseLong(properties.getProperty("term", "0"));
+        ground.note(
+                counted == 0
+                        ? "the vote was not counted before the power was cut"
+                        : "the vote was counted in term %d; the term on disk is %d".formatted(counted, kept));
+        if (kept < counted) {
+            throw new FaultFailure("%s voted in term %d, but after a power cut its stored term is only %d (%s)"
+                    .formatted(voter.label(), counted, kept, vote));
+        }
+    }
+}

@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.localcluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Edits the broker.xml of a test cluster's node before the node is started. */
+public record BrokerXmlEditor(Path home) {
+    /** Replaces all matches of the pattern. Fails if that does not change the file. */
+    public void replace(String pattern, String replacement) throws IOException {
+        var file = home.resolve("etc/broker.xml");
+        var text = Files.readString(file, UTF_8);
+        var changed = text.replaceAll(pattern, replacement);
+        if (changed.equals(text)) {
+            throw new IllegalStateException(
+                    "cannot edit the test node's configuration: nothing in " + file + " matches " + pattern);
+        }
+        Files.writeString(file, changed, UTF_8);
+    }
+}

@@ -1,0 +1,367 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.localcluster;
+
+import io.quorummq.cmqclient.CmqClient;
+import io.quorummq.cmqclient.CmqClientSettings;
+import io.quorummq.config.InitialCredentialProvider;
+import io.quorummq.config.InstanceDirectory;
+import io.quorummq.config.Port;
+import io.quorummq.core.credential.Credential;
+import io.quorummq.endpoints.ClusterEndpoints;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A cluster of nodes, usually three, that run as separate processes on this machine and are created and started with
+ * the same commands that a user would run. Unless this process is ended with {@code kill -9}, all processes,
+ * namespaces, mounts and files are cleaned up.
+ */
+public final class LocalCluster implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(LocalCluster.class);
+    private static final String LOOPBACK = "127.0.0.1";
+    /** The networks that contain the IP addresses of all nodes, and the addresses at which they reach this machine. */
+    public static final String NETWORKS = LOOPBACK + "," + LocalNetwork.ALL;
+
+    private final ClusterSettings settings;
+    private final Credential credential;
+    private final SecureRandom random;
+    private final ConditionPoller waiting;
+    private final List<LocalNode> nodes = new ArrayList<>();
+    /** The resources to close, in reverse order of creation. */
+    private final Deque<AutoCloseable> made = new ArrayDeque<>();
+
+    private final Thread atExit = new Thread(this::closeAll, "close-cluster");
+
+    private LocalCluster(ClusterSettings settings, SecureRandom random, LongSupplier nanoTime) {
+        this.settings = settings;
+        this.credential = InitialCredentialProvider.generate(random);
+        this.random = random;
+        this.waiting = new ConditionPoller(nanoTime);
+    }
+
+    /** Creates the instance directories and the system resources that they need, without starting any node. */
+    public static LocalCluster create(ClusterSettings settings, SecureRandom random, LongSupplier nanoTime)
+            throws IOException, InterruptedException {
+        for (var need : settings.needs()) {
+            var missing = need.missing();
+            if (missing.isPresent()) {
+                throw new ClusterFailure(missing.get());
+            }
+        }
+        var cluster = new LocalCluster(settings, random, nanoTime);
+        Runtime.getRuntime().addShutdownHook(cluster.atExit);
+        try {
+            cluster.createNodes();
+            return cluster;
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            cluster.close();
+            throw e;
+        }
+    }
+
+    private synchronized void createNodes() throws IOException, InterruptedException {
+        Files.createDirectories(settings.directory());
+        requireEmpty(settings.directory());
+        made.push(() -> delete(settings.directory()));
+        var commands = new NodeCommands(settings, credential);
+        if (has(FaultPrerequisite.NETWORK)) {
+            var network = LocalNetwork.create(settings.nodes(), random);
+            made.push(network);
+            commands.create(createArguments(network));
+            for (int n = 0; n < settings.nodes(); n++) {
+                var own = network.nodes().get(n);
+                nodes.add(node(n, own.address(), 0, own, commands));
+            }
+        } else {
+            var offset = FreePortFinder.offset(settings.nodes(), random);
+            commands.create(
+                    List.of(instances().toString(), "--nodes", "" + settings.nodes(), "--port-offset", "" + offset));
+            for (int n = 0; n < settings.nodes(); n++) {
+                nodes.add(node(n, LOOPBACK, offset + n, null, commands));
+            }
+        }
+        made.push(commands);
+    }
+
+    private static void requireEmpty(Path directory) throws IOException {
+        try (var files = Files.list(directory)) {
+            if (files.findAny().isPresent()) {
+                throw new ClusterFailure(directory + " is not empty; a test cluster needs an empty or new directory");
+            }
+        }
+    }
+
+    private List<String> createArguments(LocalNetwork network) {
+        var words = new ArrayList<String>();
+        words.add(instances().toString());
+        for (int n = 0; n < settings.nodes(); n++) {
+            words.add("--node");
+            words.add(label(n) + "=" + network.nodes().get(n).address());
+        }
+        return words;
+    }
+
+    private LocalNode node(int n, String host, int portOffset, @Nullable NodeNetwork network, NodeCommands commands)
+            throws IOException {
+        var home = InstanceDirectory.at(instances().resolve(label(n)));
+        enableOpenWire(home.brokerXml());
+        var beside = Files.createDirectory(settings.directory().resolve(label(n)));
+        NodeDisk disk = null;
+        if (has(FaultPrerequisite.DISKS)) {
+            disk = NodeDisk.mountOver(home.data(), beside.resolve("disk.image"), settings.diskMegabytes());
+            made.push(disk);
+        }
+        var sync = has(FaultPrerequisite.SYNC) ? new FsyncFaultInjector(beside.resolve("sync"), home.data()) : null;
+        var clock = has(FaultPrerequisite.CLOCK) ? new NodeClock(beside.resolve("clock")) : null;
+        return new LocalNode(home, host, portOffset, new NodeFaultLayers(network, disk, sync, clock), commands);
+    }
+
+    /** Enables OpenWire in addition to the default protocols of a new instance. */
+    private static void enableOpenWire(Path brokerXml) throws IOException {
+        var text = Files.readString(brokerXml);
+        Files.writeString(brokerXml, text.replace("protocols=CORE,AMQP;", "protocols=CORE,AMQP,OPENWIRE;"));
+    }
+
+    private boolean has(FaultPrerequisite need) {
+        return settings.needs().contains(need);
+    }
+
+    private static String label(int n) {
+        return "n" + (n + 1);
+    }
+
+    private Path instances() {
+        return settings.directory().resolve("cluster");
+    }
+
+    /** Returns all nodes, starting with n1. */
+    public List<LocalNode> nodes() {
+        return List.copyOf(nodes);
+    }
+
+    /** Returns the settings that the cluster was created with. */
+    public ClusterSettings settings() {
+        return settings;
+    }
+
+    /**
+     * Sets how many warm-ups each follower runs, in which it acts as a leader on scratch files. Each takes seconds of
+     * CPU time. Must be called before the nodes are started.
+     */
+    public void setWarmUps(int times) throws IOException {
+        for (var node : nodes) {
+            new BrokerXmlEditor(node.home())
+                    .replace(
+                            "(<broker-plugin class-name=\"io.quorummq.replication.ReplicationPlugin\">)",
+                            "$1<property key=\"rehearsals\" value=\"" + times + "\"/>");
+        }
+    }
+
+    /** Starts all nodes that are not running, without waiting for them. */
+    public void startAll() throws IOException {
+        for (var node : nodes) {
+            if (!node.isAlive()) {
+                node.start();
+            }
+        }
+    }
+
+    /** Limits all nodes together to the given number of CPUs, until the limit is removed. */
+    public synchronized void limitProcessors(double processors) throws IOException {
+        made.push(ProcessorLimit.of(
+                processors, nodes.stream().flatMap(LocalNode::processes).toList()));
+    }
+
+    /** See {@link #limitProcessors}. */
+    public synchronized void unlimitProcessors() throws Exception {
+        made.pop().close();
+    }
+
+    /** Kills all nodes at once, as in a power failure that does not affect the disks. */
+    public void killAll() {
+        nodes.parallelStream().forEach(LocalNode::kill);
+    }
+
+    /** Returns the node that reports an active broker, if any. */
+    public Optional<LocalNode> leader() {
+        return nodes.stream().filter(LocalNode::isLeader).findFirst();
+    }
+
+    /** Returns the running nodes that are not the leader. */
+    public List<LocalNode> followers() {
+        return nodes.stream().filter(node -> node.isAlive() && !node.isLeader()).toList();
+    }
+
+    /** Waits until there is a leader with an active broker. */
+    public LocalNode awaitLeader(Duration max) throws InterruptedException {
+        return await(max, node -> true, "there is no leader");
+    }
+
+    /**
+     * Waits until a node other than the given one is the leader. The given node may still believe that it is the
+     * leader.
+     */
+    public LocalNode awaitOtherLeader(LocalNode before, Duration max) throws InterruptedException {
+        return await(max, node -> node != before, "no other node has replaced " + before.label() + " as the leader");
+    }
+
+    private LocalNode await(Duration max, Predicate<LocalNode> isMeant, String otherwise) throws InterruptedException {
+        return waiting.untilPresent(
+                        max,
+                        () -> nodes.stream()
+                                .filter(isMeant)
+                                .filter(LocalNode::isLeader)
+                                .findFirst())
+                .orElseThrow(() -> failure(otherwise + " after " + max.toSeconds() + " s"));
+    }
+
+    /**
+     * Waits until all nodes are ready, one of them is the leader, and the others have caught up. Fails immediately if a
+     * process has exited.
+     */
+    public void awaitHealthy(Duration max) throws InterruptedException {
+        if (!waiting.until(max, () -> !areAlive() || isHealthy())) {
+            throw failure("the cluster is not healthy after " + max.toSeconds() + " s");
+        }
+        if (!areAlive()) {
+            throw failure("a node exited unexpectedly");
+        }
+    }
+
+    /**
+     * Waits until all nodes are ready and have caught up with a leader, for as long as any node makes progress.
+     * Suitable for a machine of unknown speed.
+     */
+    public void awaitStarted(Duration stillMax) throws InterruptedException {
+        if (!waiting.whileChanging(stillMax, this::stages, () -> !areAlive() || isHealthy())) {
+            throw failure("no node made progress for " + stillMax.toSeconds() + " s");
+        }
+        if (!areAlive()) {
+            throw failure("a node exited unexpectedly");
+        }
+    }
+
+    /** Fails if the process of any node has exited. */
+    public void requireAlive() {
+        nodes.forEach(LocalNode::requireAlive);
+    }
+
+    /** Returns one line for each node that has ever run out of memory, even if it has been restarted since. */
+    public List<String> outOfMemoryErrors() {
+        return nodes.stream()
+                .flatMap(node ->
+                        node.outOfMemoryError().map(line -> node.label() + " ran out of memory: " + line).stream())
+                .toList();
+    }
+
+    /** Describes the startup stage of each node. */
+    public String stages() {
+        return nodes.stream().map(node -> node.label() + " " + node.stage()).collect(Collectors.joining(", "));
+    }
+
+    private boolean areAlive() {
+        return nodes.stream().allMatch(LocalNode::isAlive);
+    }
+
+    private boolean isHealthy() {
+        return nodes.stream().allMatch(LocalNode::isReady)
+                && nodes.stream().filter(LocalNode::isLeaderWithFollowersInSync).count() == 1;
+    }
+
+    private ClusterFailure failure(String what) {
+        return new ClusterFailure(what + ":\n" + recentOutput());
+    }
+
+    /** Returns the last lines of every node's output and log. */
+    public String recentOutput() {
+        return nodes.stream().map(LocalNode::recentOutput).collect(Collectors.joining("\n"));
+    }
+
+    /** Returns the endpoints and the credential with which clients reach the cluster. */
+    public ClusterEndpoints access() {
+        return new ClusterEndpoints(
+                nodes.stream()
+                        .map(node -> URI.create("http://" + node.at(Port.CMQ)))
+                        .toList(),
+                nodes.stream().map(node -> node.at(Port.CORE)).toList(),
+                nodes.stream().map(node -> node.at(Port.AMQP)).toList(),
+                credential);
+    }
+
+    /** Returns a client for the CMQ endpoint of the given node. */
+    public CmqClient cmq(LocalNode node) {
+        return new CmqClient(
+                URI.create("http://" + node.at(Port.CMQ)),
+                credential,
+                CmqClientSettings.DEFAULT,
+                InstantSource.system(),
+                random);
+    }
+
+    /** Runs a CLI command on the given node's instance directory and waits for it to exit. */
+    public NodeCommandResult command(LocalNode by, String... words) throws IOException, InterruptedException {
+        return by.command(words);
+    }
+
+    /** Copies the nodes' output and logs to the given directory, creating it if necessary. */
+    public void keepLogs(Path directory) throws IOException {
+        Files.createDirectories(directory);
+        for (var node : nodes) {
+            for (var log : node.logs()) {
+                var kept = directory.resolve(node.label() + "-" + log.getFileName());
+                Files.copy(log, kept, StandardCopyOption.REPLACE_EXISTING);
+            }
+        }
+    }
+
+    /** Kills all processes and removes all created resources. Resources that cannot be removed are logged. */
+    @Override
+    public void close() {
+        closeAll();
+        try {
+            Runtime.getRuntime().removeShutdownHook(atExit);
+        } catch (IllegalStateException endingAlready) {
+            LOG.debug("The shutdown hook is already running", endingAlready);
+        }
+    }
+
+    private synchronized void closeAll() {
+        while (!made.isEmpty()) {
+            var next = made.pop();
+            try {
+                next.close();
+            } catch (Exception e) {
+                LOG.warn(
+                        "Failed to clean up a cluster resource after the test run; it may have to be removed "
+                                + "manually: {}",
+                        e.getMessage());
+            }
+        }
+    }
+
+    private static void delete(Path directory) throws IOException {
+        try (var files = Files.walk(directory)) {
+            for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.deleteIfExists(file);
+            }
+        }
+    }
+}

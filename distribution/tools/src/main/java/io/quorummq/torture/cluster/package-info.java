@@ -1,6 +1,0 @@
-/* SPDX-License-Identifier: Apache-2.0 */
-/** A cluster of three real processes on this machine, and the means to inject faults into each of them. */
-@NullMarked
-package io.quorummq.torture.cluster;
-
-import org.jspecify.annotations.NullMarked;

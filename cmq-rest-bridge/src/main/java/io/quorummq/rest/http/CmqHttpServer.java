@@ -105,7 +105,8 @@ public final class CmqHttpServer implements AutoCloseable {
             throw refused;
         } catch (Exception e) {
             connectors.forEach(CmqConnector::close);
-            throw new IllegalStateException("failed to start the HTTP server", e);
+            throw new IllegalStateException(
+                    "failed to start the HTTP server of the CMQ API, so the API is unavailable on this node", e);
         }
     }
 

@@ -98,7 +98,9 @@ public final class JerseyDispatcher {
         try {
             return new URI(BASE.getScheme(), BASE.getHost(), exact, null);
         } catch (URISyntaxException impossible) {
-            throw new IllegalStateException("Jetty accepted a path that java.net.URI rejects", impossible);
+            throw new IllegalStateException(
+                    "Jetty accepted a path that java.net.URI rejects,"
+                            + " so the request cannot be dispatched; this is an internal error", impossible);
         }
     }
 

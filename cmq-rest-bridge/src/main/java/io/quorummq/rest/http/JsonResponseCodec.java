@@ -69,7 +69,9 @@ public final class JsonResponseCodec implements PeerResponseCodec {
             json.flush();
             return bytes.toByteArray();
         } catch (IOException e) {
-            throw new UncheckedIOException("failed to serialize the response to request " + requestId + " as JSON", e);
+            throw new UncheckedIOException(
+                    "failed to serialize the response to request " + requestId + " as JSON; this is an internal error",
+                    e);
         }
     }
 

@@ -53,7 +53,7 @@ public final class JsonValues {
             json.flush();
             return bytes.toByteArray();
         } catch (IOException e) {
-            throw new UncheckedIOException("failed to write JSON to memory", e);
+            throw new UncheckedIOException("failed to write JSON to memory; this is an internal error", e);
         }
     }
 

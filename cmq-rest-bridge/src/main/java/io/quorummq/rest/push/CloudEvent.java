@@ -88,7 +88,9 @@ record CloudEvent(PushMessage.Body body, Map<String, String> attributes, String 
             json.flush();
             return bytes.toByteArray();
         } catch (IOException e) {
-            throw new UncheckedIOException("failed to serialize event " + attributes.get("id") + " as JSON", e);
+            throw new UncheckedIOException(
+                    "failed to serialize event " + attributes.get("id") + " as JSON"
+                            + " for a push request; this is an internal error", e);
         }
     }
 

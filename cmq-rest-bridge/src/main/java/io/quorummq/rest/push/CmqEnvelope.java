@@ -33,7 +33,9 @@ final class CmqEnvelope {
             json.flush();
             return bytes.toByteArray();
         } catch (IOException e) {
-            throw new UncheckedIOException("failed to serialize message " + message.id() + " as JSON", e);
+            throw new UncheckedIOException(
+                    "failed to serialize message " + message.id() + " as JSON"
+                            + " for a push request; this is an internal error", e);
         }
     }
 

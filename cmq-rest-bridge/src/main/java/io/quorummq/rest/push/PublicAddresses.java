@@ -70,7 +70,9 @@ final class PublicAddresses {
         try {
             return InetAddress.getByAddress(bytes);
         } catch (UnknownHostException e) {
-            throw new IllegalStateException("four bytes were not accepted as an IPv4 address", e);
+            throw new IllegalStateException(
+                    "four bytes were not accepted as an IPv4 address"
+                            + " while checking whether a push endpoint is public; this is an internal error", e);
         }
     }
 }

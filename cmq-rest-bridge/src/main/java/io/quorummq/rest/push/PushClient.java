@@ -108,7 +108,9 @@ final class PushClient implements AutoCloseable {
         try {
             http.start();
         } catch (Exception e) {
-            throw new IllegalStateException("failed to start the HTTP client for push requests", e);
+            throw new IllegalStateException(
+                    "failed to start the HTTP client for push requests,"
+                            + " so this node cannot push messages to HTTP subscriptions", e);
         }
         http.getContentDecoderFactories().clear();
         // Authentication challenges and upgrades are not handled.
@@ -153,7 +155,9 @@ final class PushClient implements AutoCloseable {
         try {
             http.stop();
         } catch (Exception e) {
-            throw new IllegalStateException("failed to stop the HTTP client for push requests", e);
+            throw new IllegalStateException(
+                    "failed to stop the HTTP client for push requests;"
+                            + " its threads and connections may remain until the process exits", e);
         } finally {
             lookUps.shutdownNow();
         }

@@ -90,7 +90,9 @@ public record AuthenticatedRequest(
                 }
             }
         } catch (IOException impossible) {
-            throw new UncheckedIOException("failed to encode the request in memory", impossible);
+            throw new UncheckedIOException(
+                    "failed to encode the request in memory for forwarding to the leader; this is an internal error",
+                    impossible);
         }
         return bytes.toByteArray();
     }

@@ -178,7 +178,8 @@ public final class RequestRouter implements AutoCloseable {
         } catch (TimeoutException unfinished) {
             LOG.warn("Stopping although some requests are still unfinished after {} s", DRAIN_SECONDS_MAX);
         } catch (ExecutionException impossible) {
-            throw new IllegalStateException("Unexpected failure while draining requests", impossible);
+            throw new IllegalStateException(
+                    "Unexpected failure while draining requests at shutdown; this is an internal error", impossible);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

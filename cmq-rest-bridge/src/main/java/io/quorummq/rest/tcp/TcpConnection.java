@@ -196,7 +196,9 @@ public final class TcpConnection extends AbstractConnection implements Connectio
                 send(message, end);
             } else {
                 end.run();
-                throw new IllegalStateException("a request failed without producing a response", bug);
+                throw new IllegalStateException(
+                        "a request failed without producing a response,"
+                                + " so its CMQ TCP connection is closed; this is an internal error", bug);
             }
         });
     }

@@ -102,7 +102,9 @@ public final class HttpSignature {
                     mac.init(new SecretKeySpec(key.getBytes(UTF_8), mac.getAlgorithm()));
                     held = key;
                 } catch (GeneralSecurityException e) {
-                    throw new IllegalStateException("failed to initialize the HMAC with the key", e);
+                    throw new IllegalStateException(
+                            "failed to initialize the HMAC with the key"
+                                    + " of a credential, so the signature of an HTTP request cannot be computed", e);
                 }
             }
             return mac.doFinal(text);

@@ -284,7 +284,9 @@ public final class LazyWakeupThreadPool extends AbstractExecutorService {
             try {
                 task.run();
             } catch (RuntimeException | Error e) {
-                LOG.error("Uncaught exception in a thread pool task", e);
+                LOG.error(
+                        "Uncaught exception in a thread pool task;"
+                                + " the task is abandoned, and the thread continues with other tasks", e);
             }
         }
     }

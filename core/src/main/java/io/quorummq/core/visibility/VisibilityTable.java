@@ -70,7 +70,8 @@ public final class VisibilityTable<R> {
         var entry = entries.get(messageId);
         if (entry != null && entry.message != null) {
             throw new IllegalStateException("message " + messageId
-                    + " is already hidden from consumers by a lease or delay, and cannot be hidden twice");
+                    + " is already hidden from consumers by a lease or delay, and cannot be hidden twice;"
+                    + " this is an internal error");
         }
         if (entry != null && entry.isClaimed) {
             entry.hold(message, paged, bytes);

@@ -36,7 +36,9 @@ final class ClusterAddressMatcher implements Predicate<InetAddress> {
         try {
             return NetworkInterface.getByInetAddress(address) != null;
         } catch (SocketException e) {
-            throw new UncheckedIOException("failed to list the network addresses of this machine", e);
+            throw new UncheckedIOException(
+                    "failed to list the network addresses of this machine,"
+                            + " which are needed to check that a push endpoint is not a node of the cluster", e);
         }
     }
 

@@ -306,7 +306,7 @@ public final class Node implements AutoCloseable {
         try {
             closeable.close();
         } catch (Exception e) {
-            LOG.error("Failed to close the {} cleanly", part, e);
+            LOG.error("Failed to close the {} cleanly; the node's shutdown continues", part, e);
         }
     }
 

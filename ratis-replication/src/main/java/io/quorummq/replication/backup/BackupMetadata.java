@@ -86,7 +86,7 @@ public record BackupMetadata(UUID cluster, String shard, TableHash state, Instan
     private static String value(Map<String, String> values, String key, Path file) throws IOException {
         var value = values.get(key);
         if (value == null) {
-            throw new IOException(file + " has no " + key);
+            throw new IOException(file + " has no " + key + " entry, so the backup cannot be used");
         }
         return value;
     }

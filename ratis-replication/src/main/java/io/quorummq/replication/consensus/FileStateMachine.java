@@ -131,7 +131,8 @@ final class FileStateMachine extends BaseStateMachine {
         var transaction = super.startTransaction(request);
         if (!request.getClientId().equals(writer)) {
             transaction.setException(new IOException(
-                    "shard " + shard + " does not accept entries from client " + request.getClientId()));
+                    "shard " + shard + " does not accept entries from client " + request.getClientId()
+                            + "; only this node's own log writer may submit Raft log entries"));
         }
         return transaction;
     }
@@ -200,7 +201,10 @@ final class FileStateMachine extends BaseStateMachine {
                 "shard " + shard + ": committed entry " + index + " of term " + term + " could not be applied: "
                         + failure,
                 failure);
-        return new IllegalStateException("entry " + index + " could not be applied", failure);
+        return new IllegalStateException(
+                "entry " + index + " could not be applied"
+                        + " from the Raft log to this node's files, so the node halts with exit code 72;"
+                        + " check the disk and the cause of this exception before restarting the node", failure);
     }
 
     StateCheckpoints checkpoints() {

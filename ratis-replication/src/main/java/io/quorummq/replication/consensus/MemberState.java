@@ -28,7 +28,9 @@ sealed interface MemberState {
      */
     default void requireClosed(ShardId shard) throws IOException {
         if (running().isPresent()) {
-            throw new IllegalStateException("shard " + shard.name() + " is already open");
+            throw new IllegalStateException(
+                    "shard " + shard.name() + " is already open"
+                            + " on this node and cannot be opened twice; this is an internal error");
         }
     }
 
@@ -77,7 +79,9 @@ sealed interface MemberState {
     record Stuck(CloseTimeoutException cause) implements MemberState {
         @Override
         public void requireClosed(ShardId shard) throws IOException {
-            throw new IOException("shard " + shard.name() + " did not close and cannot be opened again", cause);
+            throw new IOException(
+                    "shard " + shard.name() + " did not close and cannot be opened again"
+                            + " in this process; restart the node", cause);
         }
     }
 

@@ -260,7 +260,9 @@ final class RaftConfigurationFiles {
         try {
             next = LogEntryProto.parseFrom(configuration.duplicate());
         } catch (InvalidProtocolBufferException e) {
-            throw new IOException("the Raft configuration received from the snapshot source cannot be read", e);
+            throw new IOException(
+                    "the Raft configuration received from the snapshot source cannot be read,"
+                            + " so the snapshot cannot be installed", e);
         }
         var bytes = next.toBuilder()
                 .setIndex(Math.min(next.getIndex(), snapshotIndex))

@@ -334,7 +334,9 @@ public final class RaftMember implements AutoCloseable {
                 openNow(open.again());
             }
         } catch (IOException | RuntimeException e) {
-            LOG.error("Shard {}: failed to leave the Raft group", shard.name(), e);
+            LOG.error(
+                    "Shard {}: failed to leave the Raft group;"
+                            + " restart this node if it should still be a member of the cluster", shard.name(), e);
         }
     }
 

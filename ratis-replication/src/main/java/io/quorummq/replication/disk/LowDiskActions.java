@@ -82,7 +82,9 @@ public final class LowDiskActions implements DiskGuard.Actions {
         try {
             member.leaderRole().resign().get(HAND_OVER_MAX.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("Failed to transfer leadership cleanly while the disk is nearly full", e);
+            LOG.warn(
+                    "Failed to transfer leadership cleanly while the disk is nearly full;"
+                            + " free disk space on this node", e);
         }
     }
 }

@@ -73,7 +73,10 @@ final class MemberFormation {
         for (var label : token.members().keySet()) {
             if (!cluster.nodes().containsKey(label)) {
                 throw new ConfigurationException(files.tokenPath() + " names a member " + label
-                        + ", but there is no node." + label + " in etc/cluster.properties");
+                        + ", but there is no node." + label + " in etc/cluster.properties;"
+                        + " the first file is the bootstrap token, which lists the cluster's initial nodes for the"
+                        + " first start. Add the missing node to etc/cluster.properties, with the same endpoint as"
+                        + " on the other nodes");
             }
         }
     }

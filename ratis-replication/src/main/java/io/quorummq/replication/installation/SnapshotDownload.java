@@ -181,7 +181,9 @@ public final class SnapshotDownload {
         try {
             arriving.abandon();
         } catch (StoreFailureException e) {
-            LOG.warn("Shard {}: failed to delete the partially transferred snapshot", shard, e);
+            LOG.warn(
+                    "Shard {}: failed to delete the partially transferred snapshot;"
+                            + " its files use disk space until a later transfer reuses or deletes them", shard, e);
         }
     }
 

@@ -160,7 +160,10 @@ public final class SnapshotReceiver {
         } catch (CancellationException e) {
             LOG.info("Shard {}: {}", shard, e.getMessage());
         } catch (RuntimeException | Error e) {
-            LOG.error("Shard {}: snapshot transfer failed", shard, e);
+            LOG.error(
+                    "Shard {}: snapshot transfer failed"
+                            + " unexpectedly; this node remains behind the leader until a later transfer succeeds",
+                    shard, e);
         } finally {
             part.keepLog(false);
             done();
@@ -289,7 +292,8 @@ public final class SnapshotReceiver {
     public synchronized CompletableFuture<Void> transferWhileClosed(
             Supplier<List<NodeAddress>> others, long indexMin, Duration limit, TransferCallback then) {
         if (working != null) {
-            return CompletableFuture.failedFuture(new IllegalStateException("a snapshot transfer is already running"));
+            return CompletableFuture.failedFuture(new IllegalStateException(
+                    "a snapshot transfer is already running on this node; try again when it has finished"));
         }
         stopped = false;
         var finished = new CompletableFuture<Void>();
@@ -395,7 +399,9 @@ public final class SnapshotReceiver {
             Thread.currentThread().interrupt();
         }
         if (working != null) {
-            LOG.warn("Shard {}: the snapshot transfer did not stop within {} s", shard, STOP_SECONDS_MAX);
+            LOG.warn(
+                    "Shard {}: the snapshot transfer did not stop within {} s; continuing without waiting for it",
+                    shard, STOP_SECONDS_MAX);
         }
     }
 }

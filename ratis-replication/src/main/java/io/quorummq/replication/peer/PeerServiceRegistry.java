@@ -49,7 +49,8 @@ public final class PeerServiceRegistry {
                     + "'; allowed: 1 to 64 lower-case letters, digits and '-'");
         }
         if (services.putIfAbsent(service.name(), service) != null) {
-            throw new IllegalStateException("service " + service.name() + " is already registered");
+            throw new IllegalStateException(
+                    "service " + service.name() + " is already registered on the peer port; this is an internal error");
         }
         return this;
     }
@@ -182,7 +183,9 @@ public final class PeerServiceRegistry {
                 refuse(String.valueOf(refusal.getMessage()));
                 return;
             }
-            LOG.warn("A call to service {} from another node failed", name, cause);
+            LOG.warn(
+                    "A call to service {} from another node failed; the caller receives an internal error",
+                    name, cause);
             call.close(Status.INTERNAL.withDescription(PeerProtocol.shortened(String.valueOf(cause))), new Metadata());
         }
 

@@ -328,7 +328,8 @@ public final class Store implements AutoCloseable {
         requireHealthy();
         if (position.index() <= applied.index() || position.term() < applied.term()) {
             throw new IllegalStateException(
-                    what + " is out of order: Raft log entry " + applied + " has already been applied");
+                    what + " is out of order: Raft log entry " + applied + " has already been applied;"
+                            + " this is an internal error");
         }
         try {
             var result = change.get();

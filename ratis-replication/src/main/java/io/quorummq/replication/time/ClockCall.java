@@ -55,7 +55,8 @@ final class ClockCall {
     private static ByteBuffer checked(byte[] bytes, int bytesMin) {
         if (bytes.length < bytesMin) {
             throw new IllegalArgumentException(
-                    "a clock message has only " + bytes.length + " bytes; expected at least " + bytesMin);
+                    "a clock message has only " + bytes.length + " bytes; expected at least " + bytesMin
+                            + " bytes for the clock synchronization between nodes");
         }
         return ByteBuffer.wrap(bytes);
     }

@@ -48,7 +48,8 @@ public final class ClusterClock implements InstantSource {
         WallClockRange {
             if (lowNanos > highNanos) {
                 throw new IllegalArgumentException(
-                        "the lower bound " + lowNanos + " exceeds the upper bound " + highNanos);
+                        "the lower bound " + lowNanos + " exceeds the upper bound " + highNanos
+                                + " of the estimated range of the nodes' clocks; this is an internal error");
             }
         }
     }

@@ -87,7 +87,9 @@ final class DeadLetterParams {
             }
             json.writeEndObject();
         } catch (IOException e) {
-            throw new UncheckedIOException("writing to memory failed", e);
+            throw new UncheckedIOException(
+                    "writing to memory failed while encoding a dead-letter policy as JSON; this is an internal error",
+                    e);
         }
         return text.toString();
     }

@@ -49,7 +49,8 @@ final class ServerTerminator {
                 connection.getTransportConnection().forceClose();
             } catch (RuntimeException e) {
                 LOG.warn(
-                        "Failed to close the connection from {} while disconnecting clients",
+                        "Failed to close the connection from {} while disconnecting clients;"
+                                + " the remaining clients are still disconnected",
                         connection.getRemoteAddress(),
                         e);
             }

@@ -54,7 +54,9 @@ public final class PrivateField {
         try {
             return field.get(owner);
         } catch (IllegalAccessException e) {
-            throw new IllegalStateException("Failed to read the private library field " + field, e);
+            throw new IllegalStateException(
+                    "Failed to read the private library field " + field
+                            + "; use the library versions that are shipped with QuorumMQ", e);
         }
     }
 

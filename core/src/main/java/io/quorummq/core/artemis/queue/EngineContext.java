@@ -74,7 +74,9 @@ public final class EngineContext {
                 return kind.cast(part);
             }
         }
-        throw new IllegalStateException("the engine has no part of type " + kind.getSimpleName());
+        throw new IllegalStateException(
+                "the engine has no part of type " + kind.getSimpleName()
+                        + "; this is an internal error: a broker feature was used without being registered");
     }
 
     RandomGenerator random() {

@@ -61,7 +61,9 @@ final class LeasedDeliveries {
             operation.whenDurable(
                     () -> complete(receive, fitting, deliveries), receive.result()::completeExceptionally);
         } catch (Throwable e) {
-            LOG.error("Queue {}: failed to lease messages for a receive request", queue.getName(), e);
+            LOG.error(
+                    "Queue {}: failed to lease messages for a receive request."
+                            + " The request fails, and the client can retry it.", queue.getName(), e);
             release(unleased);
             receive.result().completeExceptionally(e);
         }

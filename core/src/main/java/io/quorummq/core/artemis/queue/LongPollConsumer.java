@@ -304,7 +304,9 @@ public final class LongPollConsumer implements Consumer {
     }
 
     private void fail(PendingReceive<?> request, Throwable e) {
-        LOG.error("Queue {}: failed to complete a receive request", queue.getName(), e);
+        LOG.error(
+                "Queue {}: failed to complete a receive request. The request fails, and the client can retry it.",
+                queue.getName(), e);
         request.result().completeExceptionally(e);
     }
 

@@ -223,7 +223,10 @@ final class QueuePurger {
                     queue.getName(),
                     ref.getMessageID());
         } catch (Exception e) {
-            LOG.error("Queue {}: failed to delete cleared message {}", queue.getName(), ref.getMessageID(), e);
+            LOG.error(
+                    "Queue {}: failed to delete cleared message {}."
+                            + " It may reappear in the queue after a failover or restart.",
+                    queue.getName(), ref.getMessageID(), e);
         }
         return true;
     }

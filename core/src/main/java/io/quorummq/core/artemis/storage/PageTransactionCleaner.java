@@ -128,7 +128,9 @@ public final class PageTransactionCleaner implements EnginePart {
         try {
             return (EnginePagingStore) paging.getPageStore(address);
         } catch (Exception e) {
-            throw new IllegalStateException("failed to open the paging store of address " + address, e);
+            throw new IllegalStateException(
+                    "failed to open the paging store of address " + address
+                            + " while cleaning up the records of transactions with paged messages", e);
         }
     }
 

@@ -35,7 +35,7 @@ record NodeFiles(Path home) {
                         .toList();
             }
         }
-        throw new NoSuchFileException(shard() + " has no Raft log");
+        throw new NoSuchFileException(shard() + " has no Raft log, so the test cannot inject a fault into it");
     }
 
     /** Returns the file that stores the Raft term and vote. */

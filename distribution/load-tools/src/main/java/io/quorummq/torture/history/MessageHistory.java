@@ -133,7 +133,8 @@ final class MessageHistory {
         return latest(by, wanted)
                 .or(() -> latest(by, otherwise))
                 .orElseThrow(() -> new InconsistentHistoryException(
-                        by + " reported an operation on " + name + ", which it did not receive"));
+                        by + " reported an operation on " + name + ", which it did not receive"
+                                + " according to the recorded test history"));
     }
 
     private Optional<ObservedDelivery> latest(String by, Predicate<ObservedDelivery> wanted) {

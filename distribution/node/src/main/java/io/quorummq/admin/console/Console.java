@@ -172,7 +172,7 @@ public final class Console implements Request.Handler, AutoCloseable {
                     HttpStatus.SERVICE_UNAVAILABLE_503,
                     "The leader did not respond. The change may or may not have been applied.");
         } else {
-            LOG.error("Failed to process a console request", failure);
+            LOG.error("Failed to process a console request; the browser receives HTTP status 500", failure);
             exchange.respondWithError(
                     HttpStatus.INTERNAL_SERVER_ERROR_500, "Internal error. See the node's log for details.");
         }

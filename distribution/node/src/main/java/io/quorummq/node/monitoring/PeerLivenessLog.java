@@ -36,7 +36,10 @@ public final class PeerLivenessLog {
         for (var lag : now) {
             if (lag.silenceMillis() > SILENCE_MILLIS_MAX) {
                 if (absent.add(lag.label())) {
-                    LOG.warn("Node {} has not responded for {} s", lag.label(), SILENCE_MILLIS_MAX / 1000);
+                    LOG.warn(
+                            "Node {} has not responded for {} s;"
+                                    + " check that it is running and reachable from this node",
+                            lag.label(), SILENCE_MILLIS_MAX / 1000);
                 }
             } else if (absent.remove(lag.label())) {
                 LOG.info("Node {} is responding again and is {} log entries behind", lag.label(), lag.entries());

@@ -254,7 +254,7 @@ public final class Shard implements AutoCloseable {
             try {
                 here.close();
             } catch (IOException e) {
-                LOG.error("Failed to close the Raft member of shard {} cleanly", id.name(), e);
+                LOG.error("Failed to close the Raft member of shard {} cleanly; the shutdown continues", id.name(), e);
             }
         });
         scrubbing.close();

@@ -69,7 +69,10 @@ final class BucketReader implements AutoCloseable {
             ahead = atEnd ? null : readAhead();
             return messages;
         } catch (ExecutionException | TimeoutException e) {
-            throw new IllegalStateException("failed to read delay bucket " + queue.getName(), e);
+            throw new IllegalStateException(
+                    "failed to read delay bucket " + queue.getName()
+                            + ", an internal queue of delayed messages, so the delivery or search that needs"
+                            + " them is interrupted", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new StoreStoppedException(e);

@@ -67,7 +67,8 @@ public final class DelayEngine implements EnginePart {
             scheduler.start(
                     buckets.open(), () -> prepared.stream().anyMatch(xid -> transactions.getTransaction(xid) != null));
         } catch (Exception e) {
-            throw new IllegalStateException("failed to open the buckets of delayed messages", e);
+            throw new IllegalStateException(
+                    "failed to open the buckets of delayed messages; the broker cannot start on this node", e);
         }
     }
 

@@ -255,7 +255,9 @@ final class DelayScheduler implements AutoCloseable {
         try {
             return buckets.get(bucket);
         } catch (Exception e) {
-            throw new IllegalStateException("failed to open delay bucket " + bucket.name(), e);
+            throw new IllegalStateException(
+                    "failed to open delay bucket " + bucket.name()
+                            + ", an internal queue of delayed messages; they may be delivered late", e);
         }
     }
 

@@ -83,7 +83,8 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
                 queues.create();
             }
         } catch (Exception e) {
-            throw new IllegalStateException("failed to create the dead-letter queues of the tenants", e);
+            throw new IllegalStateException(
+                    "failed to create the dead-letter queues of the tenants; the broker cannot start on this node", e);
         }
     }
 

@@ -197,7 +197,8 @@ final class SubscriptionManager {
                     subscription.topic());
         } catch (Exception e) {
             LOG.warn(
-                    "Failed to delete subscription {} of topic {} after its topic or target queue was deleted",
+                    "Failed to delete subscription {} of topic {} after its topic or target queue was deleted;"
+                            + " the leftover subscription may remain in storage",
                     subscription.name(),
                     subscription.topic(),
                     e);

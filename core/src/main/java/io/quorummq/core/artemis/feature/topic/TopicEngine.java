@@ -126,7 +126,8 @@ public final class TopicEngine implements EnginePart, ActiveMQServerQueuePlugin,
             catalog.load();
             subscriptions.load();
         } catch (Exception e) {
-            throw new IllegalStateException("failed to load the stored topics and subscriptions", e);
+            throw new IllegalStateException(
+                    "failed to load the stored topics and subscriptions; the broker cannot start on this node", e);
         }
     }
 

@@ -84,7 +84,8 @@ public final class TraceEngine implements EnginePart, Traces {
                     server.getExecutorFactory().getExecutor(),
                     clock);
         } catch (Exception e) {
-            throw new IllegalStateException("failed to list the message trace files", e);
+            throw new IllegalStateException(
+                    "failed to list the message trace files; the broker cannot start on this node", e);
         }
     }
 

@@ -77,7 +77,9 @@ final class CoordinatorLinkHandler implements ProtonDeliveryHandler {
             session.getTransaction(new Binary(transaction.getXid().getGlobalTransactionId()), true)
                     .rollback();
         } catch (Exception e) {
-            LOG.warn("Failed to roll back a transaction that an AMQP client left open", e);
+            LOG.warn(
+                    "Failed to roll back a transaction that an AMQP client left open;"
+                            + " the messages that it holds may stay unavailable until the next failover or restart", e);
         }
     }
 }

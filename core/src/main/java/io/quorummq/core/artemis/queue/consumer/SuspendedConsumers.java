@@ -251,7 +251,9 @@ public final class SuspendedConsumers
         try {
             consumer.close(false);
         } catch (Exception e) {
-            LOG.warn("Failed to close consumer {} of deleted queue {}", consumer.getID(), queue, e);
+            LOG.warn(
+                    "Failed to close consumer {} of deleted queue {}. The consumer is suspended anyway.",
+                    consumer.getID(), queue, e);
         }
         synchronized (this) {
             var left = credits == null ? -1 : credits.get();

@@ -69,7 +69,10 @@ public final class UnconvertibleMessagePlugin implements UnconvertibleMessageHan
                 queue.cancel(ref, clock.millis());
             }
         } catch (Exception e) {
-            LOG.error("Queue {}: failed to remove unconvertible message {} from its consumer", queue.getName(), id, e);
+            LOG.error(
+                    "Queue {}: failed to remove unconvertible message {} from its consumer."
+                            + " The message may stay unavailable to other consumers until that consumer closes.",
+                    queue.getName(), id, e);
         } finally {
             refusals.hold(false);
             queue.resetAllIterators(); // Revisit the messages that were skipped while deliveries were paused.

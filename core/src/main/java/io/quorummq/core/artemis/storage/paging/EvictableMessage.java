@@ -194,7 +194,8 @@ final class EvictableMessage implements PagedMessage {
     }
 
     private UnsupportedOperationException readOnly() {
-        return new UnsupportedOperationException(this + " is already stored and cannot be changed");
+        return new UnsupportedOperationException(
+                this + " is already stored and cannot be changed; this is an internal error");
     }
 
     @Override

@@ -103,7 +103,8 @@ public final class LazyMessageList implements LinkedList<PagedMessage> {
     }
 
     private static UnsupportedOperationException appendOnly() {
-        return new UnsupportedOperationException("Messages can only be appended to a page");
+        return new UnsupportedOperationException(
+                "Messages can only be appended to a page; any other insertion is an internal error");
     }
 
     /**
@@ -142,7 +143,8 @@ public final class LazyMessageList implements LinkedList<PagedMessage> {
 
         @Override
         public void repeat() {
-            throw new UnsupportedOperationException("A page is read forward only");
+            throw new UnsupportedOperationException(
+                    "A page is read forward only; repeating a message of its iterator is an internal error");
         }
 
         @Override

@@ -122,7 +122,9 @@ public final class PageRecordReader implements AutoCloseable {
         try {
             file.close(false, false);
         } catch (Exception e) {
-            throw new IOException("Failed to close page file " + file.getFileName(), e);
+            throw new IOException(
+                    "Failed to close page file " + file.getFileName()
+                            + " after reading it; its messages are not affected", e);
         }
     }
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** The CMQ HTTP API. */
+/** The HTTP API of Tencent's Cloud Message Queue (CMQ). */
 @NullMarked
 package io.quorummq.rest;
 

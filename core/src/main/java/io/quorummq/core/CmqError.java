@@ -2,8 +2,8 @@
 package io.quorummq.core;
 
 /**
- * The errors that a CMQ caller can receive. Each has the code, module code and text of CMQ's error table. The texts
- * keep CMQ's spelling mistakes because applications match on them.
+ * The errors that a CMQ caller can receive. Each has the code, module code (a more specific second number) and text of
+ * CMQ's error table. The texts keep CMQ's spelling mistakes because applications match on them.
  */
 public enum CmqError {
     SUCCESS(0, 0, ""),

@@ -14,10 +14,10 @@ import java.time.InstantSource;
 import java.util.List;
 
 /**
- * Authenticates API 2.0 requests. The checks run in this order: missing parameters (4000/10390), parameter formats
- * (4000/10360, 4000/10450), the secret ID (4100/10270), and finally timestamp and signature (4100/10030). The response
- * does not reveal which of the last two failed, but the log does. Repeated requests are accepted, because published
- * SDKs reuse their nonces.
+ * Authenticates requests to API 2.0, the older of the two HTTP APIs of Tencent's Cloud Message Queue (CMQ). The checks
+ * run in this order: missing parameters (4000/10390), parameter formats (4000/10360, 4000/10450), the secret ID
+ * (4100/10270), and finally timestamp and signature (4100/10030). The response does not reveal which of the last two
+ * failed, but the log does. Repeated requests are accepted, because published SDKs reuse their nonces.
  */
 final class RequestAuthenticator {
     private static final String DOCUMENTED_PATH = "/v2/index.php";

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The parsed {@code Authorization} header of an API 3.0 request. */
+/** The parsed {@code Authorization} header of a Tencent Cloud API 3.0 request. */
 record Tc3Signature(String secretId, String date, String service, String signedHeaders, String signature) {
     private static final String ALGORITHM = "TC3-HMAC-SHA256";
     private static final String END = "tc3_request";

@@ -22,7 +22,10 @@ import java.util.concurrent.CompletionStage;
 import org.eclipse.jetty.server.Request;
 import org.jspecify.annotations.Nullable;
 
-/** Verifies the signatures of API 3.0 requests and dispatches them. */
+/**
+ * Verifies the signatures of requests to Tencent Cloud API 3.0, the newer of the two HTTP APIs of Tencent's Cloud
+ * Message Queue (CMQ), and dispatches them.
+ */
 final class V3RequestHandler {
     private static final String ACTION = "X-TC-Action";
     private static final long WINDOW_SECONDS = 300;

@@ -8,8 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Serializes replies in the API 3.0 envelope, which uses textual error codes. CMQ's module code remains in the error
- * message.
+ * Serializes replies in the Tencent Cloud API 3.0 envelope, which uses textual error codes. CMQ's module code, the more
+ * specific of its two numeric error codes, remains in the error message.
  */
 final class V3ResponseWriter {
     private V3ResponseWriter() {}

@@ -8,8 +8,8 @@ import java.util.Map;
 
 /**
  * Classifies delayed messages by how far in the future they are due. Paged messages are classified by the first message
- * of their bucket, so they may be due up to one bucket span later than their horizon indicates: a minute, an hour or
- * a day, depending on the bucket.
+ * of their bucket (the internal queue in which they wait), so they may be due up to one bucket span later than their
+ * horizon indicates: a minute, an hour or a day, depending on the bucket.
  */
 public enum DelayHorizon {
     /** Held in memory in their queues, because they are due within two minutes or are unpaged for another reason. */

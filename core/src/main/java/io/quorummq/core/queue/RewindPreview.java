@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The result of previewing a rewind.
+ * The result of previewing a rewind, which replays a queue's consumed messages from a given time.
  *
  * @param messages the number of consumed messages that would be replayed
  * @param first when the oldest of them was produced

@@ -5,9 +5,9 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.message.QueueName;
 
 /**
- * The constraints that a governed queue places on every message sent to it over any protocol. A limit that has not been
- * set does not apply, and a queue that CMQ does not govern has no constraints. The methods are pure functions that read
- * no clock and no counter.
+ * The constraints that a governed queue (one created or configured through the CMQ API) places on every message sent to
+ * it over any protocol. A limit that has not been set does not apply, and a queue that CMQ does not govern has no
+ * constraints. The methods are pure functions that read no clock and no counter.
  */
 public record SendRules(QueueName queue, boolean governed, int maxMessageBytes, long maxMessages) {
     /** Returns the rules for the queue's current attributes. */

@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Provides access to the current leader of a shard, which may be this node, another node or none. It is queried again
- * for every request.
+ * Provides access to the current leader of a shard (Raft group), which may be this node, another node or none. It is
+ * queried again for every request.
  */
 public interface ShardLeader {
     /** Returns the broker that is active on this node, if any. */

@@ -8,7 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A snapshot of a broker's statistics on delayed messages and leases. The counters restart with each broker.
+ * A snapshot of a broker's statistics on delayed messages and leases (the visibility timeouts of received messages).
+ * The counters restart with each broker.
  *
  * @param at the time of the snapshot on the cluster clock
  * @param delayed the number of delayed messages by due time; contains every horizon

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * The options of {@code torture} that set the size of the message backlog that the fault {@code many-queues} builds.
+ * The options of the fault-injection test ({@code quorummq torture}) that set the size of the message backlog that the
+ * fault {@code many-queues} builds.
  */
 final class BacklogOptions {
     private static final Pattern SIZE = Pattern.compile("([0-9]{1,9})([KMG]?)");

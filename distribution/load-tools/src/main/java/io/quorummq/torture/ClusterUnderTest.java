@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
-/** The cluster under load into which a torture run injects its faults. */
+/** The cluster under load into which the fault-injection test ({@code quorummq torture}) injects its faults. */
 final class ClusterUnderTest implements FaultContext {
     private static final Duration POLL = Duration.ofMillis(50);
 

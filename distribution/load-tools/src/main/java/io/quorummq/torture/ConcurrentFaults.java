@@ -15,7 +15,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.random.RandomGenerator;
 
-/** Injects two independent faults concurrently. Only the first may take nodes down. */
+/**
+ * Injects two independent faults concurrently in the fault-injection test ({@code quorummq torture}). Only the first
+ * may take nodes down.
+ */
 record ConcurrentFaults(Fault first, Fault second) implements Fault {
     @Override
     public String name() {

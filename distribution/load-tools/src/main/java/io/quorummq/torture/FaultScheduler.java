@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Selects the next fault to inject. Each fault is injected once per round, and every round has a different order. The
- * order is determined by the seed.
+ * Selects the next fault that the fault-injection test ({@code quorummq torture}) injects. Each fault is injected once
+ * per round, and every round has a different order. The order is determined by the seed.
  */
 final class FaultScheduler {
     /** Two single faults are followed by one pair of faults. */

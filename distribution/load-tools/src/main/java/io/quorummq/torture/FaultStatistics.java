@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Counts how often each fault was injected in a torture run and how many sends were acknowledged in the meantime. */
+/**
+ * Counts how often each fault was injected in a run of the fault-injection test ({@code quorummq torture}) and how many
+ * sends were acknowledged in the meantime.
+ */
 final class FaultStatistics {
     private final Map<String, FaultTally> byFault = new TreeMap<>();
 

@@ -12,7 +12,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The heap and disk usage of the nodes in a torture run while its queues are empty, keyed by node label.
+ * The heap and disk usage of the nodes in a run of the fault-injection test ({@code quorummq torture}) while its queues
+ * are empty, keyed by node label.
  *
  * @param heapBytes the heap in use after a garbage collection
  * @param diskBytes the size of the data directory

@@ -28,8 +28,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * The command that injects every fault that this machine supports into a temporary cluster under load, and checks that
- * the delivery guarantees hold.
+ * The {@code torture} command, a fault-injection test. It injects every fault that this machine supports into a
+ * temporary cluster under load, and checks that the delivery guarantees hold.
  */
 @Command(
         name = "torture",

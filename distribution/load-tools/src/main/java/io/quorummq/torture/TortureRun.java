@@ -26,8 +26,8 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * One torture run. It creates a cluster, puts it under load, injects one fault after another, drains the queues, and
- * checks the history that the clients recorded.
+ * One run of the fault-injection test ({@code quorummq torture}). It creates a cluster, puts it under load, injects one
+ * fault after another, drains the queues, and checks the history that the clients recorded.
  */
 public final class TortureRun {
     private static final Duration WHOLE_MAX = Duration.ofMinutes(2);

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The settings of one torture run.
+ * The settings of one run of the fault-injection test ({@code quorummq torture}).
  *
  * @param directory the directory in which the cluster is created; it does not exist yet
  * @param seed determines the order of the faults and all their random choices

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes metrics for delayed messages and leases while this node runs a broker. The values are updated by
- * {@link #refresh}.
+ * Publishes metrics for delayed messages and leases (the visibility timeouts of received messages) while this node runs
+ * a broker. The values are updated by {@link #refresh}.
  */
 final class DelayAndLeaseMeters {
     private static final Logger LOG = LoggerFactory.getLogger(DelayAndLeaseMeters.class);

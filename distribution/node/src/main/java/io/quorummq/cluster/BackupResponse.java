@@ -4,8 +4,8 @@ package io.quorummq.cluster;
 import java.util.LinkedHashMap;
 
 /**
- * Describes a completed backup: the shard, the index of the last Raft log entry that it includes, and the hash of its
- * files.
+ * Describes a completed backup: the shard (Raft group), the index of the last Raft log entry that it includes, and the
+ * hash of its files.
  */
 public record BackupResponse(String shard, long index, String hash) {
     /**

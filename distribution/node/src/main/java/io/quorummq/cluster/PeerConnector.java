@@ -12,8 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 
 /**
- * Connects CLI commands to the peer port, which also serves administrative requests. Anyone who can read the files of
- * an instance can use it.
+ * Connects CLI commands to the peer port (the port between nodes), which also serves administrative requests. Anyone
+ * who can read the files of an instance can use it.
  */
 public final class PeerConnector implements ClusterConnector {
     @Override

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reports whether the replicas of each shard hold identical data. It contains the hashes of their file tables at a
- * common log index and any corruption found while reading their files.
+ * Reports whether the replicas of each shard (Raft group) hold identical data. It contains the hashes of their file
+ * tables at a common log index and any corruption found while reading their files.
  */
 public record VerifyReport(boolean isAgreed, List<ShardReport> shards) {
     /** The reports of one shard's replicas, all taken at the same log index. */

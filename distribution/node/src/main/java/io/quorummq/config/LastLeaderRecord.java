@@ -7,8 +7,8 @@ import java.io.UncheckedIOException;
 import java.util.Properties;
 
 /**
- * The configuration fingerprint and feature level of the most recent leader, stored in the replicated files. Each new
- * leader reads this record before it writes anything.
+ * The configuration fingerprint and feature level (data format version) of the most recent leader, stored in the
+ * replicated files. Each new leader reads this record before it writes anything.
  *
  * @param label the label of the node that was the leader
  * @param level the cluster's feature level; see {@code docs/decisions/0019-levels.md}

@@ -80,7 +80,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Assembles the components that make this node a member of its cluster: its identity, its peer port, the disk and clock
- * monitors, and its shard. An instance can be opened and closed only once.
+ * monitors, and its shard (Raft group). An instance can be opened and closed only once.
  */
 public final class ClusterMember implements AutoCloseable {
     /** The shard that also stores the cluster's metadata files. */

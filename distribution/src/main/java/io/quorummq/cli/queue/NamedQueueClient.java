@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 
 /**
  * Performs the CLI's operations on a queue with any name. It uses the standard CMQ actions, which older nodes also
- * support, and falls back to the operator actions for names that CMQ does not accept.
+ * support, and falls back to the actions of the management API for names that CMQ does not accept.
  */
 record NamedQueueClient(CmqClient client, String name) {
     QueueDescription describe() {

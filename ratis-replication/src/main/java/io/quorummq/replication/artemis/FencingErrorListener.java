@@ -9,7 +9,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes this node step down when its engine cannot read or write its files, so that the cluster fails over to another
- * node. Once the Raft log is fenced, such failures are expected, because the engine is being stopped.
+ * node. Once the Raft log is fenced (closed to writes from this node), such failures are expected, because the engine
+ * is being stopped.
  */
 final class FencingErrorListener implements IOCriticalErrorListener {
     private static final Logger LOG = LoggerFactory.getLogger(FencingErrorListener.class);

@@ -36,8 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Ratis state machine of a shard. It applies committed entries to the replicated state in order, and forwards
- * Raft's leadership and failure events.
+ * The Ratis state machine of a shard (Raft group). It applies committed entries to the replicated state in order, and
+ * forwards Raft's leadership and failure events.
  */
 final class FileStateMachine extends BaseStateMachine {
     static final Message APPLIED = Message.valueOf(ByteString.copyFromUtf8("A"));

@@ -17,7 +17,7 @@ import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.util.ExitUtils;
 
 /**
- * This node's identity, which is the same in all shards, and the resources that its shards share.
+ * This node's identity, which is the same in all shards (Raft groups), and the resources that its shards share.
  *
  * @param data the node's data directory
  * @param port the peer port, which serves other services alongside Raft

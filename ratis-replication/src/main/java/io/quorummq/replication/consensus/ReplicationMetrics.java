@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Collects the replication metrics of one shard on this node, across all restarts of its Raft server. Values that only
- * Ratis knows are read from Ratis.
+ * Collects the replication metrics of one shard (Raft group) on this node, across all restarts of its Raft server.
+ * Values that only Ratis knows are read from Ratis.
  */
 final class ReplicationMetrics {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicationMetrics.class);

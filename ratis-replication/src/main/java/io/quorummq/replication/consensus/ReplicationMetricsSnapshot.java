@@ -5,9 +5,9 @@ import io.quorummq.replication.leadership.ReplicaLag;
 import java.util.List;
 
 /**
- * A snapshot of the replication metrics of one shard on this node. Counters increase monotonically from the start of
- * the process and are not reset when the member is closed and reopened. Times are in nanoseconds, or -1 if there is no
- * value.
+ * A snapshot of the replication metrics of one shard (Raft group) on this node. Counters increase monotonically from
+ * the start of the process and are not reset when the member is closed and reopened. Times are in nanoseconds, or -1 if
+ * there is no value.
  *
  * @param role leader, follower, candidate or listener; closed while this node does not participate
  * @param entryBytesMax the size of the largest applied entry

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * The contents of {@code etc/cluster.properties}: the cluster ID, this node's label, and the peer endpoints of all
- * nodes in file order.
+ * The contents of {@code etc/cluster.properties}: the cluster ID, this node's label (a name such as {@code n1}), and
+ * the peer endpoints of all nodes in file order.
  */
 public record ClusterConfiguration(UUID clusterId, String self, Map<String, NodeAddress> nodes) {
     /** The maximum number of nodes. More voters add no safety and slow down every write. */

@@ -6,8 +6,8 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
- * Represents one node's leadership during one Raft term, together with the log writer that is fenced when the
- * leadership ends.
+ * Represents one node's leadership during one Raft term, together with the log writer that is fenced (barred from
+ * writing) when the leadership ends.
  */
 public final class Leadership {
     private final long term;

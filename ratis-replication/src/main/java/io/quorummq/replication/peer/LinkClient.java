@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The client end of a connection of {@link LinkTransport}. One thread at a time may send, one may receive, and any thread may
- * close it.
+ * The client end of a connection of {@link LinkTransport}, which carries plain frames between nodes instead of gRPC.
+ * One thread at a time may send, one may receive, and any thread may close it.
  */
 public final class LinkClient implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LinkClient.class);

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The server end of a connection of {@link LinkTransport}. It decodes request frames and writes the responses. */
+/**
+ * The server end of a connection of {@link LinkTransport}, which carries plain frames between nodes instead of gRPC. It
+ * decodes request frames and writes the responses.
+ */
 @SuppressWarnings("FutureReturnValueIgnored") // Any failure closes the connection, which the client notices.
 final class LinkServerHandler extends ByteToMessageDecoder {
     /** The read timeout. It exceeds the interval between two heartbeats at the longest election timeout. */

@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Maintains a {@link LinkClient} to a follower for as long as the follower is healthy, and reads its responses. Everything
- * else is left to Ratis and gRPC: finding where the logs match, snapshot transfers, new members, and nodes that do not
- * support links.
+ * Maintains a {@link LinkClient} (a direct connection without gRPC) to a follower for as long as the follower is
+ * healthy, and reads its responses. Everything else is left to Ratis and gRPC: finding where the logs match, snapshot
+ * transfers, new members, and nodes that do not support links.
  */
 final class FollowerLink {
     private static final Logger LOG = LoggerFactory.getLogger(FollowerLink.class);

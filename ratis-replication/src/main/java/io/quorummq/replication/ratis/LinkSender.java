@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends entries and heartbeats over a {@link LinkClient} to a follower that is keeping up. It does no error recovery: it
- * stops at the first unsuccessful response, and Ratis continues after the last acknowledged entry.
+ * Sends entries and heartbeats over a {@link LinkClient} (a direct connection without gRPC) to a follower that is
+ * keeping up. It does no error recovery: it stops at the first unsuccessful response, and Ratis continues after the
+ * last acknowledged entry.
  */
 final class LinkSender {
     private static final Logger LOG = LoggerFactory.getLogger(LinkSender.class);

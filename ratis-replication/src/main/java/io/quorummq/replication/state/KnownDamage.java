@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records the damaged blocks that reads and scrubs have found on this replica. While any is recorded, the node does not
- * act as leader. Only a snapshot transfer from another replica clears them.
+ * Records the damaged blocks that reads and scrubs (background checksum scans) have found on this replica. While any is
+ * recorded, the node does not act as leader. Only a snapshot transfer from another replica clears them.
  */
 public final class KnownDamage {
     private static final Logger LOG = LoggerFactory.getLogger(KnownDamage.class);

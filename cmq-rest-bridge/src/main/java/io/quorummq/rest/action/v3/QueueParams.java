@@ -11,7 +11,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Reads queue attributes from an API 3.0 request, in which each field of the dead-letter policy is optional. */
+/**
+ * Reads queue attributes from a Tencent Cloud API 3.0 request, in which each field of the dead-letter policy is
+ * optional.
+ */
 final class QueueParams {
     private static final String QUEUE = "deadLetterQueueName";
     private static final String POLICY = "policy";

@@ -15,7 +15,8 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Adapts an API 2.0 action so that it can be called under an API 3.0 name.
+ * Adapts an action of API 2.0, CMQ's older HTTP API, so that it can be called under its name in the newer Tencent Cloud
+ * API 3.0.
  *
  * @param renamed maps API 3.0 parameter names to their API 2.0 names, where they differ
  * @param answered the field of the action's reply to return, or an empty string for none

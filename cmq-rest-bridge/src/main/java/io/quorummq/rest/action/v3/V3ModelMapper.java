@@ -19,7 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.OptionalInt;
 
-/** Maps queues, topics and subscriptions to the response models of API 3.0. */
+/** Maps queues, topics and subscriptions to the response models of Tencent Cloud API 3.0. */
 record V3ModelMapper(V3ApiVersion version, CmqQueueService queues, Caller caller) {
     private static final int RUNNING = 1;
 

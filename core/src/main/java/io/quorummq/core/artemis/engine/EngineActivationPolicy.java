@@ -33,8 +33,8 @@ import org.apache.activemq.artemis.core.server.management.ManagementService;
 import org.apache.activemq.artemis.core.transaction.ResourceManager;
 
 /**
- * The Artemis HA policy of the engine. It activates the server as a standalone broker and restores leases before any
- * client is accepted.
+ * The Artemis HA policy of the engine. It activates the server as a standalone broker and restores leases (the
+ * visibility timeouts of received messages) before any client is accepted.
  */
 final class EngineActivationPolicy extends PrimaryOnlyPolicy {
     private final EngineContext context;

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Leases the messages that were taken from a queue for a CMQ receive request, and completes the request once the leases
- * are durable.
+ * Leases (hides for the visibility timeout) the messages that were taken from a queue for a CMQ receive request, and
+ * completes the request once the leases are durable.
  */
 final class LeasedDeliveries {
     private static final Logger LOG = LoggerFactory.getLogger(LeasedDeliveries.class);

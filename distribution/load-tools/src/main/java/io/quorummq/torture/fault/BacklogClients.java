@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the JMS connections that fill or drain the message backlog of a torture fault, each on its own thread, and
- * records the first failure.
+ * Runs the JMS connections that fill or drain the large message backlog of the fault-injection test
+ * ({@code quorummq torture}). Each runs on its own thread, and the first failure is recorded.
  */
 final class BacklogClients implements AutoCloseable {
     private static final Duration CLOSE_MAX = Duration.ofSeconds(30);

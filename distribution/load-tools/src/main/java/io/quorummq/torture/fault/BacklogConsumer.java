@@ -9,7 +9,10 @@ import jakarta.jms.Session;
 import java.util.List;
 import java.util.Objects;
 
-/** Drains one queue of a torture fault's message backlog in its own session, and acknowledges in batches. */
+/**
+ * Drains one queue of the large message backlog with which the fault-injection test ({@code quorummq torture}) tests
+ * the nodes' memory limits. It has its own session and acknowledges in batches.
+ */
 final class BacklogConsumer implements MessageListener {
     private static final int BATCH_MESSAGES_MAX = 50;
     private static final int BATCH_BYTES_MAX = 256 << 10;

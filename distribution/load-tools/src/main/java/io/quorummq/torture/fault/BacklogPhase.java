@@ -10,9 +10,10 @@ import java.util.function.BiConsumer;
 import java.util.function.ToLongFunction;
 
 /**
- * Supervises the filling or draining of a torture fault's message backlog. There is no limit on the total time: the
- * phase fails when it stops making progress. If the leader changes, as it can on an overloaded machine, the clients
- * resume on the new leader.
+ * Supervises the filling or draining of the large message backlog with which the fault-injection test
+ * ({@code quorummq torture}) tests the nodes' memory limits. There is no limit on the total time: the phase fails when
+ * it stops making progress. If the leader changes, as it can on an overloaded machine, the clients resume on the new
+ * leader.
  *
  * @param verb describes the counted messages in progress lines, such as "sent"
  * @param count returns the number of completed messages of a queue

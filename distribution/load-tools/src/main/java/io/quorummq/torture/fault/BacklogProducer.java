@@ -12,8 +12,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Fills the queues of a torture fault's message backlog over one connection with asynchronous sends. It serves the
- * queues round-robin, so that all grow at the same time.
+ * Fills queues over one connection with asynchronous sends, to build the large message backlog with which the
+ * fault-injection test ({@code quorummq torture}) tests the nodes' memory limits. It serves the queues round-robin, so
+ * that all grow at the same time.
  */
 final class BacklogProducer implements BacklogClients.Client {
     private static final int UNCONFIRMED_BYTES_MAX = 2 << 20;

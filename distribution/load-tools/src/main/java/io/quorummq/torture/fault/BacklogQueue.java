@@ -8,8 +8,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * One queue of a torture fault's message backlog. It generates the queue's messages and checks that they arrive
- * complete, unchanged and in order.
+ * One queue of the large message backlog with which the fault-injection test ({@code quorummq torture}) tests the
+ * nodes' memory limits. It generates the queue's messages and checks that they arrive complete, unchanged and in order.
  */
 final class BacklogQueue {
     /** The number of different offsets into the random bytes from which bodies are copied. */

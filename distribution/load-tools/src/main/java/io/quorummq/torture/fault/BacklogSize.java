@@ -5,7 +5,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The size of the backlog that the {@code many-queues} fault builds.
+ * The size of the backlog that the {@code many-queues} fault of the fault-injection test ({@code quorummq torture})
+ * builds.
  *
  * @param queues the number of queues
  * @param queueBytes the minimum total size of the message bodies in each queue

@@ -5,7 +5,10 @@ import io.quorummq.localcluster.LocalNode;
 import io.quorummq.replication.consensus.HaltHandler;
 import java.util.Set;
 
-/** Checks, in a torture run, that a node exits as documented in the manual after a disk failure. */
+/**
+ * Checks, in a run of the fault-injection test ({@code quorummq torture}), that a node exits as documented in the
+ * manual after a disk failure.
+ */
 final class DiskFailureExitCheck {
     private static final Set<Integer> EXIT_CODES = Set.of(HaltHandler.LOG_FAILED, HaltHandler.APPLY_FAILED);
 

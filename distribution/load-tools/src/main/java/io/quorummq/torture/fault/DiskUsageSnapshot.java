@@ -8,7 +8,10 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/** A snapshot of each node's disk usage, with which a torture fault checks that disk space is reclaimed. */
+/**
+ * A snapshot of each node's disk usage, with which the fault-injection test ({@code quorummq torture}) checks that disk
+ * space is reclaimed.
+ */
 record DiskUsageSnapshot(Map<LocalNode, Long> bytes) {
     private static final long SLACK_BYTES = 200L << 20;
     private static final Duration GIVEN_BACK_MAX = Duration.ofMinutes(3);

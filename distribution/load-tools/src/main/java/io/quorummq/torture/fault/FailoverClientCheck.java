@@ -18,8 +18,9 @@ import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 
 /**
- * A check in a torture run that connects one client of each JMS library to a node that then silently becomes
- * unreachable. Each client must fail over to the new leader and continue with the same JMS connection.
+ * A check in a run of the fault-injection test ({@code quorummq torture}) that connects one client of each JMS library
+ * to a node that then silently becomes unreachable. Each client must fail over to the new leader and continue with the
+ * same JMS connection.
  */
 final class FailoverClientCheck implements AutoCloseable {
     private final List<Client> clients = new ArrayList<>();

@@ -5,7 +5,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** The catalog of all faults that {@code torture} can inject, in the order in which they are listed. */
+/**
+ * The catalog of all faults that the fault-injection test ({@code quorummq torture}) can inject, in the order in which
+ * they are listed.
+ */
 public final class FaultCatalog {
     private static final Duration HOUR = Duration.ofHours(1);
 

@@ -11,8 +11,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Fills a dedicated queue during a torture fault with messages that are never consumed, so that the Raft log and the
- * checkpoints grow. Closing it deletes the queue.
+ * Fills a dedicated queue during the fault-injection test ({@code quorummq torture}) with messages that are never
+ * consumed, so that the Raft log and the checkpoints grow. Closing it deletes the queue.
  */
 final class FillerQueue implements AutoCloseable {
     private static final String QUEUE = "ballast";

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A group of producers of a torture fault that fill queues as fast as possible until the group is closed, and continue
- * after every error.
+ * A group of producers in the fault-injection test ({@code quorummq torture}) that fill queues as fast as possible
+ * until the group is closed, and continue after every error.
  */
 final class FloodingProducers implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FloodingProducers.class);

@@ -10,7 +10,10 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A set of JMS connections to one node that a torture fault keeps open until the set is closed. */
+/**
+ * A set of JMS connections to one node that the fault-injection test ({@code quorummq torture}) keeps open until the
+ * set is closed.
+ */
 final class HeldConnections implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HeldConnections.class);
 

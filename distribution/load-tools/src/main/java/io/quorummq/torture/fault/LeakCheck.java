@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.time.Duration;
 
 /**
- * Checks, in a torture run, that a broker limit stops a client that leaks resources such as sessions while other
- * clients are served, and that the broker releases what was leaked.
+ * Checks, in a run of the fault-injection test ({@code quorummq torture}), that a broker limit stops a client that
+ * leaks resources such as sessions while other clients are served, and that the broker releases what was leaked.
  */
 record LeakCheck(FaultContext ground) {
     /** Caches may stay filled, above all the newest segments of the Raft log. */

@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Holds transactions open during a torture fault, on one queue, each on its own connection, to test the transaction
- * size limits. Rejections that name such a limit are counted, and other errors are rethrown.
+ * Holds transactions open during the fault-injection test ({@code quorummq torture}), on one queue, each on its own
+ * connection, to test the transaction size limits. Rejections that name such a limit are counted, and other errors are
+ * rethrown.
  */
 final class OpenTransactions implements AutoCloseable {
     private static final int BODY_BYTES = 1000;

@@ -16,8 +16,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Performs administrative operations on queues for torture faults, through the CMQ HTTP API or the CLI, and retries
- * those that receive no response.
+ * Performs administrative operations on queues for the fault-injection test ({@code quorummq torture}), through the CMQ
+ * HTTP API or the CLI, and retries those that receive no response.
  */
 final class QueueAdmin implements AutoCloseable {
     /** The time within which a queue must be deleted, cleared or created, however busy the machine is. */

@@ -4,7 +4,9 @@ package io.quorummq.torture.fault;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Makes random choices that are determined by the torture run's seed. */
+/**
+ * Makes random choices that are determined by the seed of a run of the fault-injection test ({@code quorummq torture}).
+ */
 final class RandomChoices {
     private RandomChoices() {}
 

@@ -16,7 +16,8 @@ import org.apache.qpid.proton.engine.Sender;
 import org.apache.qpid.proton.engine.Transport;
 
 /**
- * Sends one AMQP message that is already encoded. Torture faults use it for messages that a JMS client cannot encode.
+ * Sends one AMQP message that is already encoded. The fault-injection test ({@code quorummq torture}) uses it for
+ * messages that a JMS client cannot encode.
  */
 final class RawAmqpSender {
     private static final int RESPONSE_MILLIS_MAX = 60_000;

@@ -13,8 +13,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Performs an operator's tasks on the replicas of a cluster during a torture run: comparing them, and replacing a lost
- * replica with an empty one.
+ * Performs an operator's tasks on the replicas of a cluster during a run of the fault-injection test
+ * ({@code quorummq torture}): comparing them, and replacing a lost replica with an empty one.
  */
 final class ReplicaAdmin {
     private static final Duration EQUAL_MAX = Duration.ofMinutes(3);

@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Collects the settings that the broker names in its errors when it enforces a limit, so that a torture fault can
- * verify which limit rejected a client.
+ * Collects the settings that the broker names in its errors when it enforces a limit, so that the fault-injection test
+ * ({@code quorummq torture}) can verify which limit rejected a client.
  */
 final class ReportedLimits {
     private static final Pattern SETTING = Pattern.compile("([a-z]+-)+max\\b");

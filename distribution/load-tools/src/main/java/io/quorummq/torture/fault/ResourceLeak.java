@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Describes a resource that a JMS client in a torture fault keeps acquiring and never releases.
+ * Describes a resource that a JMS client in the fault-injection test ({@code quorummq torture}) keeps acquiring and
+ * never releases.
  *
  * @param what the name of the resource, in the plural
  * @param brokerLimit the setting whose limit stops the leak

@@ -11,8 +11,8 @@ import jakarta.jms.TextMessage;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 
 /**
- * A topic that a torture fault creates with the same name as a queue, and a durable subscriber that must receive the
- * published messages and none of the queue's.
+ * A topic that the fault-injection test ({@code quorummq torture}) creates with the same name as a queue, and a durable
+ * subscriber that must receive the published messages and none of the queue's.
  */
 final class SameNameTopic implements AutoCloseable {
     private static final String SUBSCRIPTION = "operator";

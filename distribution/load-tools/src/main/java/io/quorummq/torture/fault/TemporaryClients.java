@@ -2,8 +2,8 @@
 package io.quorummq.torture.fault;
 
 /**
- * A torture fault's handle on additional clients that run for the duration of that fault and retry requests that
- * receive no response.
+ * A handle on additional clients of the fault-injection test ({@code quorummq torture}) that run for the duration of
+ * one fault and retry requests that receive no response.
  */
 public interface TemporaryClients extends AutoCloseable {
     /** Returns whether every connection of every client has received a response. */

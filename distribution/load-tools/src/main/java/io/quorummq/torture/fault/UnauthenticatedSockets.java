@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A set of AMQP connections that send the SASL header and never log in. A torture fault uses them to check that a node
- * limits such connections.
+ * A set of AMQP connections that send the SASL header and never log in. The fault-injection test
+ * ({@code quorummq torture}) uses them to check that a node limits such connections.
  */
 final class UnauthenticatedSockets implements AutoCloseable {
     private static final byte[] SASL_HEADER = {'A', 'M', 'Q', 'P', 3, 1, 0, 0};

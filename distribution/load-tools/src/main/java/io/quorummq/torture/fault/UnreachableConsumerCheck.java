@@ -15,8 +15,8 @@ import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 
 /**
- * Checks, in a torture run, that messages prefetched by Core and AMQP consumers are soon redelivered to other consumers
- * when the first ones become unreachable.
+ * Checks, in a run of the fault-injection test ({@code quorummq torture}), that messages prefetched by Core and AMQP
+ * consumers are soon redelivered to other consumers when the first ones become unreachable.
  */
 final class UnreachableConsumerCheck {
     private static final int MESSAGES = 20;

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The periods during which the cluster was disrupted in a torture run, which the history checker takes into account. A
- * period may be reported as it begins or afterward.
+ * The periods during which the cluster was disrupted in a run of the fault-injection test ({@code quorummq torture}),
+ * which the history checker takes into account. A period may be reported as it begins or afterward.
  */
 final class DisruptionPeriods {
     static final long NEVER = Long.MAX_VALUE;

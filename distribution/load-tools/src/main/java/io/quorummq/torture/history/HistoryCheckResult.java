@@ -8,7 +8,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * The result of checking the client history of a torture run against the delivery guarantees.
+ * The result of checking the client history of a run of the fault-injection test ({@code quorummq torture}) against the
+ * delivery guarantees.
  *
  * @param breaches the findings for each violated guarantee; empty for a valid history
  */

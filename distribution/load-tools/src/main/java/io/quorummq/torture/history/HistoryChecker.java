@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Checks the history of each message of a torture run against the delivery guarantees. An instance is used for a single
- * check.
+ * Checks the history of each message of a run of the fault-injection test ({@code quorummq torture}) against the
+ * delivery guarantees. An instance is used for a single check.
  */
 final class HistoryChecker {
     private static final int STORIES_MAX = 10;

@@ -7,7 +7,10 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 
-/** The histories of all messages of a torture run, indexed by message name. The names themselves are not stored. */
+/**
+ * The histories of all messages of a run of the fault-injection test ({@code quorummq torture}), indexed by message
+ * name. The names themselves are not stored.
+ */
 final class MessageHistories {
     private final Map<String, ProducerHistory> producers = new ConcurrentHashMap<>();
 

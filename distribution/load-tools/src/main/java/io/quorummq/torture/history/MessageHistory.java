@@ -10,8 +10,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The recorded send, deliveries and deletion of one message in a torture run, updated by several threads. It takes 48
- * bytes, excluding its deliveries.
+ * The recorded send, deliveries and deletion of one message in a run of the fault-injection test
+ * ({@code quorummq torture}), updated by several threads. It takes 48 bytes, excluding its deliveries.
  */
 final class MessageHistory {
     private static final short ONCE = 1;

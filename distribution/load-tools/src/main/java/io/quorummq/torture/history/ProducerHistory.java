@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The histories of one producer's messages in a torture run, indexed by sequence number. */
+/**
+ * The histories of one producer's messages in a run of the fault-injection test ({@code quorummq torture}), indexed by
+ * sequence number.
+ */
 final class ProducerHistory {
     private final String name;
     private final List<@Nullable MessageHistory> lives = new ArrayList<>();

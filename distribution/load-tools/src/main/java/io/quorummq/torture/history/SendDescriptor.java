@@ -5,7 +5,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The description of a message that its sender records in the history of a torture run before the send begins.
+ * The description of a message that its sender records in the history of a run of the fault-injection test
+ * ({@code quorummq torture}) before the send begins.
  *
  * @param producer the sender, whose messages must be delivered in sequence order
  * @param sequence the producer's sequence number, counted from 0 without gaps

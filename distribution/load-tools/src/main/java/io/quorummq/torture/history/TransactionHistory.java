@@ -4,8 +4,8 @@ package io.quorummq.torture.history;
 import static io.quorummq.torture.history.DisruptionPeriods.NEVER;
 
 /**
- * The record of a transaction in which a torture client sent messages, used to check that all or none of them are
- * delivered.
+ * The record of a transaction in which a client of the fault-injection test ({@code quorummq torture}) sent messages,
+ * used to check that all or none of them are delivered.
  */
 final class TransactionHistory {
     private final String name;

@@ -4,7 +4,10 @@ package io.quorummq.torture.history;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Records messages that were received in a torture run but do not correspond to any sent message. */
+/**
+ * Records messages that were received in a run of the fault-injection test ({@code quorummq torture}) but do not
+ * correspond to any sent message.
+ */
 final class UnexpectedMessages {
     private static final int TEXT_SHOWN_MAX = 80;
 

@@ -12,8 +12,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
- * Sends the CMQ requests of a torture client to one node and switches to the next node after a failure. Failed calls
- * are not retried. Not thread-safe.
+ * Sends the CMQ requests of a client of the fault-injection test ({@code quorummq torture}) to one node and switches to
+ * the next node after a failure. Failed calls are not retried. Not thread-safe.
  */
 final class CmqCaller {
     /** A safety limit; the client times out each call long before this. */

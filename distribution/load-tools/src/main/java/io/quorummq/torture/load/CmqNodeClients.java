@@ -9,7 +9,10 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** The clients for the HTTP endpoints of all nodes, shared by all CMQ callers of a torture load. */
+/**
+ * The clients for the HTTP endpoints of all nodes, shared by all CMQ callers of the fault-injection test
+ * ({@code quorummq torture}).
+ */
 final class CmqNodeClients implements AutoCloseable {
     /** Longer than a node waits for a leader, so that the node has time to report that there is none. */
     private static final Duration ANSWER_MAX = Duration.ofSeconds(10);

@@ -4,8 +4,8 @@ package io.quorummq.torture.load;
 import java.util.List;
 
 /**
- * Determines what a consumer of a torture load does with some of the messages that it receives, instead of deleting
- * them immediately.
+ * Determines what a consumer of the fault-injection test ({@code quorummq torture}) does with some of the messages that
+ * it receives, instead of deleting them immediately.
  */
 interface ConsumerBehavior {
     /** Deletes every message. */

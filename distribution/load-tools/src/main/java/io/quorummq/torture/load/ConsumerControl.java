@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 /**
- * The control state shared by a torture load's consumers: whether they are paused, have to reconnect, or are draining
- * the queues at the end of a run.
+ * The control state shared by the consumers of the fault-injection test ({@code quorummq torture}): whether they are
+ * paused, have to reconnect, or are draining the queues at the end of a run.
  */
 final class ConsumerControl {
     private final LoadWorkerGroup workers;

@@ -15,7 +15,7 @@ import org.apache.activemq.artemis.api.core.client.ClientSessionFactory;
 import org.apache.activemq.artemis.api.core.client.ServerLocator;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the messages of a torture load with the Artemis core API, without JMS. */
+/** Sends the messages of the fault-injection test ({@code quorummq torture}) with the Artemis core API, without JMS. */
 final class CoreSendingClient implements SendingClient {
     private final ServerLocator locator;
     private final Credential credential;

@@ -4,8 +4,9 @@ package io.quorummq.torture.load;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Counts the outcomes of a torture load's half messages (transactional messages that are delivered only after a
- * commit). The history alone cannot show that half messages work at all, because a rejected send violates no guarantee.
+ * Counts the outcomes of half messages (transactional messages that are delivered only after a commit) in the
+ * fault-injection test ({@code quorummq torture}). The history alone cannot show that half messages work at all,
+ * because a rejected send violates no guarantee.
  */
 public final class HalfMessageCounts {
     /** With this many attempts, some messages are committed and some are queried, regardless of the random choices. */

@@ -13,9 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * A worker of a torture load that sends half messages (transactional messages that are delivered only after a commit)
- * and commits most of them, either immediately or in response to a status query. Messages whose ID it never received
- * are rolled back.
+ * A worker of the fault-injection test ({@code quorummq torture}) that sends half messages (transactional messages that
+ * are delivered only after a commit) and commits most of them, either immediately or in response to a status query.
+ * Messages whose ID it never received are rolled back.
  */
 final class HalfMessageSender implements LoadWorkerGroup.WorkerTask {
     private static final int ROLLED_BACK_PERCENT = 25;

@@ -17,8 +17,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
- * Sends each request of a torture load through one of several clients and waits only briefly for the response. After a
- * timeout the caller retries, and the retry uses the next client while the first request is still pending.
+ * Sends each request of the fault-injection test ({@code quorummq torture}) through one of several clients and waits
+ * only briefly for the response. After a timeout the caller retries, and the retry uses the next client while the first
+ * request is still pending.
  */
 final class HedgedCaller<C> implements AutoCloseable {
     private static final Duration ANSWER_MAX = Duration.ofMillis(500);

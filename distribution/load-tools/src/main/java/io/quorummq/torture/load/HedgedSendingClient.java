@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the messages of a torture load over several connections, so that a send without a prompt response is retried
- * while it is still in flight.
+ * Sends the messages of the fault-injection test ({@code quorummq torture}) over several connections, so that a send
+ * without a prompt response is retried while it is still in flight.
  */
 final class HedgedSendingClient implements SendingClient {
     private final HedgedCaller<SendingClient> connections;

@@ -6,7 +6,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Publishes the messages of a torture load to a topic through the CMQ HTTP API. */
+/**
+ * Publishes the messages of the fault-injection test ({@code quorummq torture}) to a topic through the CMQ HTTP API.
+ */
 final class HttpPublishingClient implements SendingClient {
     private final CmqCaller caller;
     private final LoadDestination topic;

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Receives leased messages for a torture load through the CMQ HTTP API. */
+/** Receives leased messages for the fault-injection test ({@code quorummq torture}) through the CMQ HTTP API. */
 final class HttpReceivingClient implements ReceivingClient, LeaseExpiryBehavior.HandleDeleter {
     private static final int OUTDATED_HANDLE = 4430;
     private static final int BATCH = 16;

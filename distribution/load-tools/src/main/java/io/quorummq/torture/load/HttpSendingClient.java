@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** Sends the messages of a torture load to a queue through the CMQ HTTP API. */
+/** Sends the messages of the fault-injection test ({@code quorummq torture}) to a queue through the CMQ HTTP API. */
 final class HttpSendingClient implements SendingClient {
     private final CmqCaller caller;
     private final String queue;

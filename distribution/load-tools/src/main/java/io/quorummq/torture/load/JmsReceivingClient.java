@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives the messages of a torture load over JMS in transactions, because a commit is the only consumer
- * acknowledgment that every client library waits for.
+ * Receives the messages of the fault-injection test ({@code quorummq torture}) over JMS in transactions, because a
+ * commit is the only consumer acknowledgment that every client library waits for.
  */
 final class JmsReceivingClient implements ReceivingClient {
     private static final long WAIT_MILLIS = 1000;

@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the messages of a torture load over JMS with any protocol, either as individually acknowledged messages or as
- * several messages in a transaction.
+ * Sends the messages of the fault-injection test ({@code quorummq torture}) over JMS with any protocol, either as
+ * individually acknowledged messages or as several messages in a transaction.
  */
 final class JmsSendingClient
         implements SendingClient,

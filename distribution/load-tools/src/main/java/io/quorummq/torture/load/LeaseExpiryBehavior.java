@@ -8,8 +8,9 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.random.RandomGenerator;
 
 /**
- * A consumer behavior that lets the leases of some messages expire. When such a message is redelivered to any consumer,
- * that consumer first tries to delete it with the expired receipt handle, which must be rejected.
+ * A behavior of consumers in the fault-injection test ({@code quorummq torture}) that lets the leases (visibility
+ * timeouts) of some messages expire. When such a message is redelivered to any consumer, that consumer first tries to
+ * delete it with the expired receipt handle, which must be rejected.
  *
  * @param percent the percentage of messages whose leases are left to expire
  * @param expiringHandles the receipt handles of those leases, by message ID, shared by all consumers of the queue

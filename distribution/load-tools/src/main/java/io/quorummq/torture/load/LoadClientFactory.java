@@ -13,7 +13,10 @@ import org.apache.activemq.artemis.api.core.client.ActiveMQClient;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 
-/** Creates the sending and receiving clients of a torture load, which can connect to all nodes of a cluster. */
+/**
+ * Creates the sending and receiving clients of the fault-injection test ({@code quorummq torture}), which can connect
+ * to all nodes of a cluster.
+ */
 final class LoadClientFactory implements AutoCloseable {
     private final ClusterEndpoints access;
     private final InstantSource clock;

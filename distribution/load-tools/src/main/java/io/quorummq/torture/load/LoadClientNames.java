@@ -2,7 +2,7 @@
 package io.quorummq.torture.load;
 
 /**
- * Generates the names of a torture load's clients.
+ * Generates the names of the clients of the fault-injection test ({@code quorummq torture}).
  *
  * @param run an ID that distinguishes this load from all earlier ones
  */

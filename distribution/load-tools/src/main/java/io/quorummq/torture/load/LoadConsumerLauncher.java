@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Starts the torture load's consumers of all kinds. */
+/** Starts all kinds of consumers for the fault-injection test ({@code quorummq torture}). */
 final class LoadConsumerLauncher {
     private static final int MESSAGES_PER_CONSUMER = 1000;
     private static final int MESSAGES_TOGETHER = 10;

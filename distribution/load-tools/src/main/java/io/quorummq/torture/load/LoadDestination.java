@@ -9,7 +9,7 @@ import jakarta.jms.TextMessage;
 import java.util.List;
 
 /**
- * The queue or topic that a client of a torture load sends to.
+ * The queue or topic that a client of the fault-injection test ({@code quorummq torture}) sends to.
  *
  * @param tags the tags of each message to a topic, which determine the subscriptions that receive it
  */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.load;
 
-/** The kinds of destinations that a torture load sends to. */
+/** The kinds of destinations that the fault-injection test ({@code quorummq torture}) sends to. */
 public enum LoadDestinationKind {
     QUEUES,
     /** A topic with subscriptions of every kind, published to in large transactions and batches. */

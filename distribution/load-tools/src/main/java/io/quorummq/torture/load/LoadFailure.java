@@ -2,8 +2,8 @@
 package io.quorummq.torture.load;
 
 /**
- * Thrown when the client workload of a torture run fails in a way that no fault excuses: a client hangs, or remaining
- * messages are not delivered.
+ * Thrown when the client workload of the fault-injection test ({@code quorummq torture}) fails in a way that no fault
+ * excuses: a client hangs, or remaining messages are not delivered.
  */
 public final class LoadFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -12,8 +12,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connection of one JMS client of a torture load, which is left to fail over to the new leader on its own. A new
- * connection is opened only if the old one reports that it is closed, or if the state of its transaction is unknown.
+ * The connection of one JMS client of the fault-injection test ({@code quorummq torture}), which is left to fail over
+ * to the new leader on its own. A new connection is opened only if the old one reports that it is closed, or if the
+ * state of its transaction is unknown.
  */
 final class LoadJmsConnection implements AutoCloseable {
     private final ConnectionFactory factory;

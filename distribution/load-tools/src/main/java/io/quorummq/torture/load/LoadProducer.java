@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A worker of a torture load that sends sequentially to one queue or topic through one client, giving each message a
- * unique name.
+ * A worker of the fault-injection test ({@code quorummq torture}) that sends sequentially to one queue or topic through
+ * one client, giving each message a unique name.
  */
 final class LoadProducer implements LoadWorkerGroup.WorkerTask {
     /** Like a real application, the client backs off while the cluster is down. */

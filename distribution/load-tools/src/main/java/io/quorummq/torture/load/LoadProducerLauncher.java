@@ -8,7 +8,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** Starts the torture load's producers of all kinds. */
+/** Starts all kinds of producers for the fault-injection test ({@code quorummq torture}). */
 final class LoadProducerLauncher {
     private static final int TWO_PHASE_SENDERS = 3;
 

@@ -4,7 +4,10 @@ package io.quorummq.torture.load;
 import java.time.Duration;
 import java.util.Locale;
 
-/** The protocol of a load client: CMQ over HTTP, or JMS over the Artemis core protocol, AMQP or OpenWire. */
+/**
+ * The protocol of a client of the fault-injection test ({@code quorummq torture}): CMQ over HTTP, or JMS over the
+ * Artemis core protocol, AMQP or OpenWire.
+ */
 public enum LoadProtocol {
     /**
      * The server measures a delay on the cluster's clock. On a new leader, that clock lags by the time that the last

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Creates the queues of a torture load and counts their messages, using the CMQ HTTP API. */
+/**
+ * Creates the queues of the fault-injection test ({@code quorummq torture}) and counts their messages, using the CMQ
+ * HTTP API.
+ */
 final class LoadQueues {
     static final String PREFIX = "torture-";
     /**

@@ -4,7 +4,10 @@ package io.quorummq.torture.load;
 import io.quorummq.torture.history.ClientHistory;
 import java.util.function.LongSupplier;
 
-/** The recorders to which the clients of a torture load report their operations, observations and failures. */
+/**
+ * The recorders to which the clients of the fault-injection test ({@code quorummq torture}) report their operations,
+ * observations and failures.
+ */
 record LoadRecorders(
         ClientHistory history, OutageTracker silences, RecentClientFailures failures, LongSupplier nanoTime) {
     /** Returns the current time on the clock of {@link OutageTracker}. */

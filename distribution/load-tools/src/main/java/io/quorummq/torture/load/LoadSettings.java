@@ -2,7 +2,7 @@
 package io.quorummq.torture.load;
 
 /**
- * The rate and shape of a torture load.
+ * The rate and shape of the workload of the fault-injection test ({@code quorummq torture}).
  *
  * @param bodyLength the number of characters per message
  * @param sendersPerProtocol the number of producers per protocol that send to the shared queue; the other queues

@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A subscription to the torture load's topic. The history records each expected copy of a message under its own name,
- * so a copy that never arrives counts as lost, and one that the filter should have excluded counts as never sent.
+ * A subscription to the topic of the fault-injection test ({@code quorummq torture}). The history records each expected
+ * copy of a message under its own name, so a copy that never arrives counts as lost, and one that the filter should
+ * have excluded counts as never sent.
  */
 enum LoadSubscription {
     QUEUE_ALL(Kind.QUEUE, ""),

@@ -5,7 +5,10 @@ import io.quorummq.torture.load.LoadSubscription.Kind;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Creates the torture load's topic and its CMQ subscriptions and counts their messages, using the CMQ HTTP API. */
+/**
+ * Creates the topic and the CMQ subscriptions of the fault-injection test ({@code quorummq torture}) and counts their
+ * messages, using the CMQ HTTP API.
+ */
 final class LoadTopic {
     static final String NAME = LoadQueues.PREFIX + "news";
     /** The dead-letter queue for messages that the failing endpoint never accepted. */

@@ -11,7 +11,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
-/** A group of threads of a torture load that do the same kind of work until they are stopped. */
+/**
+ * A group of threads in the fault-injection test ({@code quorummq torture}) that do the same kind of work until they
+ * are stopped.
+ */
 final class LoadWorkerGroup {
     private static final int FRAMES_SHOWN_MAX = 25;
 

@@ -8,7 +8,10 @@ import jakarta.jms.XASession;
 import org.apache.activemq.artemis.jms.client.ActiveMQXAConnectionFactory;
 import org.jspecify.annotations.Nullable;
 
-/** The connection and session of one torture client that takes part in distributed transactions. */
+/**
+ * The connection and session of one client of the fault-injection test ({@code quorummq torture}) that takes part in
+ * distributed transactions.
+ */
 final class LoadXaConnection implements AutoCloseable {
     private final ClusterEndpoints access;
     private final ActiveMQXAConnectionFactory factory;

@@ -13,9 +13,10 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
 /**
- * Measures, for each protocol, how long no send was acknowledged during a fault. A round lasts from a fault until
- * recovery or the next fault, and its outage is the longest period without an acknowledgment. Time is measured from the
- * fault, and an acknowledgment that was already in flight then does not count as availability.
+ * Measures, for each protocol, how long no send was acknowledged during a fault that the fault-injection test
+ * ({@code quorummq torture}) injects. A round lasts from a fault until recovery or the next fault, and its outage is
+ * the longest period without an acknowledgment. Time is measured from the fault, and an acknowledgment that was already
+ * in flight then does not count as availability.
  */
 public final class OutageTracker {
     private final LongSupplier nanoTime;

@@ -2,8 +2,8 @@
 package io.quorummq.torture.load;
 
 /**
- * Pauses the worker threads of a torture load: it blocks them while it is closed and releases all of them when it is
- * reopened.
+ * Pauses the worker threads of the fault-injection test ({@code quorummq torture}): it blocks them while it is closed
+ * and releases all of them when it is reopened.
  */
 final class PauseGate {
     private boolean isShut;

@@ -17,8 +17,9 @@ import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An HTTP server that receives the messages that a torture load's topic pushes to HTTP subscriptions, on the IP address
- * at which the nodes reach this machine. A response can be lost, in which case the message is pushed again.
+ * An HTTP server that receives the messages that the topic of the fault-injection test ({@code quorummq torture})
+ * pushes to HTTP subscriptions, on the IP address at which the nodes reach this machine. A response can be lost, in
+ * which case the message is pushed again.
  */
 final class PushEndpoint implements AutoCloseable {
     private static final int TAKEN = 204;

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A worker of a torture load that receives from one queue through one client, and deletes each message either
- * immediately or when it is redelivered.
+ * A worker of the fault-injection test ({@code quorummq torture}) that receives from one queue through one client, and
+ * deletes each message either immediately or when it is redelivered.
  */
 final class QueueConsumer implements LoadWorkerGroup.WorkerTask {
     /** Like a real application, the client backs off while the cluster is down. */

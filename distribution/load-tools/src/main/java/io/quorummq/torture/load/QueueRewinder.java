@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Rewinds a fully consumed queue and consumes all of its messages again, so that a torture run can verify message
- * replay.
+ * Rewinds a fully consumed queue and consumes all of its messages again, so that the fault-injection test
+ * ({@code quorummq torture}) can verify message replay.
  */
 final class QueueRewinder {
     private static final String WINDOW = "43200";

@@ -9,7 +9,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message as received by a client of a torture load.
+ * A message as received by a client of the fault-injection test ({@code quorummq torture}).
  *
  * @param name the message's name, or null if its body is corrupt
  * @param id the broker's message ID, or an empty string if the protocol does not provide it

@@ -3,7 +3,10 @@ package io.quorummq.torture.load;
 
 import java.util.List;
 
-/** A client of a torture load that receives from one queue and survives any number of failures. Not thread-safe. */
+/**
+ * A client of the fault-injection test ({@code quorummq torture}) that receives from one queue and survives any number
+ * of failures. Not thread-safe.
+ */
 interface ReceivingClient extends AutoCloseable {
     /** Returns the next batch of messages, or an empty list if none arrived within a second or two. */
     List<ReceivedLoadMessage> receive() throws Exception;

@@ -7,8 +7,8 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * The most recent errors and interruptions that the clients of a torture load encountered, for diagnosing why a
- * protocol is unavailable.
+ * The most recent errors and interruptions that the clients of the fault-injection test ({@code quorummq torture})
+ * encountered, for diagnosing why a protocol is unavailable.
  */
 final class RecentClientFailures {
     private static final int KEPT_MAX = 30;

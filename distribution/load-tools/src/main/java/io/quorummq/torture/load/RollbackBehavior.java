@@ -5,7 +5,10 @@ import io.quorummq.torture.history.ClientHistory;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** A consumer behavior that occasionally rolls back, so that the received messages are redelivered immediately. */
+/**
+ * A behavior of consumers in the fault-injection test ({@code quorummq torture}) that occasionally rolls back, so that
+ * the received messages are redelivered immediately.
+ */
 record RollbackBehavior(JmsReceivingClient client, ClientHistory history, RandomGenerator random)
         implements ConsumerBehavior {
     private static final int PERCENT = 5;

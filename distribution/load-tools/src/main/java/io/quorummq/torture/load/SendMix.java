@@ -2,7 +2,7 @@
 package io.quorummq.torture.load;
 
 /**
- * The proportions of the kinds of sends that a producer of a torture load makes.
+ * The proportions of the kinds of sends that a producer of the fault-injection test ({@code quorummq torture}) makes.
  *
  * @param once the percentage of sends that are retried with a duplicate detection ID until they are acknowledged
  * @param together the percentage of sends that store several messages atomically

@@ -5,8 +5,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A client of a torture load that sends to one queue or topic and survives any number of failures. A send returns once
- * it has been acknowledged; after an exception, its outcome is unknown. Not thread-safe.
+ * A client of the fault-injection test ({@code quorummq torture}) that sends to one queue or topic and survives any
+ * number of failures. A send returns once it has been acknowledged; after an exception, its outcome is unknown. Not
+ * thread-safe.
  */
 interface SendingClient extends AutoCloseable {
     /**

@@ -4,8 +4,8 @@ package io.quorummq.torture.load;
 import java.util.List;
 
 /**
- * Receives the messages of a topic subscription in a torture load. It renames each message after the subscription,
- * because the history tracks every subscription's copy separately.
+ * Receives the messages of a topic subscription in the fault-injection test ({@code quorummq torture}). It renames each
+ * message after the subscription, because the history tracks every subscription's copy separately.
  */
 record SubscriberClient(LoadSubscription subscription, ReceivingClient client) implements ReceivingClient {
     @Override

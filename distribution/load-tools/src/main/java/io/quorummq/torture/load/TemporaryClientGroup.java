@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /**
- * The worker threads and counters of additional torture clients that run for the duration of one fault and retry
- * requests that receive no response.
+ * The worker threads and counters of additional clients of the fault-injection test ({@code quorummq torture}) that run
+ * for the duration of one fault and retry requests that receive no response.
  */
 public final class TemporaryClientGroup implements AutoCloseable {
     /** Numbers the groups, so that message names are unique across faults. */

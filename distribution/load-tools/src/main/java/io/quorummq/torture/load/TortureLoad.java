@@ -14,9 +14,9 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * The workload of a torture run: clients of all protocols that keep sending to and receiving from a cluster's queues
- * during any fault, and record their operations and observations in a history. Except for its query methods, this class
- * must be used by a single thread.
+ * The workload of the fault-injection test ({@code quorummq torture}): clients of all protocols that keep sending to
+ * and receiving from a cluster's queues during any fault, and record their operations and observations in a history.
+ * Except for its query methods, this class must be used by a single thread.
  */
 public final class TortureLoad implements AutoCloseable {
     /** A message that is held by a client but not counted by its queue is redelivered within this time. */

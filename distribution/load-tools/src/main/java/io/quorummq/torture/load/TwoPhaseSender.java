@@ -12,9 +12,9 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 
 /**
- * A worker of a torture load that sends in branches of distributed transactions and acts as their transaction manager.
- * After a missing response, it queries the in-doubt branches or repeats the request, until it knows the outcome of each
- * branch.
+ * A worker of the fault-injection test ({@code quorummq torture}) that sends in branches of distributed transactions
+ * and acts as their transaction manager. After a missing response, it queries the in-doubt branches or repeats the
+ * request, until it knows the outcome of each branch.
  */
 final class TwoPhaseSender implements LoadWorkerGroup.WorkerTask {
     private static final int ALL = XAResource.TMSTARTRSCAN | XAResource.TMENDRSCAN;

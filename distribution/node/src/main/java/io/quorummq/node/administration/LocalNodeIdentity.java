@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's identity in its cluster. The label and the endpoint are configured, whereas the member UUID is determined
- * early during startup.
+ * This node's identity in its cluster. The label (a name such as {@code n1}) and the endpoint are configured, whereas
+ * the member UUID is determined early during startup.
  */
 public final class LocalNodeIdentity {
     private static final Logger LOG = LoggerFactory.getLogger(LocalNodeIdentity.class);

@@ -10,8 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Manages the cluster's feature level while this node is the leader. It raises the level as soon as every node supports
- * a higher one, and warns about nodes that are too old for the current level.
+ * Manages the cluster's feature level, the version of the data formats that all nodes can read, while this node is the
+ * leader. It raises the level as soon as every node supports a higher one, and warns about nodes that are too old for
+ * the current level.
  */
 public final class FeatureLevelMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(FeatureLevelMonitor.class);

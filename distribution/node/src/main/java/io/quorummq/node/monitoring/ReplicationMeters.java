@@ -16,8 +16,8 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes the replication metrics of a shard. The values are collected only during scrapes, and at most once per
- * second.
+ * Publishes the replication metrics of a shard (Raft group). The values are collected only during scrapes, and at most
+ * once per second.
  */
 public final class ReplicationMeters {
     private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);

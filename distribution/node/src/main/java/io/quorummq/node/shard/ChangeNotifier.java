@@ -5,8 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Wakes up requests that wait for a change in a shard's leadership, such as a newly elected leader. Waiters are
- * notified on another thread and must then read the state again.
+ * Wakes up requests that wait for a change in the leadership of a shard (Raft group), such as a newly elected leader.
+ * Waiters are notified on another thread and must then read the state again.
  */
 final class ChangeNotifier {
     private final Executor threads;

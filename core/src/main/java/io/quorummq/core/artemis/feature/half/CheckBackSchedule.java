@@ -14,8 +14,8 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * Schedules the check-backs for the undecided half messages of a queue, and determines when they are abandoned. A
- * check-back asks the producer whether to commit or roll back. Not thread-safe.
+ * Schedules the check-backs for the undecided half (transactional) messages of a queue, and determines when they are
+ * abandoned. A check-back asks the producer whether to commit or roll back. Not thread-safe.
  */
 final class CheckBackSchedule {
     /** The upper limit for the interval between check-backs, which doubles each time. */

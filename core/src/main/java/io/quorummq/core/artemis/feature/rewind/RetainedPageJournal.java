@@ -10,7 +10,8 @@ import org.apache.activemq.artemis.core.persistence.StorageManager;
 
 /**
  * Stores the metadata of the pages of consumed messages that are retained for replay (rewind) in the message journal,
- * with one record per page and one per message that was moved from its page to a delay bucket.
+ * with one record per page and one per message that was moved from its page to a delay bucket (an internal queue of
+ * delayed messages).
  */
 final class RetainedPageJournal {
     static final byte PAGE = 101;

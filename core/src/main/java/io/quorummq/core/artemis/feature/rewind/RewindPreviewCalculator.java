@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.util.Optional;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 
-/** Counts the messages that a rewind would replay. */
+/** Counts the consumed messages that rewinding a queue to a given time would replay. */
 final class RewindPreviewCalculator {
     private final PageRetention retention;
     private final long since;

@@ -17,7 +17,10 @@ import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.impl.AckReason;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 
-/** Deletes leased messages by receipt handle. */
+/**
+ * Deletes leased messages (received through the CMQ API and hidden for their visibility timeout) by the receipt handle
+ * that the receive returned.
+ */
 final class LeasedMessageDeleter {
     private final ActiveMQServer server;
     private final DeferredResponses answers;

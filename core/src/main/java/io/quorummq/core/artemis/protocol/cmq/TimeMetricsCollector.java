@@ -15,7 +15,7 @@ import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
-/** Collects an engine's statistics on delayed messages and leases. */
+/** Collects an engine's statistics on delayed messages and leases (the visibility timeouts of received messages). */
 final class TimeMetricsCollector {
     private final EngineContext context;
 

@@ -13,8 +13,8 @@ import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
 
 /**
- * The messages of one queue that are not in any of its lists, because they are hidden by its gate or are delayed in a
- * bucket.
+ * The messages of one queue that are not in any of its lists, because they are hidden by its gate (which holds back
+ * leased and delayed messages) or wait in a delay bucket (an internal queue on disk).
  */
 public final class HiddenMessages implements DistantDelays {
     /** The maximum number of delayed messages listed for an administrator. */

@@ -48,10 +48,9 @@ record TopicImportPlanner(ImportPlan plan) {
     private static void check(Definition topic) {
         QueueImportPlanner.checkName(topic.name());
         if (DEFAULTS.keySet().stream().anyMatch(topic::has) && !TopicName.isValid(topic.name())) {
-            throw new IllegalArgumentException(
-                    "only a topic with a valid CMQ name can have attributes"
-                            + " (up to 64 characters: a letter followed by letters, digits, '-' or '_'); rename"
-                            + " the topic or remove its attributes");
+            throw new IllegalArgumentException("only a topic with a valid CMQ name can have attributes"
+                    + " (up to 64 characters: a letter followed by letters, digits, '-' or '_'); rename"
+                    + " the topic or remove its attributes");
         }
         var params = new RequestParams(topic.parameters());
         params.within(FILTER_TYPE, FilterType.TAGS.number(), FilterType.ROUTING_KEY.number());

@@ -100,7 +100,8 @@ public final class JerseyDispatcher {
         } catch (URISyntaxException impossible) {
             throw new IllegalStateException(
                     "Jetty accepted a path that java.net.URI rejects,"
-                            + " so the request cannot be dispatched; this is an internal error", impossible);
+                            + " so the request cannot be dispatched; this is an internal error",
+                    impossible);
         }
     }
 

@@ -90,7 +90,8 @@ record CloudEvent(PushMessage.Body body, Map<String, String> attributes, String 
         } catch (IOException e) {
             throw new UncheckedIOException(
                     "failed to serialize event " + attributes.get("id") + " as JSON"
-                            + " for a push request; this is an internal error", e);
+                            + " for a push request; this is an internal error",
+                    e);
         }
     }
 

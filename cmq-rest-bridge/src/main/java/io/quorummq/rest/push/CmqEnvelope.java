@@ -35,7 +35,8 @@ final class CmqEnvelope {
         } catch (IOException e) {
             throw new UncheckedIOException(
                     "failed to serialize message " + message.id() + " as JSON"
-                            + " for a push request; this is an internal error", e);
+                            + " for a push request; this is an internal error",
+                    e);
         }
     }
 

@@ -72,7 +72,8 @@ final class PublicAddresses {
         } catch (UnknownHostException e) {
             throw new IllegalStateException(
                     "four bytes were not accepted as an IPv4 address"
-                            + " while checking whether a push endpoint is public; this is an internal error", e);
+                            + " while checking whether a push endpoint is public; this is an internal error",
+                    e);
         }
     }
 }

@@ -110,7 +110,8 @@ final class PushClient implements AutoCloseable {
         } catch (Exception e) {
             throw new IllegalStateException(
                     "failed to start the HTTP client for push requests,"
-                            + " so this node cannot push messages to HTTP subscriptions", e);
+                            + " so this node cannot push messages to HTTP subscriptions",
+                    e);
         }
         http.getContentDecoderFactories().clear();
         // Authentication challenges and upgrades are not handled.
@@ -157,7 +158,8 @@ final class PushClient implements AutoCloseable {
         } catch (Exception e) {
             throw new IllegalStateException(
                     "failed to stop the HTTP client for push requests;"
-                            + " its threads and connections may remain until the process exits", e);
+                            + " its threads and connections may remain until the process exits",
+                    e);
         } finally {
             lookUps.shutdownNow();
         }

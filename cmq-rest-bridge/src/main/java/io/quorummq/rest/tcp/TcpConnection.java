@@ -198,7 +198,8 @@ public final class TcpConnection extends AbstractConnection implements Connectio
                 end.run();
                 throw new IllegalStateException(
                         "a request failed without producing a response,"
-                                + " so its CMQ TCP connection is closed; this is an internal error", bug);
+                                + " so its CMQ TCP connection is closed; this is an internal error",
+                        bug);
             }
         });
     }

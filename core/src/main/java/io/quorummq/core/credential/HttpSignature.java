@@ -104,7 +104,8 @@ public final class HttpSignature {
                 } catch (GeneralSecurityException e) {
                     throw new IllegalStateException(
                             "failed to initialize the HMAC with the key"
-                                    + " of a credential, so the signature of an HTTP request cannot be computed", e);
+                                    + " of a credential, so the signature of an HTTP request cannot be computed",
+                            e);
                 }
             }
             return mac.doFinal(text);

@@ -286,7 +286,8 @@ public final class LazyWakeupThreadPool extends AbstractExecutorService {
             } catch (RuntimeException | Error e) {
                 LOG.error(
                         "Uncaught exception in a thread pool task;"
-                                + " the task is abandoned, and the thread continues with other tasks", e);
+                                + " the task is abandoned, and the thread continues with other tasks",
+                        e);
             }
         }
     }

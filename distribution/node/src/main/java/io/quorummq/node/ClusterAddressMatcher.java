@@ -38,7 +38,8 @@ final class ClusterAddressMatcher implements Predicate<InetAddress> {
         } catch (SocketException e) {
             throw new UncheckedIOException(
                     "failed to list the network addresses of this machine,"
-                            + " which are needed to check that a push endpoint is not a node of the cluster", e);
+                            + " which are needed to check that a push endpoint is not a node of the cluster",
+                    e);
         }
     }
 

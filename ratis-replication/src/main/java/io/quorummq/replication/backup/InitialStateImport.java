@@ -75,9 +75,8 @@ public final class InitialStateImport implements AutoCloseable {
             var start = into.position();
             while (into.hasRemaining()) {
                 if (channel.read(into, offset + into.position() - start) < 0) {
-                    throw new IOException(
-                            path + " was truncated while it was being read"
-                                    + " for the import; make sure that the old broker is stopped, then import again");
+                    throw new IOException(path + " was truncated while it was being read"
+                            + " for the import; make sure that the old broker is stopped, then import again");
                 }
             }
         }

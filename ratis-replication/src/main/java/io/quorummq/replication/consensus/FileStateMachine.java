@@ -130,9 +130,8 @@ final class FileStateMachine extends BaseStateMachine {
     public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
         var transaction = super.startTransaction(request);
         if (!request.getClientId().equals(writer)) {
-            transaction.setException(new IOException(
-                    "shard " + shard + " does not accept entries from client " + request.getClientId()
-                            + "; only this node's own log writer may submit Raft log entries"));
+            transaction.setException(new IOException("shard " + shard + " does not accept entries from client "
+                    + request.getClientId() + "; only this node's own log writer may submit Raft log entries"));
         }
         return transaction;
     }
@@ -204,7 +203,8 @@ final class FileStateMachine extends BaseStateMachine {
         return new IllegalStateException(
                 "entry " + index + " could not be applied"
                         + " from the Raft log to this node's files, so the node halts with exit code 72;"
-                        + " check the disk and the cause of this exception before restarting the node", failure);
+                        + " check the disk and the cause of this exception before restarting the node",
+                failure);
     }
 
     StateCheckpoints checkpoints() {

@@ -28,9 +28,8 @@ sealed interface MemberState {
      */
     default void requireClosed(ShardId shard) throws IOException {
         if (running().isPresent()) {
-            throw new IllegalStateException(
-                    "shard " + shard.name() + " is already open"
-                            + " on this node and cannot be opened twice; this is an internal error");
+            throw new IllegalStateException("shard " + shard.name() + " is already open"
+                    + " on this node and cannot be opened twice; this is an internal error");
         }
     }
 
@@ -81,7 +80,8 @@ sealed interface MemberState {
         public void requireClosed(ShardId shard) throws IOException {
             throw new IOException(
                     "shard " + shard.name() + " did not close and cannot be opened again"
-                            + " in this process; restart the node", cause);
+                            + " in this process; restart the node",
+                    cause);
         }
     }
 

@@ -262,7 +262,8 @@ final class RaftConfigurationFiles {
         } catch (InvalidProtocolBufferException e) {
             throw new IOException(
                     "the Raft configuration received from the snapshot source cannot be read,"
-                            + " so the snapshot cannot be installed", e);
+                            + " so the snapshot cannot be installed",
+                    e);
         }
         var bytes = next.toBuilder()
                 .setIndex(Math.min(next.getIndex(), snapshotIndex))

@@ -336,7 +336,9 @@ public final class RaftMember implements AutoCloseable {
         } catch (IOException | RuntimeException e) {
             LOG.error(
                     "Shard {}: failed to leave the Raft group;"
-                            + " restart this node if it should still be a member of the cluster", shard.name(), e);
+                            + " restart this node if it should still be a member of the cluster",
+                    shard.name(),
+                    e);
         }
     }
 

@@ -84,7 +84,8 @@ public final class LowDiskActions implements DiskGuard.Actions {
         } catch (ExecutionException | TimeoutException e) {
             LOG.warn(
                     "Failed to transfer leadership cleanly while the disk is nearly full;"
-                            + " free disk space on this node", e);
+                            + " free disk space on this node",
+                    e);
         }
     }
 }

@@ -183,7 +183,9 @@ public final class SnapshotDownload {
         } catch (StoreFailureException e) {
             LOG.warn(
                     "Shard {}: failed to delete the partially transferred snapshot;"
-                            + " its files use disk space until a later transfer reuses or deletes them", shard, e);
+                            + " its files use disk space until a later transfer reuses or deletes them",
+                    shard,
+                    e);
         }
     }
 

@@ -163,7 +163,8 @@ public final class SnapshotReceiver {
             LOG.error(
                     "Shard {}: snapshot transfer failed"
                             + " unexpectedly; this node remains behind the leader until a later transfer succeeds",
-                    shard, e);
+                    shard,
+                    e);
         } finally {
             part.keepLog(false);
             done();
@@ -401,7 +402,8 @@ public final class SnapshotReceiver {
         if (working != null) {
             LOG.warn(
                     "Shard {}: the snapshot transfer did not stop within {} s; continuing without waiting for it",
-                    shard, STOP_SECONDS_MAX);
+                    shard,
+                    STOP_SECONDS_MAX);
         }
     }
 }

@@ -273,7 +273,8 @@ public final class LogWriter {
         } catch (InterruptedException e) {
             throw new IllegalStateException(
                     "the log writer thread was interrupted, although only fencing may stop it"
-                            + " (the end of this node's leadership); this is an internal error", e);
+                            + " (the end of this node's leadership); this is an internal error",
+                    e);
         } finally {
             lock.unlock();
         }

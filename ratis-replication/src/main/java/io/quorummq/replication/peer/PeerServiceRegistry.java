@@ -185,7 +185,8 @@ public final class PeerServiceRegistry {
             }
             LOG.warn(
                     "A call to service {} from another node failed; the caller receives an internal error",
-                    name, cause);
+                    name,
+                    cause);
             call.close(Status.INTERNAL.withDescription(PeerProtocol.shortened(String.valueOf(cause))), new Metadata());
         }
 

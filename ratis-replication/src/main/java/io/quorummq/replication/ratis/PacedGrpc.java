@@ -75,9 +75,8 @@ public final class PacedGrpc implements RpcType {
             var request = AppendEntriesRequestProto.parseFrom(in);
             // Otherwise this node would respond on behalf of a lost member that had the same endpoint.
             if (!request.getServerRequest().getReplyId().equals(server.getId().toByteString())) {
-                throw new IOException(
-                        "received entries that are not addressed to member " + server.getId()
-                                + "; they may be meant for a former member that had the same endpoint");
+                throw new IOException("received entries that are not addressed to member " + server.getId()
+                        + "; they may be meant for a former member that had the same endpoint");
             }
             return request;
         }

@@ -73,10 +73,9 @@ final class TruncatingAppend {
         try {
             while (!completed.await(CLOSE_CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
                 if (!division.getInfo().isAlive()) {
-                    throw new IOException(
-                            "the Raft log was closed during a truncation"
-                                    + " (the removal of entries that conflict with the leader's log), so the new"
-                                    + " entries were not acknowledged");
+                    throw new IOException("the Raft log was closed during a truncation"
+                            + " (the removal of entries that conflict with the leader's log), so the new"
+                            + " entries were not acknowledged");
                 }
             }
         } catch (InterruptedException e) {

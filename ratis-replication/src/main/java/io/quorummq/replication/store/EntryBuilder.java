@@ -115,9 +115,8 @@ public final class EntryBuilder {
     private void reserve(int bytes) {
         long needed = (long) buffer.position() + bytes;
         if (needed > Entry.BYTES_MAX) {
-            throw new IllegalArgumentException(
-                    "an entry of " + needed + " bytes exceeds the maximum of " + Entry.BYTES_MAX
-                            + " bytes for a Raft log entry");
+            throw new IllegalArgumentException("an entry of " + needed + " bytes exceeds the maximum of "
+                    + Entry.BYTES_MAX + " bytes for a Raft log entry");
         }
         if (needed > buffer.capacity()) {
             long doubled = Math.min(Entry.BYTES_MAX, 2L * buffer.capacity());

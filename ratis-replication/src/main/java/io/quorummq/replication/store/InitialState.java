@@ -95,17 +95,15 @@ public final class InitialState {
         var image = manifest.files().get((int) (block.file().value() - FileId.FIRST.value()));
         var content = contents.get(block.file());
         if (content == null) {
-            throw new IllegalArgumentException(
-                    "file " + block.file() + " is not among the files being imported"
-                            + " from an Artemis broker, but one of its blocks was requested; this is an internal"
-                            + " error, not a problem with the imported data");
+            throw new IllegalArgumentException("file " + block.file() + " is not among the files being imported"
+                    + " from an Artemis broker, but one of its blocks was requested; this is an internal"
+                    + " error, not a problem with the imported data");
         }
         var bytes = ByteBuffer.allocate(block.length());
         fill(content, (long) block.number() * blockSums.blockBytes(), block.length(), bytes);
         if (blockSums.of(bytes, 0) != image.sum(block.number())) {
-            throw new IOException(
-                    image.name() + " changed while it was read"
-                            + " for the import; make sure that the old broker is stopped, then import again");
+            throw new IOException(image.name() + " changed while it was read"
+                    + " for the import; make sure that the old broker is stopped, then import again");
         }
         return bytes.rewind();
     }

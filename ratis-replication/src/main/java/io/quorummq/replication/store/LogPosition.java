@@ -10,9 +10,8 @@ public record LogPosition(long term, long index) {
 
     public LogPosition {
         if (term < 0 || index < -1) {
-            throw new IllegalArgumentException(
-                    "invalid log position (" + term + ", " + index + ");"
-                            + " the Raft term must be at least 0 and the log index at least -1");
+            throw new IllegalArgumentException("invalid log position (" + term + ", " + index + ");"
+                    + " the Raft term must be at least 0 and the log index at least -1");
         }
     }
 

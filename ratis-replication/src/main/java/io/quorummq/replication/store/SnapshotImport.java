@@ -125,9 +125,8 @@ public final class SnapshotImport {
      */
     public void complete(long redoUntil) {
         if (!missing.isEmpty()) {
-            throw new IllegalStateException(
-                    "cannot complete the snapshot transfer: " + missing.size() + " blocks are missing;"
-                            + " this is an internal error");
+            throw new IllegalStateException("cannot complete the snapshot transfer: " + missing.size()
+                    + " blocks are missing;" + " this is an internal error");
         }
         try {
             for (var file : built) {

@@ -327,9 +327,8 @@ public final class Store implements AutoCloseable {
     private ApplyResult orFail(String what, LogPosition position, Supplier<ApplyResult> change) {
         requireHealthy();
         if (position.index() <= applied.index() || position.term() < applied.term()) {
-            throw new IllegalStateException(
-                    what + " is out of order: Raft log entry " + applied + " has already been applied;"
-                            + " this is an internal error");
+            throw new IllegalStateException(what + " is out of order: Raft log entry " + applied
+                    + " has already been applied;" + " this is an internal error");
         }
         try {
             var result = change.get();

@@ -54,9 +54,8 @@ final class ClockCall {
     /** Checks the minimum length. Longer messages are accepted, because other releases may send more fields. */
     private static ByteBuffer checked(byte[] bytes, int bytesMin) {
         if (bytes.length < bytesMin) {
-            throw new IllegalArgumentException(
-                    "a clock message has only " + bytes.length + " bytes; expected at least " + bytesMin
-                            + " bytes for the clock synchronization between nodes");
+            throw new IllegalArgumentException("a clock message has only " + bytes.length + " bytes; expected at least "
+                    + bytesMin + " bytes for the clock synchronization between nodes");
         }
         return ByteBuffer.wrap(bytes);
     }

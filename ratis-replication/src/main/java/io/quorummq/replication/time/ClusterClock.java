@@ -47,9 +47,8 @@ public final class ClusterClock implements InstantSource {
     record WallClockRange(long lowNanos, long highNanos) {
         WallClockRange {
             if (lowNanos > highNanos) {
-                throw new IllegalArgumentException(
-                        "the lower bound " + lowNanos + " exceeds the upper bound " + highNanos
-                                + " of the estimated range of the nodes' clocks; this is an internal error");
+                throw new IllegalArgumentException("the lower bound " + lowNanos + " exceeds the upper bound "
+                        + highNanos + " of the estimated range of the nodes' clocks; this is an internal error");
             }
         }
     }

@@ -56,7 +56,8 @@ public final class PrivateField {
         } catch (IllegalAccessException e) {
             throw new IllegalStateException(
                     "Failed to read the private library field " + field
-                            + "; use the library versions that are shipped with QuorumMQ", e);
+                            + "; use the library versions that are shipped with QuorumMQ",
+                    e);
         }
     }
 

@@ -74,9 +74,8 @@ public final class EngineContext {
                 return kind.cast(part);
             }
         }
-        throw new IllegalStateException(
-                "the engine has no part of type " + kind.getSimpleName()
-                        + "; this is an internal error: a broker feature was used without being registered");
+        throw new IllegalStateException("the engine has no part of type " + kind.getSimpleName()
+                + "; this is an internal error: a broker feature was used without being registered");
     }
 
     RandomGenerator random() {

@@ -63,7 +63,9 @@ final class LeasedDeliveries {
         } catch (Throwable e) {
             LOG.error(
                     "Queue {}: failed to lease messages for a receive request."
-                            + " The request fails, and the client can retry it.", queue.getName(), e);
+                            + " The request fails, and the client can retry it.",
+                    queue.getName(),
+                    e);
             release(unleased);
             receive.result().completeExceptionally(e);
         }

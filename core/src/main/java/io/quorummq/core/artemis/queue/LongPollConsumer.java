@@ -306,7 +306,8 @@ public final class LongPollConsumer implements Consumer {
     private void fail(PendingReceive<?> request, Throwable e) {
         LOG.error(
                 "Queue {}: failed to complete a receive request. The request fails, and the client can retry it.",
-                queue.getName(), e);
+                queue.getName(),
+                e);
         request.result().completeExceptionally(e);
     }
 

@@ -226,7 +226,9 @@ final class QueuePurger {
             LOG.error(
                     "Queue {}: failed to delete cleared message {}."
                             + " It may reappear in the queue after a failover or restart.",
-                    queue.getName(), ref.getMessageID(), e);
+                    queue.getName(),
+                    ref.getMessageID(),
+                    e);
         }
         return true;
     }
@@ -355,7 +357,8 @@ final class QueuePurger {
                 storage.deleteCursorAcknowledge(record);
             } catch (Exception e) {
                 LOG.warn(
-                        "Queue {}: failed to delete journal record {} of a cleared message",
+                        "Queue {}: failed to delete journal record {} of a cleared message."
+                                + " The message stays deleted; only the obsolete record remains in the journal.",
                         queue.getName(),
                         record,
                         e);

@@ -130,7 +130,8 @@ public final class PageTransactionCleaner implements EnginePart {
         } catch (Exception e) {
             throw new IllegalStateException(
                     "failed to open the paging store of address " + address
-                            + " while cleaning up the records of transactions with paged messages", e);
+                            + " while cleaning up the records of transactions with paged messages",
+                    e);
         }
     }
 

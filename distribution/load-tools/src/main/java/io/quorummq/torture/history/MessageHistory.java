@@ -132,9 +132,8 @@ final class MessageHistory {
             String name, String by, Predicate<ObservedDelivery> wanted, Predicate<ObservedDelivery> otherwise) {
         return latest(by, wanted)
                 .or(() -> latest(by, otherwise))
-                .orElseThrow(() -> new InconsistentHistoryException(
-                        by + " reported an operation on " + name + ", which it did not receive"
-                                + " according to the recorded test history"));
+                .orElseThrow(() -> new InconsistentHistoryException(by + " reported an operation on " + name
+                        + ", which it did not receive" + " according to the recorded test history"));
     }
 
     private Optional<ObservedDelivery> latest(String by, Predicate<ObservedDelivery> wanted) {

@@ -39,7 +39,8 @@ public final class PeerLivenessLog {
                     LOG.warn(
                             "Node {} has not responded for {} s;"
                                     + " check that it is running and reachable from this node",
-                            lag.label(), SILENCE_MILLIS_MAX / 1000);
+                            lag.label(),
+                            SILENCE_MILLIS_MAX / 1000);
                 }
             } else if (absent.remove(lag.label())) {
                 LOG.info("Node {} is responding again and is {} log entries behind", lag.label(), lag.entries());

@@ -72,7 +72,8 @@ final class BucketReader implements AutoCloseable {
             throw new IllegalStateException(
                     "failed to read delay bucket " + queue.getName()
                             + ", an internal queue of delayed messages, so the delivery or search that needs"
-                            + " them is interrupted", e);
+                            + " them is interrupted",
+                    e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new StoreStoppedException(e);

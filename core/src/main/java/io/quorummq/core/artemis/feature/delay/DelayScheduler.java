@@ -257,7 +257,8 @@ final class DelayScheduler implements AutoCloseable {
         } catch (Exception e) {
             throw new IllegalStateException(
                     "failed to open delay bucket " + bucket.name()
-                            + ", an internal queue of delayed messages; they may be delivered late", e);
+                            + ", an internal queue of delayed messages; they may be delivered late",
+                    e);
         }
     }
 

@@ -108,7 +108,8 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
         } catch (Exception e) {
             throw new IllegalStateException(
                     "failed to change the retention of the queue's consumed messages,"
-                            + " which are kept so that the queue can be rewound (replayed)", e);
+                            + " which are kept so that the queue can be rewound (replayed)",
+                    e);
         }
         if (isLoaded && retention.isOn()) {
             retention.forcePaging();
@@ -173,7 +174,8 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
             throw new IllegalStateException(
                     "failed to load the pages retained for rewind"
                             + " (the files of consumed messages that are kept for replay); the broker cannot"
-                            + " start on this node", e);
+                            + " start on this node",
+                    e);
         }
     }
 

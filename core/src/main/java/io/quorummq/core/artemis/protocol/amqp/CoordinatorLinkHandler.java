@@ -79,7 +79,8 @@ final class CoordinatorLinkHandler implements ProtonDeliveryHandler {
         } catch (Exception e) {
             LOG.warn(
                     "Failed to roll back a transaction that an AMQP client left open;"
-                            + " the messages that it holds may stay unavailable until the next failover or restart", e);
+                            + " the messages that it holds may stay unavailable until the next failover or restart",
+                    e);
         }
     }
 }

@@ -253,7 +253,9 @@ public final class SuspendedConsumers
         } catch (Exception e) {
             LOG.warn(
                     "Failed to close consumer {} of deleted queue {}. The consumer is suspended anyway.",
-                    consumer.getID(), queue, e);
+                    consumer.getID(),
+                    queue,
+                    e);
         }
         synchronized (this) {
             var left = credits == null ? -1 : credits.get();

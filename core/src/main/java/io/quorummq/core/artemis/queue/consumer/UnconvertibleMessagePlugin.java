@@ -72,7 +72,9 @@ public final class UnconvertibleMessagePlugin implements UnconvertibleMessageHan
             LOG.error(
                     "Queue {}: failed to remove unconvertible message {} from its consumer."
                             + " The message may stay unavailable to other consumers until that consumer closes.",
-                    queue.getName(), id, e);
+                    queue.getName(),
+                    id,
+                    e);
         } finally {
             refusals.hold(false);
             queue.resetAllIterators(); // Revisit the messages that were skipped while deliveries were paused.

@@ -160,9 +160,8 @@ public final class PageContent {
 
     private static void requireNext(PageRecordReader records) throws Exception {
         if (!records.next()) {
-            throw new EOFException(
-                    "the page file has no valid record at offset " + records.offset()
-                            + "; the file may be damaged or truncated");
+            throw new EOFException("the page file has no valid record at offset " + records.offset()
+                    + "; the file may be damaged or truncated");
         }
     }
 

@@ -124,7 +124,8 @@ public final class PageRecordReader implements AutoCloseable {
         } catch (Exception e) {
             throw new IOException(
                     "Failed to close page file " + file.getFileName()
-                            + " after reading it; its messages are not affected", e);
+                            + " after reading it; its messages are not affected",
+                    e);
         }
     }
 }

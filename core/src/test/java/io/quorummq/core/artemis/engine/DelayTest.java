@@ -16,6 +16,7 @@ import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -393,7 +394,11 @@ final class DelayTest {
     /** Simulates the state that a version without buckets leaves behind. */
     @Test
     void loadedMessagesDueMuchLaterAreMovedToBuckets() {
-        clock.advance(DAY);
+        // In the last hour of a day, tomorrow's messages move on to an hour bucket at once. A restart could then leave
+        // them in two buckets, and overdue messages are ordered only within a bucket.
+        var now = clock.instant();
+        var noonTomorrow = now.truncatedTo(ChronoUnit.DAYS).plus(DAY.plusHours(12));
+        clock.advance(Duration.between(now, noonTomorrow).plus(DAY));
         try (var engine = engine()) {
             var expected = new ArrayList<String>();
             for (var i = 0; i < 300; i++) {
@@ -406,8 +411,7 @@ final class DelayTest {
 
             await().atMost(PATIENCE).until(() -> engine.gate().table().delayed() == 0);
             await().atMost(PATIENCE).until(() -> engine.counts(ORDERS).delayed() == 300);
-            engine.restart();
-            clock.advance(DAY.plusMinutes(2));
+            engine.restart(() -> clock.advance(DAY.plusMinutes(2)));
             assertThat(receive(engine, 300)).containsExactlyElementsOf(expected);
         }
     }

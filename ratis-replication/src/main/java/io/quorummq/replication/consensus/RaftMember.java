@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.consensus;
 
-import io.quorummq.core.CauseChain;
 import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.thread.CauseChain;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.replication.consensus.MemberState.Closed;
 import io.quorummq.replication.consensus.MemberState.Installing;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.peer;
 
-import io.quorummq.core.CauseChain;
 import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.thread.CauseChain;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.channels.UnresolvedAddressException;

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.configuration;
 
-import io.quorummq.core.CauseChain;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.PluginSettings;
 import io.quorummq.core.artemis.QueuePlugin;
 import io.quorummq.core.artemis.security.AuthorizationPolicy;
 import io.quorummq.core.artemis.storage.DiskLimit;
+import io.quorummq.core.thread.CauseChain;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

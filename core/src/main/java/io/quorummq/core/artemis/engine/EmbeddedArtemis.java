@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
-import io.quorummq.core.CauseChain;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.configuration.AcceptorChecks;
@@ -59,6 +58,7 @@ import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.push.PushListener;
 import io.quorummq.core.queue.Broker;
+import io.quorummq.core.thread.CauseChain;
 import java.net.BindException;
 import java.security.SecureRandom;
 import java.time.Duration;

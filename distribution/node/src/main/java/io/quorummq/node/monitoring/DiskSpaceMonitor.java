@@ -3,9 +3,9 @@ package io.quorummq.node.monitoring;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.quorummq.core.CauseChain;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.thread.CauseChain;
 import io.quorummq.core.thread.DaemonThreadFactory;
 import io.quorummq.node.shard.Shard;
 import io.quorummq.replication.consensus.HaltHandler;

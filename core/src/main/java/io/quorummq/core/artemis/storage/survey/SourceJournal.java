@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage.survey;
 
-import io.quorummq.core.CauseChain;
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.thread.CauseChain;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

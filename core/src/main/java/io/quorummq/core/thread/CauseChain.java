@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.core;
+package io.quorummq.core.thread;
 
 import java.util.ArrayList;
 import java.util.List;

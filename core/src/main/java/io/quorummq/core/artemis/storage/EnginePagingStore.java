@@ -38,7 +38,11 @@ import org.apache.activemq.artemis.utils.actors.ArtemisExecutor;
 import org.apache.activemq.artemis.utils.runnables.AtomicRunnable;
 import org.jspecify.annotations.Nullable;
 
-/** The paging store for one address, which every {@link Storage} implementation of the engine uses. */
+/**
+ * Stores the backlog of one address in page files when it does not fit in memory, for any {@link Storage}. Unlike
+ * Artemis' own paging store, it reads pages in small batches within the node's memory budget, and can keep consumed
+ * pages for message replay.
+ */
 public class EnginePagingStore extends PagingStoreImpl implements HeldPagedMessages.Source {
     private final PagingManager manager;
     private final HierarchicalRepository<AddressSettings> allSettings;

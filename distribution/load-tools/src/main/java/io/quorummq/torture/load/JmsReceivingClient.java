@@ -114,7 +114,7 @@ final class JmsReceivingClient implements ReceivingClient {
     private Session connected() throws JMSException {
         if (session == null) {
             throw new IllegalStateException(
-                    "this JMS consumer has no session to complete: nothing was received, or the connection "
+                    "this JMS consumer cannot commit or roll back: nothing was received, or the connection "
                             + "has been lost since then");
         }
         return session;

@@ -49,7 +49,8 @@ record SendMix(
                     + "exceed 100");
         }
         if (togetherMax < 2) {
-            throw new IllegalArgumentException("togetherMax=" + togetherMax + ", allowed: 2 or more");
+            throw new IllegalArgumentException(
+                    "togetherMax=" + togetherMax + ", allowed: 2 or more messages per batch or transaction");
         }
         if (once > 0 && delaySecondsMax > 0) {
             throw new IllegalArgumentException(

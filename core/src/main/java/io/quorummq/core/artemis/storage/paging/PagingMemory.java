@@ -11,8 +11,8 @@ import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.paging.cursor.PageSubscription;
 
 /**
- * Holds the parts of an engine's memory budget that the pages of all addresses share, and makes the paging decisions
- * that depend on them.
+ * Shares the broker's memory among all addresses whose backlog is in page files on disk. It holds the page cache and the
+ * read-ahead budget, and decides when an address must start paging and when a page is full.
  */
 public final class PagingMemory {
     /**

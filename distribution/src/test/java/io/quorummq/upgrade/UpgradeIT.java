@@ -201,8 +201,11 @@ final class UpgradeIT {
     private void transferLeadershipTo(LocalNode node) throws Exception {
         LOG.info("{} is to lead", node);
         disturb("transfer", () -> {
-            var outcome = transfer(node);
-            assertThat(outcome.exitCode()).as(outcome.out() + outcome.err()).isZero();
+            // A transfer is an election, which another node can win if the chosen one stalls.
+            await().atMost(PATIENCE).untilAsserted(() -> {
+                var outcome = transfer(node);
+                assertThat(outcome.exitCode()).as(outcome.out() + outcome.err()).isZero();
+            });
             await().atMost(PATIENCE).until(node::isLeader);
         });
     }

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Serves {@code /health/live}, {@code /health/ready}, {@code /health/leader} and {@code /metrics} over plain HTTP
  * without authentication. It uses a few dedicated threads, so that it responds even when the rest of the node is busy.
- * The web console is served on the same port.
+ * The web console is served on the same port. An optional HTTPS port serves the same paths.
  */
 public final class AdminServer implements AutoCloseable {
     private static final int THREADS_MAX = 6;

@@ -89,13 +89,16 @@ final class LogRecovery {
     }
 
     /**
-     * Repairs a stored configuration that conflicts with the log. Must be called before Ratis reads the log. An obsolete
-     * log is no conflict: it is deleted, and the stored configuration stands for the entries that were skipped.
+     * Repairs a stored configuration that conflicts with the log, or that an append could remove without a substitute.
+     * Must be called before Ratis reads the log. An obsolete log is no conflict: it is deleted, and the stored
+     * configuration stands for the entries that were skipped.
      *
      * @throws ConfigurationRepairedException after a repair, because Ratis has already read the old configuration
      */
     void reconcileConfiguration(Path directory, long appliedIndex) throws IOException {
-        if (!over && RaftConfigurationFiles.resolveConflict(directory, log, appliedIndex)) {
+        var retained = over ? RaftLogValidator.Extent.EMPTY : log;
+        if (RaftConfigurationFiles.resolveConflict(directory, retained, appliedIndex)
+                || RaftConfigurationFiles.moveBeforeLog(directory, retained, appliedIndex)) {
             throw new ConfigurationRepairedException(shard);
         }
     }

@@ -177,7 +177,39 @@ final class RaftConfigurationFiles {
                 "Replacing the Raft configuration in {} because the log has a different entry at index {}",
                 current.resolve(APPLIED),
                 stored.getIndex());
-        var replacement = replacement(stored, log, appliedIndex);
+        store(current, replacement(stored, log, appliedIndex));
+        return true;
+    }
+
+    /**
+     * Moves the stored configuration to just before the log if an append could otherwise leave the node without any
+     * configuration, and returns whether it did. Ratis forgets all configurations from the first entry of an append
+     * onward. If the applied one has been purged, it would then use the initial members, which may all have been
+     * replaced.
+     *
+     * @param log the log, which must be empty or continue from the replicated state
+     * @param appliedIndex the last entry in the replicated state
+     */
+    static synchronized boolean moveBeforeLog(Path current, RaftLogValidator.Extent log, long appliedIndex)
+            throws IOException {
+        var stored = entry(current.resolve(APPLIED)).orElse(null);
+        var beforeLog = log.isEmpty() ? appliedIndex : log.first() - 1;
+        if (stored == null
+                || beforeLog < 0
+                || stored.getIndex() <= appliedIndex
+                || log.configurations().floorKey(appliedIndex) != null) {
+            return false;
+        }
+        // Only an applied entry is stored with its term. It is committed, so no append replaces it.
+        if (stored.getTerm() > 0 && log.contains(stored.getIndex())) {
+            return false;
+        }
+        LOG.info("Moving the Raft configuration at index {} to index {}, before the log", stored.getIndex(), beforeLog);
+        store(current, Optional.of(stored.toBuilder().setIndex(beforeLog).build()));
+        return true;
+    }
+
+    private static void store(Path current, Optional<LogEntryProto> replacement) throws IOException {
         for (var file : List.of(current.resolve(KEPT), current.resolve(APPLIED))) {
             if (replacement.isPresent()) {
                 SyncedFiles.replace(file, replacement.get().toByteArray());
@@ -186,7 +218,6 @@ final class RaftConfigurationFiles {
             }
             SyncedFiles.syncDirectory(current);
         }
-        return true;
     }
 
     /**

@@ -132,15 +132,7 @@ final class ConfigurationConflictTest {
         first.changeMembers();
         var purged = first.changeMembers();
         send(first, common);
-        for (var batch = 0; batch < 10; batch++) {
-            var previous = first.log();
-            IntStream.range(0, 200).forEach(unused -> first.write());
-            first.commit();
-            send(first, previous);
-        }
-        var committed = first.log();
-        await().atMost(TestCluster.PATIENCE).until(() -> node.applied().equals(committed.position()));
-        node.purgeLog();
+        var committed = commitAndPurge();
         first.changeMembers();
         send(first, committed);
         var second = elect(committed);
@@ -151,6 +143,43 @@ final class ConfigurationConflictTest {
 
         send(second, committed);
         assertRestartsWith(second.log());
+    }
+
+    @Test
+    void configurationAheadOfPurgedLogSurvivesNextAppend() throws IOException {
+        first.changeMembers();
+        first.changeMembers();
+        send(first, common);
+        var committed = commitAndPurge();
+
+        assertNoticeSurvivesRestartAndAppend(committed);
+    }
+
+    @Test
+    void configurationAheadOfEmptyLogSurvivesNextAppend() throws IOException {
+        first.changeMembers();
+        var transferred = first.changeMembers();
+        var snapshot = first.write();
+        first.commit();
+        node.raft().close();
+        node.installSnapshot(snapshot, transferred);
+        node.reopen();
+
+        assertNoticeSurvivesRestartAndAppend(snapshot);
+    }
+
+    private void assertNoticeSurvivesRestartAndAppend(ModelEntry last) throws IOException {
+        var next = first.write();
+        var entries = first.entriesAfter(last);
+        var change = first.changeMembers();
+        assertThat(change.members()).isNotEqualTo(common.members());
+        notice(first, change);
+
+        node.raft().close();
+        node.reopen();
+
+        assertThat(node.requests().append(LINK, entries).getMatchIndex()).isEqualTo(next.index());
+        assertThat(node.raft().membership().members()).isEqualTo(change.members());
     }
 
     @Test
@@ -187,6 +216,20 @@ final class ConfigurationConflictTest {
 
         assertThat(node.raft().membership().members()).isEqualTo(change.members());
         assertThat(RaftConfigurationFiles.applied(current())).contains(change.members());
+    }
+
+    /** Commits enough entries to fill a log segment, purges it, and returns the last entry. */
+    private ModelEntry commitAndPurge() throws IOException {
+        for (var batch = 0; batch < 10; batch++) {
+            var previous = first.log();
+            IntStream.range(0, 200).forEach(unused -> first.write());
+            first.commit();
+            send(first, previous);
+        }
+        var committed = first.log();
+        await().atMost(TestCluster.PATIENCE).until(() -> node.applied().equals(committed.position()));
+        node.purgeLog();
+        return committed;
     }
 
     private void assertRestartsWith(ModelEntry log) throws IOException {

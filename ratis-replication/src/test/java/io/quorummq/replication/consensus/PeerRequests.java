@@ -128,7 +128,9 @@ final class PeerRequests implements AutoCloseable {
                         .setFirstAvailableTermIndex(
                                 TermIndexProto.newBuilder().setTerm(term).setIndex(firstIndexInLog)));
         if (configuration != null) {
-            request.setLastRaftConfigurationLogEntryProto(configuration.toProto());
+            // Ratis sends the configuration without its term.
+            request.setLastRaftConfigurationLogEntryProto(
+                    configuration.toProto().toBuilder().clearTerm());
         }
         return overStream(streams()::installSnapshot, request.build());
     }

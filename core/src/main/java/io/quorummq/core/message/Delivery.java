@@ -23,8 +23,9 @@ public record Delivery(
         Instant firstReceived,
         Instant visibleAgain,
         int receiveCount,
-        Optional<DeadLetter> deadLetter) {
-    /** Creates the delivery of a message that is not a dead letter. */
+        Optional<DeadLetter> deadLetter,
+        MessageMetadata metadata) {
+    /** Creates the delivery of a message that has no metadata and is not a dead letter. */
     public Delivery(
             MessageId id,
             ReceiptHandle handle,
@@ -34,6 +35,6 @@ public record Delivery(
             Instant firstReceived,
             Instant visibleAgain,
             int receiveCount) {
-        this(id, handle, body, isBase64, enqueued, firstReceived, visibleAgain, receiveCount, Optional.empty());
+        this(id, handle, body, isBase64, enqueued, firstReceived, visibleAgain, receiveCount, Optional.empty(), MessageMetadata.NONE);
     }
 }

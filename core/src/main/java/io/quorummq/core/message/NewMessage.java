@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.message;
 
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
 /**
- * A message that a CMQ caller sends, consisting of a text body and a delay during which it stays invisible (zero for
- * none).
+ * A message that a CMQ caller sends.
+ *
+ * @param isBase64 whether the body is the Base64 encoding of a binary body instead of text
+ * @param delay the time during which the message stays invisible, or zero
  */
-public record NewMessage(String body, Duration delay) {
+public record NewMessage(String body, boolean isBase64, Duration delay, MessageMetadata metadata) {
     /** Rejects a negative delay. */
     public NewMessage {
         if (delay.isNegative()) {
@@ -16,8 +17,13 @@ public record NewMessage(String body, Duration delay) {
         }
     }
 
-    /** Returns the size of the body as CMQ counts it, in UTF-8 bytes. */
+    /** Creates a text message without metadata. */
+    public NewMessage(String body, Duration delay) {
+        this(body, false, delay, MessageMetadata.NONE);
+    }
+
+    /** Returns the size that the limits apply to, which is the number of bytes in the body and the metadata. */
     public int size() {
-        return body.getBytes(StandardCharsets.UTF_8).length;
+        return MessageSize.ofBody(body, isBase64) + metadata.size();
     }
 }

@@ -17,7 +17,7 @@ import org.apache.qpid.proton.amqp.UnsignedShort;
 import org.jspecify.annotations.Nullable;
 
 /** Converts AMQP values to the closest type that a core message can hold, or to a string if there is none. */
-final class CoreValueConverter {
+public final class CoreValueConverter {
     private CoreValueConverter() {}
 
     /** Converts application properties. A group sequence that is not a number is dropped. */
@@ -30,7 +30,8 @@ final class CoreValueConverter {
         return properties;
     }
 
-    static Map<String, Object> map(Map<?, ?> values) {
+    /** Converts the values of a map, and its keys to strings. */
+    public static Map<String, Object> map(Map<?, ?> values) {
         var converted = new LinkedHashMap<String, Object>();
         values.forEach((name, value) -> converted.put(String.valueOf(name), of(value)));
         return converted;

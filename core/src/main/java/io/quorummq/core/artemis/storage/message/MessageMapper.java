@@ -230,6 +230,7 @@ public final class MessageMapper {
                 Instant.ofEpochMilli(lease.firstReceived()),
                 Instant.ofEpochMilli(lease.visibleAt()),
                 lease.receiveCount(),
-                deadLetter(message));
+                deadLetter(message),
+ MessageMetadataReader.read(message));
     }
 }

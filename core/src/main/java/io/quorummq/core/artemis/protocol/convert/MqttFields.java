@@ -1,0 +1,52 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.convert;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.config.WildcardConfiguration;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the fields of an MQTT 5 message from the properties in which Artemis stores them. */
+public final class MqttFields {
+    private static final WildcardConfiguration DOTTED = new WildcardConfiguration();
+
+    private MqttFields() {}
+
+    /** Returns the address of the response topic. */
+    public static @Nullable String responseAddress(Message core) {
+        return core.getObjectProperty(MQTTUtil.MQTT_RESPONSE_TOPIC_KEY) instanceof SimpleString topic
+                ? MQTTUtil.getCoreAddressFromMqttTopic(topic.toString(), DOTTED)
+                : null;
+    }
+
+    /** Returns the correlation data as a string if it is UTF-8 text, and as a byte array otherwise. */
+    public static @Nullable Object correlationId(Message core) {
+        if (!(core.getObjectProperty(MQTTUtil.MQTT_CORRELATION_DATA_KEY) instanceof byte[] data)) {
+            return null;
+        }
+        var text = new String(data, StandardCharsets.UTF_8);
+        return Arrays.equals(text.getBytes(StandardCharsets.UTF_8), data) ? text : data;
+    }
+
+    /** Returns the user properties. If a name is repeated, one of its values is returned. */
+    public static Map<String, String> userProperties(Message core) {
+        if (!core.containsProperty(MQTTUtil.MQTT_USER_PROPERTY_EXISTS_KEY)) {
+            return Map.of();
+        }
+        var properties = new TreeMap<String, String>();
+        for (var key : core.getPropertyNames()) {
+            if (key.startsWith(MQTTUtil.MQTT_USER_PROPERTY_KEY_PREFIX_SIMPLE)) {
+                // The prefix is followed by the position, a dot and the name.
+                var text = key.toString();
+                var name = text.substring(text.indexOf('.', MQTTUtil.MQTT_USER_PROPERTY_KEY_PREFIX.length()) + 1);
+                properties.put(name, String.valueOf(core.getObjectProperty(key)));
+            }
+        }
+        return properties;
+    }
+}

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.json.JsonTreeReader;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +56,17 @@ public final class JsonValues {
         } catch (IOException e) {
             throw new UncheckedIOException("failed to write JSON to memory; this is an internal error", e);
         }
+    }
+
+    /** Returns the members as a JSON object that consists of printable ASCII characters only. */
+    public static String ascii(Map<String, ?> members) {
+        var text = new StringWriter();
+        try (var json = JSON.createGenerator(text).setHighestNonEscapedChar('~')) {
+            write(members, json);
+        } catch (IOException e) {
+            throw new UncheckedIOException("failed to write JSON to memory; this is an internal error", e);
+        }
+        return text.toString().replace("\u007f", "\\u007F"); // Jackson never escapes DEL.
     }
 
     /** Returns the objects in the list with the given name, or an empty list if there is no such list. */

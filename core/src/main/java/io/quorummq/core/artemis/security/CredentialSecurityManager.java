@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.security;
 import io.quorummq.core.artemis.feature.tenant.TenantResolver;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.credential.PasswordVerifier;
 import io.quorummq.core.credential.RejectionLog;
 import io.quorummq.core.tenant.TenantName;
 import java.security.Principal;

@@ -3,9 +3,9 @@ package io.quorummq.admin.console;
 
 import io.quorummq.core.Audit;
 import io.quorummq.core.LineSanitizer;
-import io.quorummq.core.artemis.security.PasswordVerifier;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.credential.PasswordVerifier;
 import io.quorummq.core.credential.RejectionLog;
 import java.security.SecureRandom;
 import java.time.Duration;

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.core.artemis.security;
+package io.quorummq.core.credential;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorummq.core.credential.HashedKey;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;

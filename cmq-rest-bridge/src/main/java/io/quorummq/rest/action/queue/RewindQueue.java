@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.action.queue;
 
+import io.quorummq.core.CmqError;
 import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.queue.RewindPreview;
 import io.quorummq.rest.action.Action;
@@ -16,10 +17,17 @@ import java.util.concurrent.CompletionStage;
  * the rewind.
  */
 public final class RewindQueue implements Action {
+    /** Later times overflow when they are converted to milliseconds. */
+    private static final long SECONDS_MAX = Long.MAX_VALUE / 1000;
+
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         var queue = queues.getExact(params.queueName("queueName"));
-        var since = Instant.ofEpochSecond(params.requiredLong("startConsumeTime"));
+        var seconds = params.requiredLong("startConsumeTime");
+        if (seconds < -SECONDS_MAX || seconds > SECONDS_MAX) {
+            throw CmqError.REWIND_TIME.because("startConsumeTime", seconds, "a time in Unix seconds");
+        }
+        var since = Instant.ofEpochSecond(seconds);
         return params.longInteger("dryRun").orElse(0) == 0
                 ? queue.rewind(since).thenApply(rewound -> Reply.done())
                 : queue.previewRewind(since).thenApply(RewindQueue::members);

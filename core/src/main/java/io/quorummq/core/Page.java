@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Function;
 
@@ -17,12 +19,21 @@ public record Page<T>(int total, List<T> items) {
         items = List.copyOf(items);
     }
 
+    /** Returns the items whose keys follow the given one, sorted by key. */
+    public static <T> List<T> following(String after, List<T> all, Function<T, String> key) {
+        return all.stream()
+                .filter(item -> key.apply(item).compareTo(after) > 0)
+                .sorted(Comparator.comparing(key))
+                .toList();
+    }
+
     /**
      * The filter and range that a caller requests from a list action.
      *
      * @param searchWord a case-insensitive substring of the name, or empty to match all items
+     * @param after if present, only the names that follow this one match, in the order of {@link String#compareTo}
      */
-    public record Query(String searchWord, int offset, int limit) {
+    public record Query(String searchWord, int offset, int limit, Optional<String> after) {
         private static final int LIMIT_DEFAULT = 20;
         private static final int LIMIT_MAX = 50;
 
@@ -36,6 +47,11 @@ public record Page<T>(int total, List<T> items) {
             }
         }
 
+        /** Creates a query that keeps the order of the list. */
+        public Query(String searchWord, int offset, int limit) {
+            this(searchWord, offset, limit, Optional.empty());
+        }
+
         /** Creates a query that uses CMQ's defaults for omitted values: offset 0 and limit 20. */
         public static Query of(String searchWord, OptionalInt offset, OptionalInt limit) {
             return new Query(searchWord, offset.orElse(0), limit.orElse(LIMIT_DEFAULT));
@@ -44,7 +60,7 @@ public record Page<T>(int total, List<T> items) {
         /** Filters the complete list and returns the requested page. */
         public <T> Page<T> of(List<T> all, Function<T, String> name) {
             var word = searchWord.toLowerCase(Locale.ROOT);
-            var matches = all.stream()
+            var matches = after.map(key -> following(key, all, name)).orElse(all).stream()
                     .filter(one -> name.apply(one).toLowerCase(Locale.ROOT).contains(word))
                     .toList();
             var from = Math.min(offset, matches.size());

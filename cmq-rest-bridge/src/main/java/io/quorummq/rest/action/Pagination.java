@@ -4,7 +4,9 @@ package io.quorummq.rest.action;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.Page;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -12,6 +14,12 @@ import java.util.function.Function;
  * response.
  */
 public final class Pagination {
+    /**
+     * The parameter with which the REST API continues a list after a sort key. It is empty for the first page, and
+     * {@code totalCount} counts only the items that follow it.
+     */
+    public static final String AFTER = "afterKey";
+
     private Pagination() {}
 
     /** Returns the page that the caller requests. An offset requires a limit. */
@@ -21,7 +29,18 @@ public final class Pagination {
         if (offset.isPresent() && limit.isEmpty()) {
             throw CmqError.MISSING_PARAMETER.naming("limit");
         }
-        return Page.Query.of(params.text("searchWord").orElse(""), offset, limit);
+        var query = Page.Query.of(params.text("searchWord").orElse(""), offset, limit);
+        return new Page.Query(query.searchWord(), query.offset(), query.limit(), after(params));
+    }
+
+    /** Returns the value of {@link #AFTER}, even if it is empty. */
+    public static Optional<String> after(RequestParams params) {
+        return Optional.ofNullable(params.all().get(AFTER));
+    }
+
+    /** Returns the sort key of an item that several names identify. The key of a single name is that name. */
+    public static String key(List<String> names) {
+        return String.join("\0", names);
     }
 
     /** Builds a response that contains the page as a list with the given name, converting each item to its members. */

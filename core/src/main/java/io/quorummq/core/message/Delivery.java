@@ -35,6 +35,16 @@ public record Delivery(
             Instant firstReceived,
             Instant visibleAgain,
             int receiveCount) {
-        this(id, handle, body, isBase64, enqueued, firstReceived, visibleAgain, receiveCount, Optional.empty(), MessageMetadata.NONE);
+        this(
+                id,
+                handle,
+                body,
+                isBase64,
+                enqueued,
+                firstReceived,
+                visibleAgain,
+                receiveCount,
+                Optional.empty(),
+                MessageMetadata.NONE);
     }
 }

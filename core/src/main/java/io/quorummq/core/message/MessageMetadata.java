@@ -87,7 +87,13 @@ public record MessageMetadata(
             return 0;
         }
         var size = Stream.of(
-                        correlationId, replyTo.map(ReplyTo::address), type, groupId, contentType, traceparent, tracestate)
+                        correlationId,
+                        replyTo.map(ReplyTo::address),
+                        type,
+                        groupId,
+                        contentType,
+                        traceparent,
+                        tracestate)
                 .flatMap(Optional::stream)
                 .mapToInt(MessageSize::ofText)
                 .sum();

@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.action.management;
 
+import io.quorummq.core.Page;
 import io.quorummq.core.management.QueueManagement.DeadLetterGroup;
 import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
+import io.quorummq.rest.action.Pagination;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** Lists dead letters grouped by their current queue, their source queue and the reason. */
@@ -19,7 +22,9 @@ public final class DescribeDeadLetters implements Action {
                 .deadLetters()
                 .thenApply(all -> listing.page(
                                 "groupList",
-                                all.groups(),
+                                Pagination.after(params)
+                                        .map(after -> Page.following(after, all.groups(), DescribeDeadLetters::key))
+                                        .orElse(all.groups()),
                                 DescribeDeadLetters::searchText,
                                 DescribeDeadLetters::members)
                         .put(
@@ -29,6 +34,11 @@ public final class DescribeDeadLetters implements Action {
                                         .sum())
                         .flag("counting", all.isCounting())
                         .reply());
+    }
+
+    private static String key(DeadLetterGroup group) {
+        return Pagination.key(List.of(
+                group.queue(), group.cause().sourceQueue(), group.cause().reason()));
     }
 
     private static String searchText(DeadLetterGroup group) {

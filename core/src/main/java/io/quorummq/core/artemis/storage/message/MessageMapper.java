@@ -231,6 +231,6 @@ public final class MessageMapper {
                 Instant.ofEpochMilli(lease.visibleAt()),
                 lease.receiveCount(),
                 deadLetter(message),
- MessageMetadataReader.read(message));
+                MessageMetadataReader.read(message));
     }
 }

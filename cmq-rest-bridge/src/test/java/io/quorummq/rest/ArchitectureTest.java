@@ -35,6 +35,7 @@ final class ArchitectureTest {
         noClasses()
                 .that()
                 .resideOutsideOfPackages(
+                        "io.quorummq.rest.api",
                         "io.quorummq.rest.http",
                         "io.quorummq.rest.tcp",
                         "io.quorummq.rest.transport",

@@ -36,8 +36,8 @@ public final class MessageHeaders {
 
     private static final int MEDIA_TYPE_LENGTH_MAX = 255;
     private static final String TOKEN = "[\\w!#$%&'*+.^`|~-]+";
-    private static final Pattern MEDIA_TYPE = Pattern.compile(
-            TOKEN + "/" + TOKEN + "( *; *" + TOKEN + "=(" + TOKEN + "|\"[ !#-\\[\\]-~]*\"))*");
+    private static final Pattern MEDIA_TYPE =
+            Pattern.compile(TOKEN + "/" + TOKEN + "( *; *" + TOKEN + "=(" + TOKEN + "|\"[ !#-\\[\\]-~]*\"))*");
 
     private final Map<String, String> headers = new LinkedHashMap<>();
     private final List<String> omitted = new ArrayList<>();

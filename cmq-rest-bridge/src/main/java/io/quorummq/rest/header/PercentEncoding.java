@@ -36,7 +36,7 @@ public final class PercentEncoding {
      *
      * @param value the value as an HTTP server reports it, with one character per byte
      */
-    static Optional<String> decode(String value) {
+    public static Optional<String> decode(String value) {
         var bytes = new ByteArrayOutputStream(value.length());
         var i = 0;
         while (i < value.length()) {
@@ -56,7 +56,7 @@ public final class PercentEncoding {
     }
 
     /** Returns the text that the bytes encode, or an empty result if they are not UTF-8. */
-    static Optional<String> utf8(byte[] bytes) {
+    public static Optional<String> utf8(byte[] bytes) {
         try {
             return Optional.of(UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
         } catch (CharacterCodingException notText) {

@@ -19,11 +19,10 @@ public final class TraceHeaders {
     private static final String TRACESTATE = "tracestate";
 
     /** Only versions after 00 may append fields. */
-    private static final Pattern PARENT = Pattern.compile("(?!ff|00.{54})[0-9a-f]{2}"
-            + "(-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2})(-.*)?");
+    private static final Pattern PARENT = Pattern.compile(
+            "(?!ff|00.{54})[0-9a-f]{2}" + "(-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2})(-.*)?");
 
-    private static final Pattern STATE_ENTRY =
-            Pattern.compile("[a-z0-9][a-z0-9_*/@-]{0,255}=[ -~&&[^,=]]{1,256}");
+    private static final Pattern STATE_ENTRY = Pattern.compile("[a-z0-9][a-z0-9_*/@-]{0,255}=[ -~&&[^,=]]{1,256}");
     private static final int STATE_ENTRIES_MAX = 32;
     private static final int STATE_LENGTH_MAX = 512;
 

@@ -4,6 +4,7 @@ package io.quorummq.rest.http;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.api.RestApi;
 import io.quorummq.rest.request.RequestRouter;
 import io.quorummq.rest.transport.CmqEndPoint;
 import io.quorummq.rest.transport.ResponseMemory;
@@ -13,7 +14,9 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpURI;
 import org.eclipse.jetty.http.PreEncodedHttpField;
+import org.eclipse.jetty.http.UriCompliance;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -21,7 +24,7 @@ import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.thread.Scheduler;
 
 /**
- * The Jetty handler for the CMQ API, which never blocks a thread on network I/O. A request is passed to the resource
+ * The Jetty handler for the CMQ API and the REST API, which never blocks a thread on network I/O. A request is passed to the resource
  * once its body is complete, and a response is sent in a single write. Requests that cannot be valid API requests are
  * rejected here.
  */
@@ -33,6 +36,7 @@ final class ApiHandler extends Handler.Abstract {
     private static final byte[] NO_BODY = {};
 
     private final JerseyDispatcher resources;
+    private final RestDispatcher rest;
     private final RequestRouter requests;
     private final JsonResponseCodec answers;
     private final RequestBody.BodyLimits bounds;
@@ -42,12 +46,14 @@ final class ApiHandler extends Handler.Abstract {
 
     ApiHandler(
             JerseyDispatcher resources,
+            RestDispatcher rest,
             RequestRouter requests,
             JsonResponseCodec answers,
             RestSettings settings,
             ResponseMemory responseMemory,
             Scheduler scheduler) {
         this.resources = resources;
+        this.rest = rest;
         this.requests = requests;
         this.answers = answers;
         this.bounds = new RequestBody.BodyLimits(settings);
@@ -72,7 +78,12 @@ final class ApiHandler extends Handler.Abstract {
         var path = request.getHttpURI().getPath();
         var method = request.getMethod();
         var encoding = request.getHeaders().get(HttpHeader.CONTENT_ENCODING);
-        if (path == null || !PATHS.contains(path)) {
+        if (RestApi.serves(request)) {
+            readBody(request, response, done);
+        } else if (isAmbiguous(request.getHttpURI())) {
+            response.getHeaders().put(CLOSE);
+            Response.writeError(request, response, done, 400);
+        } else if (path == null || !PATHS.contains(path)) {
             Response.writeError(request, response, done, 404);
         } else if (!"GET".equals(method) && !"POST".equals(method)) {
             rejectAndClose(response, done, CmqError.HTTP_METHOD.naming(method));
@@ -84,6 +95,10 @@ final class ApiHandler extends Handler.Abstract {
             readBody(request, response, done);
         }
         return true;
+    }
+
+    private static boolean isAmbiguous(HttpURI uri) {
+        return uri.hasViolations() && !uri.getViolations().stream().allMatch(UriCompliance.DEFAULT::allows);
     }
 
     private void readBody(Request request, Response response, Callback callback) {
@@ -102,17 +117,23 @@ final class ApiHandler extends Handler.Abstract {
     }
 
     private void dispatch(Request request, byte[] body, Response response, Callback callback) {
-        resources.dispatch(
-                request,
-                body,
-                new TimedResponse(request, response, responseMemory, scheduler, millisPerMegabyte),
-                callback);
+        var timed = new TimedResponse(request, response, responseMemory, scheduler, millisPerMegabyte);
+        if (RestApi.serves(request)) {
+            rest.dispatch(request, body, timed, callback);
+        } else {
+            resources.dispatch(request, body, timed, callback);
+        }
     }
 
     /** Sends an error without having read the whole body, and therefore closes the connection after the response. */
     private void rejectAndClose(Response response, Callback callback, CmqException refusal) {
+        response.getHeaders().put(CLOSE);
+        if (RestApi.serves(response.getRequest())) {
+            rest.rejectBody(refusal, response, callback);
+            return;
+        }
         response.setStatus(200);
-        response.getHeaders().put(CLOSE).put(JSON);
+        response.getHeaders().put(JSON);
         var reply = Reply.error(refusal);
         var json = V3RequestHandler.isV3Request(response.getRequest())
                 ? V3ResponseWriter.write(reply, requests.nextId())

@@ -2,6 +2,7 @@
 package io.quorummq.rest.http;
 
 import io.quorummq.core.credential.Credentials;
+import io.quorummq.rest.api.RestApi;
 import io.quorummq.rest.request.RequestRouter;
 import io.quorummq.rest.tcp.TcpAuthenticator;
 import io.quorummq.rest.tcp.TcpConnection;
@@ -16,10 +17,12 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.eclipse.jetty.http.UriCompliance;
 import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.DetectorConnectionFactory;
 import org.eclipse.jetty.server.HttpConfiguration;
@@ -32,7 +35,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the CMQ HTTP API on all configured endpoints. {@link #start} and {@link #close} must each be called once, by
+ * Serves the CMQ HTTP API and the REST API on all configured endpoints. {@link #start} and {@link #close} must each be called once, by
  * the same thread.
  */
 public final class CmqHttpServer implements AutoCloseable {
@@ -41,6 +44,8 @@ public final class CmqHttpServer implements AutoCloseable {
 
     /** Small because a connection keeps its buffer during a long poll. Most requests fit in this size. */
     private static final int INPUT_BUFFER_BYTES = 4096;
+
+    private static final int RESPONSE_HEADER_BYTES_MAX = 64 * 1024;
 
     private final RestSettings settings;
     private final RequestRouter requests;
@@ -74,9 +79,16 @@ public final class CmqHttpServer implements AutoCloseable {
                 answers,
                 settings.tcpPort(),
                 new V3RequestHandler(requests, credentials, clock)));
-        server.setHandler(
-                new ApiHandler(resources, requests, answers, settings, responseMemory, server.getScheduler()));
-        server.setErrorHandler(new StatusOnlyErrorHandler());
+        var rest = new RestApi(settings, requests, credentials, clock, new SecureRandom());
+        server.setHandler(new ApiHandler(
+                resources,
+                new RestDispatcher(rest),
+                requests,
+                answers,
+                settings,
+                responseMemory,
+                server.getScheduler()));
+        server.setErrorHandler(new HttpErrorHandler(rest));
     }
 
     /**
@@ -151,6 +163,11 @@ public final class CmqHttpServer implements AutoCloseable {
         // From a connection's second request on, the cache would take 100 KB per connection.
         http.setHeaderCacheSize(0);
         http.setRequestHeaderSize(settings.maxHeaderBytes());
+        // The REST API returns the fields of a raw message as headers, and must see their values unchanged.
+        http.setMaxResponseHeaderSize(RESPONSE_HEADER_BYTES_MAX);
+        http.setHeaderCacheCaseSensitive(true);
+        // Its names may contain encoded slashes and dots. ApiHandler applies Jetty's default rules to all other paths.
+        http.setUriCompliance(UriCompliance.UNSAFE);
         var http1 = new HttpConnectionFactory(http);
         if (!endpoint.tls()) {
             return new ConnectionFactory[] {new DetectorConnectionFactory(tcp.get()), http1};

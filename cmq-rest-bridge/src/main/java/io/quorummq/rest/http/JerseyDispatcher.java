@@ -8,8 +8,10 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.ByteBuffer;
 import java.security.Principal;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpMethod;
 import org.eclipse.jetty.server.Request;
@@ -53,10 +55,16 @@ public final class JerseyDispatcher {
      * @param resource an object with JAX-RS annotations, which serves all requests concurrently
      */
     public JerseyDispatcher(Object resource) {
-        var annotated = Resource.from(resource.getClass());
-        application = new ApplicationHandler(new ResourceConfig()
-                .registerResources(servedBy(resource, annotated))
-                .addProperties(SETTINGS));
+        this(List.of(resource), List.of());
+    }
+
+    /** Creates a Jersey application for several resources and the JAX-RS providers that they need. */
+    JerseyDispatcher(List<Object> resources, List<Object> providers) {
+        var configuration = new ResourceConfig().addProperties(SETTINGS);
+        resources.forEach(
+                resource -> configuration.registerResources(servedBy(resource, Resource.from(resource.getClass()))));
+        providers.forEach(configuration::register);
+        application = new ApplicationHandler(configuration);
     }
 
     /**
@@ -77,12 +85,27 @@ public final class JerseyDispatcher {
      * named after the request's class.
      */
     public void dispatch(Request request, byte[] body, Response response, Callback callback) {
+        dispatch(request, () -> uri(request), Map.of(Request.class.getName(), request), body, response, callback);
+    }
+
+    /** Dispatches a request by a path that the caller has encoded. The resource gets the properties but no body. */
+    void dispatch(Request request, String path, Map<String, Object> properties, Response response, Callback callback) {
+        dispatch(request, () -> URI.create(BASE + path.substring(1)), properties, new byte[0], response, callback);
+    }
+
+    private void dispatch(
+            Request request,
+            Supplier<URI> uri,
+            Map<String, Object> properties,
+            byte[] body,
+            Response response,
+            Callback callback) {
         try {
             // Treat HEAD as GET: Jetty omits the body of the response but still reports its length.
             var method = HttpMethod.HEAD.is(request.getMethod()) ? HttpMethod.GET.asString() : request.getMethod();
             var context = new ContainerRequest(
-                    BASE, uri(request), method, ANYONE, new MapPropertiesDelegate(), application.getConfiguration());
-            context.setProperty(Request.class.getName(), request);
+                    BASE, uri.get(), method, ANYONE, new MapPropertiesDelegate(), application.getConfiguration());
+            properties.forEach(context::setProperty);
             context.setEntityStream(new ByteArrayInputStream(body));
             context.setWriter(new BufferedResponseWriter(request, response, callback));
             application.handle(context);
@@ -120,6 +143,10 @@ public final class JerseyDispatcher {
         @Override
         public OutputStream writeResponseStatusAndHeaders(long length, ContainerResponse answer) {
             response.setStatus(answer.getStatus());
+            // Jersey chooses a content type even if the resource has set one directly on Jetty's response.
+            if (response.getHeaders().contains(HttpHeader.CONTENT_TYPE)) {
+                answer.getHeaders().remove(HttpHeader.CONTENT_TYPE.asString());
+            }
             answer.getStringHeaders()
                     .forEach((name, values) -> response.getHeaders().put(name, values));
             return body;

@@ -126,6 +126,11 @@ public final class RequestRouter implements AutoCloseable {
                         : peerAnswers.read(((ApiResponse.Forwarded) answer).written()));
     }
 
+    /** Counts a request that a protocol has rejected itself, without passing it to {@link #handle}. */
+    public void countRejection(CmqError error) {
+        meters.count(RequestMeters.NO_ACTION, error.code(), meters.now());
+    }
+
     /** Runs a short task after a delay, unless this router is closed first. */
     public void schedule(Duration pause, Runnable task) {
         BackgroundTasks.after(threads, pause, task);

@@ -35,6 +35,7 @@ import java.util.OptionalInt;
  * @param timestampWindow the maximum difference between a request's Timestamp and this node's clock
  * @param gatewayErrors whether to format errors as Tencent's API gateway does, with code 4000 and the actual code
  *     in the message
+ * @param restAllowsPlaintext whether the REST API accepts credentials from other machines without TLS
  * @param requests the request settings that are independent of HTTP
  * @param push the settings for outbound requests to subscription endpoints
  * @param limits the limits of the CMQ API
@@ -54,6 +55,7 @@ public record RestSettings(
         Duration requestTimeout,
         Duration timestampWindow,
         boolean gatewayErrors,
+        boolean restAllowsPlaintext,
         RequestSettings requests,
         PushSettings push,
         Limits limits) {
@@ -102,6 +104,7 @@ public record RestSettings(
                 read.seconds("request-timeout-seconds", Duration.ofSeconds(30), 1, 3600),
                 read.seconds("timestamp-window-seconds", Duration.ofSeconds(7200), 1, 100_000_000),
                 read.isTrue("gateway-errors", false),
+                read.isTrue("rest-allow-plaintext", false),
                 new RequestSettings(
                         read.list("advertised-addresses"),
                         read.integer("max-long-polls", longPolls, 1, 1_000_000),

@@ -54,6 +54,7 @@ final class RestSettingsTest {
                         Duration.ofSeconds(30),
                         Duration.ofHours(2),
                         false,
+                        false,
                         new RequestSettings(List.of(), 20_000, 10_000, Duration.ofSeconds(8)),
                         new PushSettings(new IpNetworkSet(List.of()), Optional.empty()),
                         new Limits(1000, 16, 1_048_576, 1_048_576, Duration.ofDays(365), 6, false)));
@@ -82,6 +83,7 @@ final class RestSettingsTest {
                 Map.entry("timestamp-window-seconds", "300"),
                 Map.entry("leader-wait-seconds", "6"),
                 Map.entry("gateway-errors", "true"),
+                Map.entry("rest-allow-plaintext", "true"),
                 Map.entry("push-allowed-networks", "10.0.0.0/8, fd00::1"),
                 Map.entry("push-proxy", "http://a:b@proxy:3128"),
                 Map.entry("push-proxy-bypass-networks", "10.1.0.0/16"),
@@ -109,6 +111,7 @@ final class RestSettingsTest {
                         Duration.ofSeconds(50),
                         Duration.ofSeconds(10),
                         Duration.ofMinutes(5),
+                        true,
                         true,
                         new RequestSettings(List.of("x:5", "y:6"), 8, 12, Duration.ofSeconds(6)),
                         new PushSettings(

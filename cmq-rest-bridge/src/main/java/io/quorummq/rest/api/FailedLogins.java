@@ -1,0 +1,127 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.api;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits how fast keys can be guessed. Failures count against one user at one client address, so a client cannot lock
+ * out other users or other addresses. Successful logins are not counted, because every request is a login.
+ */
+final class FailedLogins {
+    static final Duration WINDOW = Duration.ofMinutes(1);
+    static final int ENTRIES_MAX = 10_000;
+
+    private static final int FAILURES_OF_USER_MAX = 5;
+    private static final int FAILURES_OF_ADDRESS_MAX = 30;
+    private static final int IPV6_NETWORK_BYTES = 8;
+
+    /** The user name under which all failures of an address are counted. No credential has it. */
+    private static final String ANY_USER = "";
+
+    private final InstantSource clock;
+
+    /** In the order of creation, which is also the order of expiry. */
+    private final Map<Client, Failures> failures = new LinkedHashMap<>();
+
+    FailedLogins(InstantSource clock) {
+        this.clock = clock;
+    }
+
+    /**
+     * Returns whether the key may be verified. Repeating one wrong key is not guessing, so a client with an outdated
+     * key does not block those that share its address and user name.
+     */
+    synchronized boolean allows(InetAddress address, String user, String key) {
+        var known = failures.isEmpty() ? null : current(Client.of(address, user));
+        return known == null
+                || known.count < FAILURES_OF_USER_MAX
+                || (known.wrongKeys.size() < FAILURES_OF_USER_MAX && !known.wrongKeys.contains(fingerprint(key)));
+    }
+
+    /**
+     * Counts a failed login, and returns whether the client had already reached a limit.
+     *
+     * @param exists whether the user exists; an address gets only a few entries for invented names
+     */
+    synchronized boolean failed(InetAddress address, String user, String key, boolean exists) {
+        var isOverLimit = ++entry(Client.of(address, ANY_USER)).count > FAILURES_OF_ADDRESS_MAX;
+        if (isOverLimit && !exists) {
+            return true;
+        }
+        var ofUser = entry(Client.of(address, user));
+        if (ofUser.wrongKeys.size() < FAILURES_OF_USER_MAX) {
+            ofUser.wrongKeys.add(fingerprint(key));
+        }
+        return ++ofUser.count > FAILURES_OF_USER_MAX || isOverLimit;
+    }
+
+    synchronized int size() {
+        return failures.size();
+    }
+
+    private @Nullable Failures current(Client client) {
+        var known = failures.get(client);
+        // The absolute value also ends the window if the clock is set back.
+        if (known != null
+                && Duration.between(known.since, clock.instant()).abs().compareTo(WINDOW) >= 0) {
+            failures.remove(client);
+            return null;
+        }
+        return known;
+    }
+
+    /** A full table forgets its oldest entry. Rejecting new clients instead would let an attacker lock them out. */
+    private Failures entry(Client client) {
+        var known = current(client);
+        if (known != null) {
+            return known;
+        }
+        if (failures.size() >= ENTRIES_MAX) {
+            failures.remove(failures.keySet().iterator().next());
+        }
+        var created = new Failures(clock.instant());
+        failures.put(client, created);
+        return created;
+    }
+
+    private static long fingerprint(String text) {
+        try {
+            return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)))
+                    .getLong();
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("this Java runtime does not support SHA-256", e);
+        }
+    }
+
+    /** A user name at an IPv4 address or in an IPv6 network, since one machine can use a whole such network. */
+    private record Client(String network, String user) {
+        static Client of(InetAddress address, String user) {
+            var bytes = address.getAddress();
+            return new Client(HexFormat.of().formatHex(bytes, 0, Math.min(bytes.length, IPV6_NETWORK_BYTES)), user);
+        }
+    }
+
+    private static final class Failures {
+        private final Instant since;
+        private final Set<Long> wrongKeys = new HashSet<>(2);
+        private long count;
+
+        Failures(Instant since) {
+            this.since = since;
+        }
+    }
+}

@@ -1,0 +1,65 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.api;
+
+import static io.quorummq.rest.api.Field.integer;
+import static io.quorummq.rest.api.Field.text;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorummq.rest.action.Pagination;
+import io.quorummq.rest.header.PercentEncoding;
+import io.quorummq.rest.json.JsonValues;
+import jakarta.ws.rs.core.Response;
+import java.util.Base64;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.eclipse.jetty.http.HttpStatus;
+
+/**
+ * Pages through the results of a list action. A cursor holds the sort key of the last item, so creating or deleting
+ * other items does not shift the next page, and no node has to remember it.
+ */
+final class Paging {
+    static final Schema QUERY = Schema.of(text("search").as("searchWord"), integer("limit"), text("cursor"));
+    static final Field NEXT_CURSOR = text("nextCursor");
+
+    private static final String LIMIT_DEFAULT = "50";
+
+    private Paging() {}
+
+    /**
+     * Performs the action and responds with one page.
+     *
+     * @param page the schema of the response, whose first member is the list
+     * @param key the members of an item that form its sort key
+     */
+    static CompletionStage<Response> list(RestCall call, String action, Schema page, String... key) {
+        var cursor = call.parameters().values().remove("cursor");
+        call.parameters().put(Pagination.AFTER, cursor == null ? "" : decode(cursor));
+        return call.byDefault("limit", LIMIT_DEFAULT).perform(action, members -> {
+            var items = JsonValues.objects(members, page.fields().get(0).actionName());
+            var response = page.select(members);
+            if (members.get("totalCount") instanceof Number remaining && remaining.intValue() > items.size()) {
+                var last = items.get(items.size() - 1);
+                var parts = Stream.of(key).map(last::get).map(String::valueOf).toList();
+                response.put(NEXT_CURSOR.name(), encode(Pagination.key(parts)));
+            }
+            return RestCall.json(HttpStatus.OK_200, response);
+        });
+    }
+
+    private static String encode(String key) {
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(key.getBytes(UTF_8));
+    }
+
+    private static String decode(String cursor) {
+        try {
+            return PercentEncoding.utf8(Base64.getUrlDecoder().decode(cursor)).orElseThrow(() -> invalid(cursor));
+        } catch (IllegalArgumentException notBase64) {
+            throw invalid(cursor);
+        }
+    }
+
+    private static Problem invalid(String cursor) {
+        return Problem.invalid("cursor", cursor, "the nextCursor of a previous response");
+    }
+}

@@ -1,0 +1,75 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.api;
+
+import io.quorummq.core.LineSanitizer;
+import jakarta.ws.rs.core.Response;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** An error of the REST API, which is sent as problem details according to RFC 9457. */
+final class Problem extends RuntimeException {
+    static final String MEDIA_TYPE = "application/problem+json";
+
+    private static final int SHOWN_CHARACTERS_MAX = 80;
+
+    private final ProblemType type;
+
+    Problem(ProblemType type, String detail) {
+        super(detail, null, false, false);
+        this.type = type;
+    }
+
+    /** Creates the error for a parameter, member or header with an invalid value. */
+    static Problem invalid(String name, Object value, String allowed) {
+        return ProblemType.INVALID_REQUEST.because(
+                "A value is invalid (" + name + "=" + shown(value) + ", allowed: " + allowed + ")");
+    }
+
+    /** Creates the error for a name that the operation does not know. */
+    static Problem unknown(String kind, String name, List<String> known) {
+        return ProblemType.INVALID_REQUEST.because("Unknown " + kind + " " + shown(name) + " (allowed: "
+                + (known.isEmpty() ? "none" : String.join(", ", known)) + ")");
+    }
+
+    /** Shortens a client's text for use in an error. */
+    static String shown(Object value) {
+        return LineSanitizer.of(value.toString(), SHOWN_CHARACTERS_MAX);
+    }
+
+    ProblemType type() {
+        return type;
+    }
+
+    String detail() {
+        return String.valueOf(getMessage());
+    }
+
+    Map<String, String> headers() {
+        var headers = new LinkedHashMap<String, String>();
+        headers.put("Content-Type", MEDIA_TYPE);
+        if (type == ProblemType.UNAUTHENTICATED) {
+            headers.put("WWW-Authenticate", "Basic realm=\"QuorumMQ\", charset=\"UTF-8\"");
+        }
+        if (type.retryAfterSeconds() > 0) {
+            headers.put("Retry-After", Long.toString(type.retryAfterSeconds()));
+        }
+        return headers;
+    }
+
+    byte[] body(long requestId) {
+        var members = new LinkedHashMap<String, Object>();
+        members.put("type", type.uri());
+        members.put("title", type.title());
+        members.put("status", type.status());
+        members.put("detail", detail());
+        members.put("requestId", Long.toString(requestId));
+        return JsonBody.toLine(members);
+    }
+
+    Response toResponse(long requestId) {
+        var response = Response.status(type.status()).entity(body(requestId));
+        headers().forEach(response::header);
+        return response.build();
+    }
+}

@@ -1,0 +1,150 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.api;
+
+import static io.quorummq.rest.api.Field.text;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.request.AuthenticatedRequest;
+import io.quorummq.rest.request.RequestRouter;
+import io.quorummq.rest.transport.CmqEndPoint;
+import jakarta.ws.rs.container.ContainerRequestContext;
+import jakarta.ws.rs.core.Response;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.server.Request;
+
+/** One authenticated request of the REST API on its way to an action. Each resource method makes one such call. */
+final class RestCall {
+    static final Schema COMMON_QUERY = Schema.of(text("tenant"));
+
+    private static final Map<String, String> PATH_PARAMETERS = Map.of(
+            "queue", "queueName",
+            "topic", "topicName",
+            "subscription", "subscriptionName",
+            "receiptHandle", "receiptHandle",
+            "move", "moveId");
+
+    private final RequestRouter requests;
+    private final long id;
+    private final Request request;
+    private final HttpFields.Mutable responseHeaders;
+    private final byte[] body;
+    private final ActionParameters parameters = new ActionParameters();
+
+    RestCall(
+            RequestRouter requests, String secretId, Request request, HttpFields.Mutable responseHeaders, byte[] body) {
+        this.requests = requests;
+        this.id = requests.nextId();
+        this.request = request;
+        this.responseHeaders = responseHeaders;
+        this.body = body;
+        parameters.put("SecretId", secretId);
+        parameters.rename("SecretId", "credential");
+    }
+
+    /** Starts a call that takes only the names in its path. */
+    static RestCall of(ContainerRequestContext context) {
+        return withQuery(context, Schema.NONE);
+    }
+
+    /** Starts a call that takes query parameters. */
+    static RestCall withQuery(ContainerRequestContext context, Schema query) {
+        return start(context, query).addJson(Schema.NONE);
+    }
+
+    /** Starts a call that takes a JSON object. */
+    static RestCall withJson(ContainerRequestContext context, Schema members) {
+        return start(context, Schema.NONE).addJson(members);
+    }
+
+    /** Starts a call whose body and headers are a message. */
+    static RestCall withRawMessage(ContainerRequestContext context, Schema query) {
+        var call = start(context, query);
+        RawMessage.read(call.request.getHeaders(), call.body, call.parameters);
+        return call;
+    }
+
+    private static RestCall start(ContainerRequestContext context, Schema query) {
+        var call = (RestCall) context.getProperty(RestCall.class.getName());
+        var path = context.getUriInfo().getPathParameters();
+        PATH_PARAMETERS.forEach((name, parameter) -> {
+            call.parameters.rename(parameter, name);
+            if (path.containsKey(name)) {
+                call.parameters.put(parameter, path.getFirst(name));
+            }
+        });
+        call.parameters.addQuery(query.and(COMMON_QUERY), RequestTarget.query(call.request.getHttpURI()));
+        return call;
+    }
+
+    private RestCall addJson(Schema members) {
+        RawMessage.rejectUnknownHeaders(request.getHeaders(), List.of());
+        parameters.addBody(members, JsonBody.parse(body));
+        return this;
+    }
+
+    ActionParameters parameters() {
+        return parameters;
+    }
+
+    HttpFields requestHeaders() {
+        return request.getHeaders();
+    }
+
+    /** Returns headers that are sent exactly as given, whereas JAX-RS parses and rewrites some of its own. */
+    HttpFields.Mutable responseHeaders() {
+        return responseHeaders;
+    }
+
+    /** Sets a parameter of the action unless the client has given it. */
+    RestCall byDefault(String parameter, String value) {
+        parameters.values().putIfAbsent(parameter, value);
+        return this;
+    }
+
+    /** Performs the action and responds with a status but no body. */
+    CompletionStage<Response> perform(String action, int status) {
+        return perform(action, members -> Response.status(status).build());
+    }
+
+    /** Performs the action and responds with the members that the schema selects. */
+    CompletionStage<Response> perform(String action, int status, Schema response) {
+        return perform(action, members -> json(status, response.select(members)));
+    }
+
+    /** Performs the action and builds the response from the members of a successful reply. */
+    CompletionStage<Response> perform(String action, Function<Map<String, Object>, Response> response) {
+        return performAccepting(action, reply -> false, response);
+    }
+
+    /** Works like {@link #perform(String, Function)}, but also treats some errors of the action as success. */
+    CompletionStage<Response> performAccepting(
+            String action, Predicate<Reply> isAccepted, Function<Map<String, Object>, Response> response) {
+        var connection =
+                CmqEndPoint.of(request.getConnectionMetaData().getConnection().getEndPoint());
+        var host = Objects.requireNonNullElse(request.getHeaders().get(HttpHeader.HOST), "");
+        return requests.handleDecoded(
+                        id, connection, () -> new AuthenticatedRequest(id, 0, action, parameters.values(), host))
+                .thenApply(reply -> reply.outcome() == CmqError.SUCCESS || isAccepted.test(reply)
+                        ? response.apply(reply.members())
+                        : respond(ActionErrors.toProblem(reply, parameters.restNames())));
+    }
+
+    Response respond(Problem problem) {
+        return problem.toResponse(id);
+    }
+
+    static Response json(int status, Map<String, ?> members) {
+        return Response.status(status)
+                .entity(JsonBody.toLine(members))
+                .type("application/json")
+                .build();
+    }
+}

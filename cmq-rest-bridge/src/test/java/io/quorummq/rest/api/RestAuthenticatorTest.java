@@ -1,0 +1,121 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.api;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorummq.core.credential.Credential;
+import io.quorummq.core.credential.HashedKey;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.eclipse.jetty.http.HttpFields;
+import org.junit.jupiter.api.Test;
+
+/** Tests which logins are accepted. Client addresses are only values here; no connection is opened. */
+final class RestAuthenticatorTest {
+    private static final String HERE = "127.0.0.1";
+    private static final String REMOTE = "192.0.2.1";
+    private static final SecureRandom RANDOM = new SecureRandom();
+    private static final Map<String, Credential> USERS = Map.of(
+            "shop",
+            new Credential("shop", "older").withKey("new:er"),
+            "imported",
+            new Credential("imported", HashedKey.hashPassword("secret", RANDOM)));
+
+    private Instant now = Instant.EPOCH;
+    private RestAuthenticator authenticator = authenticator(false);
+
+    @Test
+    void bothKeysOfARotationAndHashedPasswordsAreAccepted() {
+        assertThat(login("shop:older", HERE)).isEqualTo("shop");
+        assertThat(login("shop:new:er", HERE)).isEqualTo("shop");
+        assertThat(login("imported:secret", HERE)).isEqualTo("imported");
+        for (var wrong : List.of(
+                "shop:",
+                "shop",
+                ":older",
+                "Shop:older",
+                "imported:" + USERS.get("imported").secretKey())) {
+            assertThat(login(wrong, HERE)).as(wrong).isEqualTo("UNAUTHENTICATED");
+        }
+    }
+
+    @Test
+    void otherMachinesNeedTlsUnlessPlaintextIsAllowed() {
+        assertThat(login("shop:older", "::1", false)).isEqualTo("shop");
+        assertThat(login("shop:older", REMOTE, true)).isEqualTo("shop");
+        assertThat(login("shop:older", REMOTE, false)).isEqualTo("TLS_REQUIRED");
+        assertThat(login("", REMOTE, false)).isEqualTo("TLS_REQUIRED");
+
+        authenticator = authenticator(true);
+
+        assertThat(login("shop:older", REMOTE, false)).isEqualTo("shop");
+    }
+
+    @Test
+    void guessingBlocksOnlyThatUserAtThatAddressForAMinute() {
+        for (var i = 0; i < 5; i++) {
+            assertThat(login("shop:guess" + i, "2001:db8::" + i)).isEqualTo("UNAUTHENTICATED");
+        }
+
+        assertThat(login("shop:older", "2001:db8::99")).isEqualTo("TOO_MANY_FAILED_LOGINS");
+        assertThat(login("imported:secret", "2001:db8::99")).isEqualTo("imported");
+        assertThat(login("shop:older", "2001:db8:1::1")).isEqualTo("shop");
+        now = now.plusSeconds(60);
+        assertThat(login("shop:older", "2001:db8::99")).isEqualTo("shop");
+    }
+
+    @Test
+    void outdatedKeysAndInventedNamesDoNotLockOutClientsAtTheSameAddress() {
+        var outcomes = IntStream.range(0, 100).mapToObj(i -> List.of(login("shop:stale", HERE), login(i + ":x", HERE)));
+
+        assertThat(outcomes.toList().get(99)).containsOnly("TOO_MANY_FAILED_LOGINS");
+        assertThat(login("shop:older", HERE)).isEqualTo("shop");
+    }
+
+    @Test
+    void failuresFromManyAddressesUseBoundedMemoryAndBlockNobodyElse() throws Exception {
+        var failures = new FailedLogins(() -> now);
+
+        for (var i = 0; i < FailedLogins.ENTRIES_MAX; i++) {
+            failures.failed(InetAddress.getByAddress(new byte[] {10, 0, (byte) (i >> 8), (byte) i}), "shop", "x", true);
+        }
+
+        assertThat(failures.size()).isEqualTo(FailedLogins.ENTRIES_MAX);
+        assertThat(failures.allows(address(REMOTE), "shop", "older")).isTrue();
+    }
+
+    private RestAuthenticator authenticator(boolean allowsPlaintext) {
+        return new RestAuthenticator(id -> Optional.ofNullable(USERS.get(id)), allowsPlaintext, () -> now, RANDOM);
+    }
+
+    private String login(String login, String client) {
+        return login(login, client, true);
+    }
+
+    /** Returns the authenticated user, or the type of the problem. */
+    private String login(String login, String client, boolean isTls) {
+        var headers = HttpFields.build()
+                .put("Authorization", "basic " + Base64.getEncoder().encodeToString(login.getBytes(UTF_8)));
+        try {
+            return authenticator.authenticate(headers, address(client), isTls);
+        } catch (Problem problem) {
+            return problem.type().name();
+        }
+    }
+
+    private static InetAddress address(String literal) {
+        try {
+            return InetAddress.getByName(literal);
+        } catch (UnknownHostException e) {
+            throw new AssertionError(e);
+        }
+    }
+}

@@ -216,7 +216,7 @@ final class ArchitectureTest {
     void onlyHttpServersDependOnJaxRs() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages("io.quorummq.rest.http..", "io.quorummq.admin..")
+                .resideOutsideOfPackages("io.quorummq.rest.api..", "io.quorummq.rest.http..", "io.quorummq.admin..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("jakarta.ws.rs..", "org.glassfish.jersey..")

@@ -77,7 +77,7 @@ public final class JsonResponseCodec implements PeerResponseCodec {
 
     @Override
     public Reply read(byte[] written) {
-        var members = JsonValues.parse(written);
+        var members = JsonValues.parseResponse(written);
         var refusal = REFUSAL.matcher(String.valueOf(members.get("message")));
         members.keySet().removeAll(Set.of("code", "message", "codeDesc", "requestId", "clientRequestId"));
         if (code(written) == 0) {

@@ -28,15 +28,36 @@ public final class JsonValues {
     private static final JsonTreeReader TREE =
             JsonTreeReader.omittingNulls(JsonParser::getNumberValue, JsonParser::getText);
 
+    /** Responses of other nodes contain property names that clients chose, and are as large as their limits allow. */
+    private static final JsonFactory RESPONSES = JsonFactory.builder()
+            .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
+            .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxStringLength(Integer.MAX_VALUE)
+                    .build())
+            .build();
+
+    private static final JsonTreeReader RESPONSE_TREE =
+            JsonTreeReader.omittingNulls(JsonParser::getNumberValue, JsonParser::getDoubleValue);
+
     private JsonValues() {}
 
     /**
      * Parses a JSON object, omitting null values. Any input other than exactly one object is rejected with 4000/10420.
      */
     public static Map<String, Object> parse(byte[] text) {
-        try (var json = JSON.createParser(text)) {
+        return parse(text, JSON, TREE);
+    }
+
+    /** Works like {@link #parse}, for a response that a node wrote. A number with a fraction becomes a double. */
+    public static Map<String, Object> parseResponse(byte[] text) {
+        return parse(text, RESPONSES, RESPONSE_TREE);
+    }
+
+    private static Map<String, Object> parse(byte[] text, JsonFactory factory, JsonTreeReader tree) {
+        try (var json = factory.createParser(text)) {
             if (json.nextToken() == JsonToken.START_OBJECT) {
-                var members = TREE.object(json);
+                var members = tree.object(json);
                 if (json.nextToken() == null) {
                     return members;
                 }
@@ -77,7 +98,7 @@ public final class JsonValues {
 
     public static void writeMembers(Map<?, ?> members, JsonGenerator json) throws IOException {
         for (var member : members.entrySet()) {
-            json.writeFieldName((String) member.getKey());
+            json.writeFieldName(wellFormed((String) member.getKey()));
             write(member.getValue(), json);
         }
     }

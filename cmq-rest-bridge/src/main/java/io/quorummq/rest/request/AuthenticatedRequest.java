@@ -12,7 +12,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -27,16 +26,6 @@ import java.util.stream.Collectors;
  */
 public record AuthenticatedRequest(
         long id, long clientRequestId, String action, Map<String, String> parameters, String host, Duration waited) {
-    private static final byte VERSION = 1;
-
-    /**
-     * A version with the same encoding, used to make an older leader reject the request. Such a leader would otherwise
-     * ignore {@code tenant} and {@code transaction}, with harmful results.
-     */
-    private static final byte STRICT_VERSION = 2;
-
-    private static final Set<String> NO_TRANSACTION = Set.of("", "0", "false");
-
     /** The authentication parameters, which are not forwarded because other nodes do not need them. */
     private static final Set<String> PROOF = Set.of("Signature", "SignatureMethod", "Timestamp", "Nonce");
 
@@ -77,7 +66,7 @@ public record AuthenticatedRequest(
     public byte[] encode() {
         var bytes = new ByteArrayOutputStream(256);
         try (var out = new DataOutputStream(bytes)) {
-            out.writeByte(version());
+            out.writeByte(RequestVersion.of(action, parameters));
             out.writeLong(id);
             out.writeLong(clientRequestId);
             out.writeLong(waited.toMillis());
@@ -97,13 +86,6 @@ public record AuthenticatedRequest(
         return bytes.toByteArray();
     }
 
-    private byte version() {
-        var isPlain = parameters.getOrDefault("tenant", "").isEmpty()
-                && NO_TRANSACTION.contains(
-                        parameters.getOrDefault("transaction", "").toLowerCase(Locale.ROOT));
-        return isPlain ? VERSION : STRICT_VERSION;
-    }
-
     private static void write(String text, DataOutputStream out) throws IOException {
         var bytes = text.getBytes(UTF_8);
         out.writeInt(bytes.length);
@@ -118,9 +100,9 @@ public record AuthenticatedRequest(
         var in = ByteBuffer.wrap(bytes);
         try {
             var version = in.get();
-            if (version != VERSION && version != STRICT_VERSION) {
+            if (version < RequestVersion.FIRST || version > RequestVersion.LATEST) {
                 throw new IllegalArgumentException("unsupported request version " + version
-                        + "; this node supports versions up to " + STRICT_VERSION);
+                        + "; this node supports versions up to " + RequestVersion.LATEST);
             }
             var id = in.getLong();
             var clientRequestId = in.getLong();

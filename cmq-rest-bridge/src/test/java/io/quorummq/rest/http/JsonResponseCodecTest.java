@@ -5,6 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.message.MessageMetadata;
+import io.quorummq.core.message.PropertyValue;
+import io.quorummq.core.tenant.TenantName;
+import io.quorummq.rest.action.MetadataMembers;
 import io.quorummq.rest.action.Reply;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,6 +53,23 @@ final class JsonResponseCodecTest {
     @Test
     void unpairedSurrogateIsWrittenAsReplacementCharacter() {
         assertThat(written(answers, Reply.of("msgBody", "a\uD83Db"))).endsWith("\"msgBody\":\"a\uFFFDb\"}");
+    }
+
+    @Test
+    void propertiesAreUnchangedAfterANodeHasReadTheLeadersResponse() {
+        var metadata = MessageMetadata.builder();
+        List.of(Long.MIN_VALUE, 3L, 0.1f, Float.MAX_VALUE, 0.1 + 0.2, -0.0, Double.MIN_VALUE, Double.NaN, "1.5")
+                .forEach(value -> metadata.property("p" + value, PropertyValue.of(value)));
+        var members = new LinkedHashMap<String, Object>();
+        MetadataMembers.add(metadata.build(), TenantName.DEFAULT, members);
+        members.put("n".repeat(500), "a name of the length that BrowseMessages shows");
+        var ofLeader = written(answers, Reply.of(members));
+
+        var forwarded = answers.read(ofLeader.getBytes(UTF_8));
+
+        assertThat(written(answers, forwarded))
+                .isEqualTo(ofLeader)
+                .contains(":-9223372036854775808,", ":0.1,", ":0.30000000000000004,", ":-0.0,", ":\"NaN\",");
     }
 
     private static String written(JsonResponseCodec answers, Reply reply) {

@@ -48,4 +48,28 @@ final class AuthenticatedRequestTest {
         assertThat(request.encode()).startsWith(version);
         assertThat(AuthenticatedRequest.decode(request.encode())).isEqualTo(request);
     }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            SendMessage,         correlationId,     4711,   3
+            SendMessage,         correlationId,     '',     1
+            BatchSendMessage,    msgBodyEncoding.2, base64, 3
+            SendMessage,         traceparent,       00-1,   1
+            BatchSendMessage,    tracestate.1,      a=b,    1
+            receivemessage,      visibilityTimeout, 30,     3
+            BatchReceiveMessage, visibilityTimeout, 30,     3
+            CreateQueue,         visibilityTimeout, 30,     1
+            PublishMessage,      deduplicationId,   a,      3
+            SendMessage,         deduplicationId,   a,      1
+            CreateQueue,         orderedGroups,     1,      3
+            CreateQueue,         orderedGroups,     0,      1
+            ListQueue,           allNames,          true,   3
+            Subscribe,           includeMetadata,   1,      3
+            """)
+    void parametersThatOlderLeadersWouldIgnoreUseVersion3(String action, String name, String value, byte version) {
+        var request = new AuthenticatedRequest(1, 0, action, Map.of(name, value), "host");
+
+        assertThat(request.encode()).startsWith(version);
+        assertThat(AuthenticatedRequest.decode(request.encode())).isEqualTo(request);
+    }
 }

@@ -4,6 +4,7 @@ package io.quorummq.core.management;
 import io.quorummq.core.message.DeadLetter;
 import io.quorummq.core.message.DeadLetterEvent;
 import io.quorummq.core.message.MessageId;
+import io.quorummq.core.message.MessageMetadata;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +14,7 @@ import java.util.Optional;
  *
  * @param sentId the ID by which its producer knows it
  * @param size the stored size in bytes
+ * @param metadata the fields and typed properties as a receive would return them
  */
 public record BrowsedMessage(
         MessageId id,
@@ -22,6 +24,7 @@ public record BrowsedMessage(
         long size,
         Map<String, String> headers,
         Map<String, String> properties,
+        MessageMetadata metadata,
         Body body,
         Optional<DeadLetter> deadLetter,
         List<DeadLetterEvent> history) {

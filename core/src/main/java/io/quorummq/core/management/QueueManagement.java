@@ -3,6 +3,7 @@ package io.quorummq.core.management;
 
 import io.quorummq.core.message.DeadLetter;
 import io.quorummq.core.message.MessageId;
+import io.quorummq.core.message.NewMessage;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -31,7 +32,7 @@ public interface QueueManagement {
     CompletionStage<Long> purge(String queue);
 
     /** Stores a text message in this queue only. */
-    CompletionStage<MessageId> put(String queue, String body);
+    CompletionStage<MessageId> put(String queue, NewMessage message);
 
     /**
      * Creates a queue, or completes with false if it already exists. Fails with 4460/10210 if something else has its

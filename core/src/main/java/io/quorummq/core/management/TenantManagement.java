@@ -7,6 +7,7 @@ import io.quorummq.core.management.QueueManagement.DeadLetterGroup;
 import io.quorummq.core.management.QueueManagement.DeadLetterGroups;
 import io.quorummq.core.message.DeadLetterEvent;
 import io.quorummq.core.message.MessageId;
+import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.tenant.TenantName;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -60,8 +61,8 @@ public record TenantManagement(QueueManagement byAddress, TenantName tenant) imp
     }
 
     @Override
-    public CompletionStage<MessageId> put(String queue, String body) {
-        return byAddress.put(addressOf(queue), body);
+    public CompletionStage<MessageId> put(String queue, NewMessage message) {
+        return byAddress.put(addressOf(queue), message);
     }
 
     @Override
@@ -92,6 +93,7 @@ public record TenantManagement(QueueManagement byAddress, TenantName tenant) imp
                 message.size(),
                 message.headers(),
                 message.properties(),
+                message.metadata(),
                 message.body(),
                 message.deadLetter().map(cause -> cause.withTenantNames(tenant)),
                 message.history().stream()

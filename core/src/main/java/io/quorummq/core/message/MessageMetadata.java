@@ -81,19 +81,15 @@ public record MessageMetadata(
         return equals(NONE);
     }
 
-    /** Returns the number of bytes that the texts and properties count toward the size of a message. */
+    /**
+     * Returns the number of bytes that the texts and properties count toward the size of a message. The trace context
+     * does not count, because it is short and is often added without the knowledge of the application.
+     */
     public int size() {
         if (isEmpty()) {
             return 0;
         }
-        var size = Stream.of(
-                        correlationId,
-                        replyTo.map(ReplyTo::address),
-                        type,
-                        groupId,
-                        contentType,
-                        traceparent,
-                        tracestate)
+        var size = Stream.of(correlationId, replyTo.map(ReplyTo::address), type, groupId, contentType)
                 .flatMap(Optional::stream)
                 .mapToInt(MessageSize::ofText)
                 .sum();

@@ -9,6 +9,9 @@ import java.util.Base64;
  * @param value a string, or the boxed Java value of the type; for {@link PropertyType#BINARY}, the bytes in Base64
  */
 public record PropertyValue(PropertyType type, Object value) {
+    /** The maximum length of a property name that API callers can send and receive. */
+    public static final int NAME_BYTES_MAX = 255;
+
     /** Rejects a value that does not belong to the type. */
     public PropertyValue {
         if (!type.isRepresentedBy(value)) {

@@ -4,12 +4,17 @@ package io.quorummq.rest.action.management;
 import io.quorummq.core.management.BrowsedMessage;
 import io.quorummq.core.management.QueueManagement.BrowseRequest;
 import io.quorummq.core.message.DeadLetterEvent;
+import io.quorummq.core.message.PropertyType;
 import io.quorummq.core.queue.CmqQueueService;
+import io.quorummq.core.tenant.TenantName;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
+import io.quorummq.rest.action.MetadataMembers;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /** The management API action that lists messages of a queue without consuming or changing them. */
@@ -34,13 +39,13 @@ public final class BrowseMessages implements Action {
                         .put(
                                 "msgList",
                                 found.messages().stream()
-                                        .map(BrowseMessages::members)
+                                        .map(message -> members(message, queues.tenant()))
                                         .toList())
                         .flag("more", found.hasMore())
                         .reply());
     }
 
-    private static Map<String, Object> members(BrowsedMessage message) {
+    private static Map<String, Object> members(BrowsedMessage message, TenantName tenant) {
         var members = new ResponseBuilder()
                 .put("msgId", message.id().toString())
                 .put("sentId", message.sentId())
@@ -56,7 +61,25 @@ public final class BrowseMessages implements Action {
                         "history",
                         message.history().stream().map(BrowseMessages::members).toList());
         message.deadLetter().ifPresent(members::cause);
+        addMetadata(message, tenant, members);
         return members.map();
+    }
+
+    /** Adds the members of a receive. All values in {@code properties} are strings, so every other type is listed. */
+    private static void addMetadata(BrowsedMessage message, TenantName tenant, ResponseBuilder members) {
+        var received = new LinkedHashMap<String, Object>();
+        MetadataMembers.add(message.metadata(), tenant, received);
+        received.keySet().removeAll(Set.of("properties", "propertyTypes"));
+        received.forEach(members::put);
+        var types = new LinkedHashMap<String, Object>();
+        message.metadata().properties().forEach((name, value) -> {
+            if (value.type() != PropertyType.STRING && message.properties().containsKey(name)) {
+                types.put(name, value.type().label());
+            }
+        });
+        if (!types.isEmpty()) {
+            members.put("propertyTypes", types);
+        }
     }
 
     private static Map<String, Object> members(DeadLetterEvent event) {

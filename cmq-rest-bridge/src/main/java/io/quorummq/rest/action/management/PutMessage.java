@@ -2,22 +2,22 @@
 package io.quorummq.rest.action.management;
 
 import io.quorummq.core.CmqError;
-import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.tenant.TrafficClass;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
+import io.quorummq.rest.action.MessageContent;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** The management API action that sends a text message to a queue, including a queue whose name CMQ does not allow. */
+/** The management API action that sends a message to a queue, including a queue whose name CMQ does not allow. */
 public final class PutMessage implements Action {
 
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
-        var message = new NewMessage(params.messageBody(), Duration.ZERO);
+        var message = MessageContent.single(params, queues.tenant()).withDelay(Duration.ZERO);
         if (message.size() > queues.limits().messageBytes()) {
             throw CmqError.MESSAGE_TOO_LARGE.because(
                     "message bytes",
@@ -25,7 +25,7 @@ public final class PutMessage implements Action {
                     "at most " + queues.limits().messageBytes());
         }
         return queues.management()
-                .put(params.required("queueName"), message.body())
+                .put(params.required("queueName"), message)
                 .thenApply(id -> Reply.of("msgId", id.toString()));
     }
 

@@ -2,10 +2,10 @@
 package io.quorummq.rest.action.message;
 
 import io.quorummq.core.CmqError;
-import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.queue.CmqQueue;
 import io.quorummq.core.tenant.TrafficClass;
 import io.quorummq.rest.action.Caller;
+import io.quorummq.rest.action.MessageContent;
 import io.quorummq.rest.action.QueueAction;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
@@ -17,9 +17,14 @@ public final class BatchSendMessage implements QueueAction {
     @Override
     public CompletionStage<Reply> perform(CmqQueue queue, RequestParams params, Caller caller) {
         var delay = MessageParams.delay(params);
-        var messages = params.array("msgBody", queue.limits().batchMessages()).stream()
-                .map(body -> new NewMessage(body, delay))
-                .toList();
+        var messages =
+                MessageContent.batch(
+                                params,
+                                queue.limits().batchMessages(),
+                                queue.queue().name().tenant())
+                        .stream()
+                        .map(content -> content.withDelay(delay))
+                        .toList();
         return MessageParams.send(queue, messages, params, caller)
                 .thenApply(ids -> Reply.of(
                         "msgList",

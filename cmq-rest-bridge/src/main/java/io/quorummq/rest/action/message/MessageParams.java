@@ -12,6 +12,7 @@ import io.quorummq.core.queue.CmqQueue;
 import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.DeadLetterMembers;
+import io.quorummq.rest.action.MetadataMembers;
 import io.quorummq.rest.action.RequestParams;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -149,6 +150,7 @@ final class MessageParams {
         members.put("nextVisibleTime", message.visibleAgain().getEpochSecond());
         members.put("dequeueCount", message.receiveCount());
         DeadLetterMembers.add(message.deadLetter(), queue, members);
+        MetadataMembers.add(message.metadata(), queue.queue().name().tenant(), members);
         return members;
     }
 

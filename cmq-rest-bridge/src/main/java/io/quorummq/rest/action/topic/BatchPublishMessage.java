@@ -6,6 +6,7 @@ import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.tenant.TrafficClass;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
+import io.quorummq.rest.action.MessageContent;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
 import java.util.Map;
@@ -15,8 +16,8 @@ import java.util.concurrent.CompletionStage;
 public final class BatchPublishMessage implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
-        var bodies = params.array("msgBody", queues.limits().batchMessages());
-        return PublishParams.publish(queues, params, bodies)
+        var contents = MessageContent.batch(params, queues.limits().batchMessages(), queues.tenant());
+        return PublishParams.publish(queues, params, contents)
                 .thenApply(ids -> Reply.of(
                         "msgList",
                         ids.stream().map(id -> Map.of("msgId", id.toString())).toList()));

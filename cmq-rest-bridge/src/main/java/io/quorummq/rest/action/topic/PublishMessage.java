@@ -6,6 +6,7 @@ import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.tenant.TrafficClass;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
+import io.quorummq.rest.action.MessageContent;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
 import java.util.List;
@@ -15,7 +16,7 @@ import java.util.concurrent.CompletionStage;
 public final class PublishMessage implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
-        return PublishParams.publish(queues, params, List.of(params.messageBody()))
+        return PublishParams.publish(queues, params, List.of(MessageContent.single(params, queues.tenant())))
                 .thenApply(ids -> Reply.of("msgId", ids.get(0).toString()));
     }
 

@@ -7,6 +7,7 @@ import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.topic.PublishedMessage;
 import io.quorummq.core.topic.RoutingKey;
 import io.quorummq.core.topic.Tags;
+import io.quorummq.rest.action.MessageContent;
 import io.quorummq.rest.action.RequestParams;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -21,8 +22,9 @@ final class PublishParams {
 
     private PublishParams() {}
 
-    /** Publishes the bodies with the tags and the routing key from the request, which apply to all of them. */
-    static CompletionStage<List<MessageId>> publish(CmqQueueService queues, RequestParams params, List<String> bodies) {
+    /** Publishes the messages with the tags and the routing key from the request, which apply to all of them. */
+    static CompletionStage<List<MessageId>> publish(
+            CmqQueueService queues, RequestParams params, List<MessageContent> contents) {
         for (var name : OF_QUEUES) {
             if (params.text(name).filter(value -> !value.equals("0")).isPresent()) {
                 throw CmqError.NO_SUCH_PARAMETER.naming(name);
@@ -30,8 +32,9 @@ final class PublishParams {
         }
         var tags = new Tags(params.texts("msgTag"));
         var routingKey = params.text("routingKey").map(RoutingKey::new);
-        var messages = bodies.stream()
-                .map(body -> new PublishedMessage(body, tags, routingKey))
+        var messages = contents.stream()
+                .map(content ->
+                        new PublishedMessage(content.body(), content.isBase64(), tags, routingKey, content.metadata()))
                 .toList();
         return queues.topics().publish(params.topicName(), messages);
     }

@@ -10,6 +10,7 @@ import io.quorummq.core.artemis.queue.send.DeletedQueueSendGuard;
 import io.quorummq.core.artemis.queue.send.SendPath;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.storage.StorageOperation;
+import io.quorummq.core.artemis.storage.message.ApiMessageEncoder;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
@@ -98,12 +99,9 @@ final class HalfMessageQueue implements HalfMessages {
         var halfMessages = new ArrayList<HalfMessage>();
         for (var message : messages) {
             var id = server.getStorageManager().generateID();
-            var stored = MessageMapper.stored(
-                    new NewMessage(message.body(), Duration.ZERO),
-                    id,
-                    new MessageId(id),
-                    queue.getAddress(),
-                    clock.millis());
+            var undelayed = new NewMessage(message.body(), message.isBase64(), Duration.ZERO, message.metadata());
+            var stored =
+                    new ApiMessageEncoder(server, clock).forQueue(undelayed, id, new MessageId(id), queue.getAddress());
             halfMessages.add(new HalfMessage(
                     id,
                     queue.getID(),
@@ -240,6 +238,11 @@ final class HalfMessageQueue implements HalfMessages {
         MessageMapper.stamp(message, clock.millis());
         if (half.delayMillis > 0) {
             message.setScheduledDeliveryTime(clock.millis() + half.delayMillis);
+        }
+        var prepared = message.getTimestamp();
+        if (half.sender.key().isEmpty() && message.getExpiration() > 0) {
+            // Like its delay, the time to live of a CMQ caller's message counts from the commit.
+            message.setExpiration(message.getExpiration() + clock.millis() - prepared);
         }
         message.reencode();
         try {

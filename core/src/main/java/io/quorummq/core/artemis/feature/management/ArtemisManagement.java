@@ -10,6 +10,7 @@ import io.quorummq.core.management.QueueManagement.BrowseRequest;
 import io.quorummq.core.management.QueueManagement.BrowseResult;
 import io.quorummq.core.management.QueueManagement.DeadLetterGroups;
 import io.quorummq.core.message.MessageId;
+import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.thread.FutureExecutor;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -75,10 +76,10 @@ record ArtemisManagement(
     }
 
     @Override
-    public CompletionStage<MessageId> put(String name, String body) {
+    public CompletionStage<MessageId> put(String name, NewMessage message) {
         var queue = operator.queue("queueName", name, Permission.SEND);
         return new FutureExecutor(Runnable::run)
-                .call(() -> transfers.put(queue, body))
+                .call(() -> transfers.put(queue, message))
                 .thenCompose(stored -> stored);
     }
 

@@ -9,13 +9,13 @@ import io.quorummq.core.artemis.queue.send.BodySizeRule;
 import io.quorummq.core.artemis.queue.send.SendPath;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.storage.StorageOperation;
+import io.quorummq.core.artemis.storage.message.ApiMessageEncoder;
 import io.quorummq.core.artemis.storage.message.DeadLetterHistory;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.queue.SendRules;
 import io.quorummq.core.trace.TraceStage;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
@@ -38,10 +38,9 @@ import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
  */
 record MessageTransferService(ActiveMQServer server, SendPolicy policy, InstantSource clock) {
     /** Stores a new message in the queue. The result completes when the message is durable. */
-    CompletionStage<MessageId> put(Queue target, String body) throws Exception {
+    CompletionStage<MessageId> put(Queue target, NewMessage original) throws Exception {
         var id = new MessageId(server.getStorageManager().generateID());
-        var original = new NewMessage(body, Duration.ZERO);
-        var message = MessageMapper.stored(original, id.value(), id, target.getAddress(), clock.millis());
+        var message = new ApiMessageEncoder(server, clock).forQueue(original, id.value(), id, target.getAddress());
         // A last-value queue has no CMQ attributes or rate limits, so only its capacity is checked, as for a move.
         var path = target instanceof GateQueue ? SendPath.MANAGEMENT_PUT : SendPath.MANAGEMENT_MOVE;
         policy.check(path, ApiSend.put(target, original, message));

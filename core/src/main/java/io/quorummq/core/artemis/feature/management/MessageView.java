@@ -5,6 +5,7 @@ import io.quorummq.core.artemis.storage.message.BodySizeLimit;
 import io.quorummq.core.artemis.storage.message.DeadLetterHistory;
 import io.quorummq.core.artemis.storage.message.MessageBody;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
+import io.quorummq.core.artemis.storage.message.MessageMetadataReader;
 import io.quorummq.core.management.BrowsedMessage;
 import io.quorummq.core.management.BrowsedMessage.Body;
 import io.quorummq.core.message.MessageId;
@@ -51,6 +52,7 @@ final class MessageView {
                 message.getWholeMessageSize(),
                 headers(ref),
                 properties,
+                MessageMetadataReader.read(message),
                 body(message, bodyLength),
                 MessageMapper.deadLetter(message),
                 DeadLetterHistory.of(message));

@@ -6,7 +6,7 @@ import io.quorummq.core.artemis.queue.send.ApiSend;
 import io.quorummq.core.artemis.queue.send.SendPath;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.storage.StorageOperation;
-import io.quorummq.core.artemis.storage.message.MessageMapper;
+import io.quorummq.core.artemis.storage.message.ApiMessageEncoder;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.topic.PublishedMessage;
 import io.quorummq.core.topic.TopicName;
@@ -71,12 +71,9 @@ final class CmqTopicPublisher {
     }
 
     private Message toMessage(PublishedMessage message, SimpleString address) {
-        return MessageMapper.published(
-                message.body(),
-                server.getStorageManager().generateID(),
-                address,
-                MessageLabels.properties(message),
-                clock.millis());
+        var id = server.getStorageManager().generateID();
+        return new ApiMessageEncoder(server, clock)
+                .forTopic(message, id, new MessageId(id), address, MessageLabels.properties(message));
     }
 
     /**

@@ -60,6 +60,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
@@ -187,6 +188,11 @@ public final class ArtemisBroker implements Broker {
     @Override
     public Optional<String> nameConflict(QueueName name) {
         return lookup.describeNameConflict(name);
+    }
+
+    @Override
+    public boolean isTemporaryQueue(String name) {
+        return lookup.isTemporaryQueue(SimpleString.of(name));
     }
 
     @Override

@@ -9,7 +9,7 @@ import io.quorummq.core.artemis.queue.send.SendPath;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.artemis.storage.commit.DuplicateSendHandler;
-import io.quorummq.core.artemis.storage.message.MessageMapper;
+import io.quorummq.core.artemis.storage.message.ApiMessageEncoder;
 import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
@@ -38,13 +38,13 @@ import org.jspecify.annotations.Nullable;
 final class CmqSender {
     private final ActiveMQServer server;
     private final SendPolicy policy;
-    private final InstantSource clock;
+    private final ApiMessageEncoder encoder;
     private final IdempotentSender sendsOnce;
 
     CmqSender(ActiveMQServer server, DuplicateSendHandler repeatedSends, SendPolicy policy, InstantSource clock) {
         this.server = server;
         this.policy = policy;
-        this.clock = clock;
+        this.encoder = new ApiMessageEncoder(server, clock);
         this.sendsOnce = new IdempotentSender(server, repeatedSends);
     }
 
@@ -105,10 +105,7 @@ final class CmqSender {
             try {
                 for (var i = 0; i < messages.size(); i++) {
                     var id = ids.get(i).value();
-                    route(
-                            queue,
-                            MessageMapper.stored(messages.get(i), id, shown.get(i), queue.getAddress(), clock.millis()),
-                            tx);
+                    route(queue, encoder.forQueue(messages.get(i), id, shown.get(i), queue.getAddress()), tx);
                 }
                 DeletedQueueSendGuard.requireOpen(queue);
             } catch (Exception e) {

@@ -5,9 +5,11 @@ import static org.apache.activemq.artemis.protocol.amqp.proton.AmqpSupport.CORE_
 
 import io.quorummq.core.artemis.protocol.decode.CoreEncodingValidator;
 import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPStandardMessage;
+import org.apache.activemq.artemis.protocol.amqp.converter.AMQPMessageSupport;
 import org.apache.activemq.artemis.protocol.amqp.converter.CoreAmqpConverter;
 import org.apache.activemq.artemis.protocol.amqp.proton.AmqpSupport;
 import org.apache.activemq.artemis.protocol.amqp.proton.ProtonServerSenderContext;
@@ -29,6 +31,11 @@ final class AmqpDeliveryConverter implements DeliveryConverter {
             CoreEncodingValidator.checkBody(Message.OBJECT_TYPE, stored.toCore().getDataBuffer());
         }
         var converted = CoreAmqpConverter.fromCore(SurrogateSanitizer.of(stored.toCore()), null);
+        if (converted.getReplyTo() != null) {
+            // Artemis leaves the core prefix, such as queue://, in the decoded field, which is encoded again below.
+            converted.setReplyTo(SimpleString.of(
+                    AMQPMessageSupport.toAddress(converted.getReplyTo().toString())));
+        }
         annotate(converted, stored);
         return DeliveryModes.amqp(stored, converted);
     }

@@ -24,6 +24,7 @@ import org.apache.qpid.proton.amqp.messaging.ApplicationProperties;
 import org.apache.qpid.proton.amqp.messaging.Data;
 import org.apache.qpid.proton.amqp.messaging.Footer;
 import org.apache.qpid.proton.amqp.messaging.MessageAnnotations;
+import org.apache.qpid.proton.amqp.messaging.Properties;
 import org.apache.qpid.proton.amqp.messaging.Section;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +64,12 @@ final class CoreDeliveryConverter implements DeliveryConverter {
                 .findFirst()
                 .orElse(null);
         var head = AMQPMessageBrokerAccessor.getCurrentProperties(message);
+        // Artemis would choose the type of the body by the content type, even if the producer stated the type.
+        var bytesType = head != null && isBytesMessage(message) ? head.getContentType() : null;
+        if (bytesType != null) {
+            head = new Properties(head);
+            head.setContentType(null);
+        }
         var converted = AmqpCoreConverter.toCore(
                 message,
                 pools,
@@ -74,12 +81,21 @@ final class CoreDeliveryConverter implements DeliveryConverter {
                         : new ApplicationProperties(CoreValueConverter.properties(properties.getValue())),
                 body,
                 footer == null ? null : new Footer(annotations(footer.getValue())));
+        if (bytesType != null) {
+            converted.putStringProperty(ContentTypes.JMS_PROPERTY, bytesType.toString());
+        }
         // STOMP and OpenWire consumers would otherwise see this property.
         converted.removeProperty(InternalProperties.ENQUEUED);
         if (head != null && head.getMessageId() != null) {
             ids.assignSubstituteId(head.getMessageId(), head.getReplyTo() != null, converted);
         }
         return converted;
+    }
+
+    private static boolean isBytesMessage(AMQPMessage message) {
+        return AMQPMessageBrokerAccessor.getMessageAnnotationProperty(message, AMQPMessageSupport.JMS_MSG_TYPE)
+                        instanceof Byte type
+                && type == AMQPMessageSupport.JMS_BYTES_MESSAGE;
     }
 
     /**

@@ -17,6 +17,10 @@ public final class MqttFields {
 
     private MqttFields() {}
 
+    public static boolean isFromMqtt(Message core) {
+        return core.containsProperty(MQTTUtil.MQTT_QOS_LEVEL_KEY);
+    }
+
     /** Returns the address of the response topic. */
     public static @Nullable String responseAddress(Message core) {
         return core.getObjectProperty(MQTTUtil.MQTT_RESPONSE_TOPIC_KEY) instanceof SimpleString topic

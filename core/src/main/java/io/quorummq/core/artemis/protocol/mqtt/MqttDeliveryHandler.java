@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.artemis.api.core.ActiveMQIllegalStateException;
+import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTProtocolManager;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTReasonCodes;
@@ -57,6 +58,7 @@ final class MqttDeliveryHandler extends MQTTSessionCallback {
 
     private volatile boolean hasWaiting;
     private OutgoingPackets.@Nullable Delivery encoding;
+    private @Nullable Message encodedMessage;
 
     MqttDeliveryHandler(
             ActiveMQServer server,
@@ -128,17 +130,20 @@ final class MqttDeliveryHandler extends MQTTSessionCallback {
     @Override
     public synchronized int sendMessage(MessageReference ref, ServerConsumer consumer, int deliveryCount) {
         encoding = new OutgoingPackets.Delivery(consumer, consumer.getQueue().getID(), ref.getMessageID());
+        encodedMessage = ref.getMessage();
         try {
             return super.sendMessage(ref, consumer, deliveryCount);
         } finally {
             encoding = null;
+            encodedMessage = null;
             artemis.state().getOutboundStore().clear(); // Artemis' own packet ids are not used.
         }
     }
 
     /** Receives the packet for the message of the current {@link #sendMessage} call. */
     synchronized void offer(MqttPublishMessage packet) {
-        waiting.add(new PendingPublish(packet, Objects.requireNonNull(encoding)));
+        var complete = MqttMetadata.addTo(packet, Objects.requireNonNull(encodedMessage), artemis);
+        waiting.add(new PendingPublish(complete, Objects.requireNonNull(encoding)));
         sendWaiting();
     }
 

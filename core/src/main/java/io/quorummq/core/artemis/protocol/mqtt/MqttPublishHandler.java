@@ -115,6 +115,7 @@ final class MqttPublishHandler {
         // Artemis' own expiration calculation overflows at 25 days.
         MqttPacketFields.interval(packet.variableHeader().properties(), MqttPropertyType.PUBLICATION_EXPIRY_INTERVAL)
                 .ifPresent(interval -> message.setExpiration(message.getTimestamp() + interval.toMillis()));
+        MqttMetadata.exposeTraceContext(message);
         return message.setDurable(packet.fixedHeader().qosLevel() != MqttQoS.AT_MOST_ONCE);
     }
 

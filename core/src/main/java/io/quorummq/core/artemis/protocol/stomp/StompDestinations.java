@@ -11,6 +11,7 @@ import org.apache.activemq.artemis.core.protocol.stomp.StompFrame;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.server.impl.AddressInfo;
+import org.apache.activemq.artemis.protocol.amqp.converter.AMQPMessageSupport;
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether the destination of a STOMP frame is a queue or a topic, and translates reply addresses. */
@@ -58,6 +59,11 @@ final class StompDestinations {
                 // messages in a failover.
                 headers.putIfAbsent(Stomp.Headers.Send.PERSISTENT, "true");
             }
+        }
+        var contentType = headers.get(Stomp.Headers.CONTENT_TYPE);
+        if (contentType != null) {
+            // Artemis stores the header in a property that AMQP and OpenWire consumers do not get as the content type.
+            headers.put(AMQPMessageSupport.JMS_AMQP_CONTENT_TYPE, contentType);
         }
         if (options.hasPrefixes()) {
             headers.computeIfPresent(Stomp.Headers.Send.REPLY_TO, (name, value) -> translate(value, TO_JMS));

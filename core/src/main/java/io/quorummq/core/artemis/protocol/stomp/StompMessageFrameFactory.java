@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.stomp;
 
+import io.quorummq.core.artemis.protocol.convert.ContentTypes;
 import io.quorummq.core.artemis.protocol.convert.InternalProperties;
 import io.quorummq.core.artemis.storage.message.MessageBody;
 import java.util.Base64;
@@ -14,6 +15,8 @@ import org.apache.activemq.artemis.core.protocol.stomp.StompSubscription;
 import org.apache.activemq.artemis.core.protocol.stomp.StompUtils;
 import org.apache.activemq.artemis.core.protocol.stomp.StompVersions;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.protocol.amqp.converter.AMQPMessageSupport;
+import org.apache.activemq.artemis.reader.MessageUtil;
 import org.apache.activemq.artemis.utils.DataConstants;
 
 /**
@@ -66,13 +69,38 @@ final class StompMessageFrameFactory {
             public void addHeader(String name, String value) {
                 if (!frame.hasHeader(name)
                         && !name.startsWith(InternalProperties.PREFIX)
-                        && !name.equals(Stomp.Headers.CONTENT_LENGTH)) {
-                    frame.addHeader(name, headerValue(message, name, value));
+                        && !name.equals(Stomp.Headers.CONTENT_LENGTH)
+                        && !(name.equals(AMQPMessageSupport.JMS_AMQP_CONTENT_TYPE)
+                                && message.containsProperty(Message.HDR_CONTENT_TYPE))) {
+                    addIfEncodable(frame, name, headerValue(message, name, value));
                 }
             }
         };
+        // Artemis reads these two headers from a SEND frame, but does not write them for every message.
+        var contentType = ContentTypes.of(message);
+        if (contentType != null) {
+            collector.addHeader(Stomp.Headers.CONTENT_TYPE, contentType);
+        }
+        if (message.getGroupID() != null) {
+            collector.addHeader(MessageUtil.JMSXGROUPID, message.getGroupID().toString());
+        }
         StompUtils.copyStandardHeadersFromMessageToFrame(message, collector, deliveryCount);
         return frame;
+    }
+
+    /**
+     * Adds a header unless it would corrupt the frame. STOMP has no escape for NUL, and version 1.0 has none at all, so
+     * a line break in a property would start another header.
+     */
+    private void addIfEncodable(StompFrame frame, String name, String value) {
+        var hasEscapes = !connection.getVersion().equals(StompVersions.V1_0.toString());
+        if (isEncodable(name, hasEscapes) && isEncodable(value, hasEscapes) && (hasEscapes || name.indexOf(':') < 0)) {
+            frame.addHeader(name, value);
+        }
+    }
+
+    private static boolean isEncodable(String text, boolean hasEscapes) {
+        return text.indexOf(0) < 0 && (hasEscapes || (text.indexOf('\n') < 0 && text.indexOf('\r') < 0));
     }
 
     private String headerValue(Message message, String name, String text) {

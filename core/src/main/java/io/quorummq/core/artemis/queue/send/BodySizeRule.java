@@ -3,8 +3,8 @@ package io.quorummq.core.artemis.queue.send;
 
 import io.quorummq.core.artemis.storage.message.BodySizeLimit;
 import io.quorummq.core.artemis.storage.message.MessageBody;
+import io.quorummq.core.message.MessageSize;
 import io.quorummq.core.queue.SendRules;
-import java.nio.charset.StandardCharsets;
 import org.apache.activemq.artemis.api.core.Message;
 
 /** Enforces the maximum body size for JMS and AMQP messages that are sent to a CMQ queue. */
@@ -35,6 +35,7 @@ public final class BodySizeRule {
         if (unread > 2 * bytesMax + PROPERTY_BYTES) {
             return unread;
         }
-        return MessageBody.of(message).text().getBytes(StandardCharsets.UTF_8).length;
+        var body = MessageBody.of(message);
+        return MessageSize.ofBody(body.text(), body.isBase64());
     }
 }

@@ -5,33 +5,19 @@ import io.quorummq.core.artemis.protocol.convert.InternalProperties;
 import io.quorummq.core.message.DeadLetter;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.message.MessageId;
-import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.message.ReceiptHandle;
 import io.quorummq.core.visibility.Lease;
 import java.nio.ByteBuffer;
 import java.time.Instant;
-import java.util.Date;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ActiveMQPropertyConversionException;
 import org.apache.activemq.artemis.api.core.Message;
-import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.MessageReference;
-import org.apache.activemq.artemis.protocol.amqp.broker.AMQPStandardMessage;
 import org.apache.activemq.artemis.utils.UUID;
-import org.apache.qpid.proton.amqp.Symbol;
-import org.apache.qpid.proton.amqp.UnsignedLong;
-import org.apache.qpid.proton.amqp.messaging.AmqpValue;
-import org.apache.qpid.proton.amqp.messaging.Header;
-import org.apache.qpid.proton.amqp.messaging.Properties;
 
-/**
- * Maps between CMQ messages and stored Artemis messages. CMQ bodies are stored as AMQP text messages, which are half
- * the size of core ones and which every JMS client reads as a TextMessage.
- */
+/** Reads and writes the ids, times and dead-letter origin that the broker records in a stored message. */
 public final class MessageMapper {
     private static final SimpleString ENQUEUED = InternalProperties.ENQUEUED;
 
@@ -48,65 +34,8 @@ public final class MessageMapper {
     static final SimpleString DEAD_LETTER_REASON = SimpleString.of("_AMQ_DEAD_LETTER_REASON");
 
     private static final SimpleString OPENWIRE_ID = SimpleString.of(OpenWire.MESSAGE_ID);
-    private static final Symbol DELIVERY_TIME = Symbol.valueOf("x-opt-delivery-time");
-    private static final Symbol JMS_TYPE = Symbol.valueOf("x-opt-jms-msg-type");
-    private static final byte JMS_TEXT = 5;
 
     private MessageMapper() {}
-
-    /** Creates the stored form of a message from a CMQ caller. Receivers see it under the id {@code shown}. */
-    public static Message stored(NewMessage message, long id, MessageId shown, SimpleString address, long now) {
-        Map<Symbol, Object> annotations = new HashMap<>();
-        if (!message.delay().isZero()) {
-            annotations.put(DELIVERY_TIME, now + message.delay().toMillis());
-        }
-        var stored = text(message.body(), id, shown, annotations, Map.of(), now);
-        stored.setAddress(address);
-        stored.setRoutingType(RoutingType.ANYCAST);
-        if (shown.value() != id) {
-            setVisibleId(stored, id, shown);
-        }
-        return stored;
-    }
-
-    /**
-     * Creates the stored form of a message that a CMQ caller publishes to the topic at this address, including the
-     * properties that subscribers can filter on.
-     */
-    public static Message published(
-            String body, long id, SimpleString address, Map<String, Object> properties, long now) {
-        var published = text(body, id, new MessageId(id), new HashMap<>(), properties, now);
-        published.setAddress(address);
-        published.setRoutingType(RoutingType.MULTICAST);
-        return published;
-    }
-
-    @SuppressWarnings("JavaUtilDate") // proton-j requires java.util.Date.
-    private static Message text(
-            String body,
-            long id,
-            MessageId shown,
-            Map<Symbol, Object> annotations,
-            Map<String, Object> properties,
-            long now) {
-        var header = new Header();
-        header.setDurable(true);
-        var head = new Properties();
-        head.setMessageId(UnsignedLong.valueOf(shown.value()));
-        head.setCreationTime(new Date(now));
-        annotations.put(JMS_TYPE, JMS_TEXT);
-        return AMQPStandardMessage.createMessage(
-                id,
-                0,
-                null,
-                header,
-                head,
-                null,
-                annotations,
-                properties.isEmpty() ? null : properties,
-                null,
-                new AmqpValue(body));
-    }
 
     /** Sets the id that CMQ callers see for a message that is stored under a different internal id. */
     public static void setVisibleId(Message message, long id, MessageId shown) {

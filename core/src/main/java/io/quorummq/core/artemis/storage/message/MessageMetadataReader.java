@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.storage.message;
 import io.quorummq.core.artemis.protocol.convert.ContentTypes;
 import io.quorummq.core.artemis.protocol.convert.CoreValueConverter;
 import io.quorummq.core.artemis.protocol.convert.MqttFields;
+import io.quorummq.core.artemis.protocol.convert.RequestIdTranslator;
 import io.quorummq.core.message.MessageMetadata;
 import io.quorummq.core.message.MessageSize;
 import io.quorummq.core.message.PropertyValue;
@@ -80,7 +81,10 @@ public final class MessageMetadataReader {
         } else {
             readCore(message);
         }
-        metadata.priority(Math.max(0, Math.min(message.getPriority(), MessageMetadata.PRIORITY_MAX)));
+        // MQTT has no priority, and Artemis leaves that of its messages at 0.
+        if (message.getPriority() != 0 || message instanceof AMQPMessage || !MqttFields.isFromMqtt(message)) {
+            metadata.priority(Math.max(0, Math.min(message.getPriority(), MessageMetadata.PRIORITY_MAX)));
+        }
         if (omittedCount == 0 && metadata.build().isEmpty()) {
             return MessageMetadata.NONE;
         }
@@ -145,9 +149,10 @@ public final class MessageMetadataReader {
                 continue;
             }
             var value = PropertyValue.of(property.getValue());
-            if (count == PROPERTIES_MAX) {
+            var nameBytes = MessageSize.ofText(property.getKey());
+            if (count == PROPERTIES_MAX || nameBytes > PropertyValue.NAME_BYTES_MAX) {
                 omittedCount++;
-            } else if (fits(MessageSize.ofText(property.getKey()) + value.size())) {
+            } else if (fits(nameBytes + value.size())) {
                 metadata.property(property.getKey(), value);
                 count++;
             }
@@ -180,9 +185,11 @@ public final class MessageMetadataReader {
     }
 
     private static @Nullable String producerMessageId(Message message) {
-        return message instanceof AMQPMessage
-                ? AMQPMessageIdHelper.INSTANCE.toMessageIdString(message.getUserID())
-                : MessageMapper.sentId(message);
+        if (message instanceof AMQPMessage) {
+            return AMQPMessageIdHelper.INSTANCE.toMessageIdString(message.getUserID());
+        }
+        var original = RequestIdTranslator.idOfLargeApiMessage(message);
+        return original != null ? original : MessageMapper.sentId(message);
     }
 
     /** Returns a field as text, or null if it is missing, empty or too large. */

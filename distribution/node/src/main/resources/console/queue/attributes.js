@@ -31,6 +31,7 @@ function valuesOf(attributes) {
     ...Object.keys(POLICY).map((name) => [name, `${policy[name] ?? ""}`]),
     ["deadLetterQueueName", attributes.deadLetterTarget ?? ""],
     ["trace", `${attributes.trace}`],
+    ["orderedGroups", `${attributes.orderedGroups ?? 0}`],
   ]);
 }
 
@@ -80,6 +81,10 @@ function AttributeForm({ queueName }) {
             initial=${values.deadLetterQueueName} />
           ${Object.entries(POLICY).map(field)}
           <${Field} label="Trace" name="trace" as="select" initial=${values.trace}>
+            <option value="0">off</option>
+            <option value="1">on</option>
+          <//>
+          <${Field} label="Ordered groups" name="orderedGroups" as="select" initial=${values.orderedGroups}>
             <option value="0">off</option>
             <option value="1">on</option>
           <//>

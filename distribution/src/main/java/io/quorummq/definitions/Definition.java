@@ -26,7 +26,8 @@ record Definition(DefinitionSection section, int line, Map<String, Object> membe
     static final String NONE = "none";
 
     private static final Set<String> LISTS = Set.of("filterTag", "bindingKey", "roles");
-    private static final Set<String> FLAGS = Set.of("nonDestructive", "exclusive", "trace", "ordered", "signed");
+    private static final Set<String> FLAGS =
+            Set.of("nonDestructive", "exclusive", "trace", "orderedGroups", "ordered", "signed");
 
     Definition {
         var allowed = section.members();

@@ -28,7 +28,19 @@ record QueueImportPlanner(ImportPlan plan, CmqClient client, boolean mayCostMess
 
     /** Returns the default values of the members that a file may omit. */
     static Map<String, Object> defaults(String name) {
-        return Map.of("kind", "queue", "address", name, "nonDestructive", 0, "exclusive", 0, "maxConsumers", -1);
+        return Map.of(
+                "kind",
+                "queue",
+                "address",
+                name,
+                "nonDestructive",
+                0,
+                "exclusive",
+                0,
+                "maxConsumers",
+                -1,
+                "orderedGroups",
+                0);
     }
 
     static void checkName(String name) {

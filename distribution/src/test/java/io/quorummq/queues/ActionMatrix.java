@@ -55,6 +55,7 @@ final class ActionMatrix {
                     done("SendMessage queueName=QUEUE msgBody=half transaction=1"),
                     rejected("ConfirmTransaction queueName=QUEUE msgId=1 state=commit"),
                     optional("ReceiveTransactionQuery queueName=QUEUE pollingWaitSeconds=0")),
+            action("orderedGroups", ExpectedEffect.NONE, "queue set QUEUE orderedGroups=1"),
             action("rewindSeconds", ExpectedEffect.NONE, "queue set QUEUE rewindSeconds=60"),
             action(
                     "trace",

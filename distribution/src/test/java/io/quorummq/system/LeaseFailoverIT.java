@@ -109,8 +109,12 @@ final class LeaseFailoverIT {
     }
 
     private static void assertPromisesOutliveTheLeader() throws Exception {
-        var promises =
-                List.of(new AttributesGuarantee(), new LongPollGuarantee(), new DelayGuarantee(), new LeaseGuarantee());
+        var promises = List.of(
+                new GroupOrderGuarantee(),
+                new AttributesGuarantee(),
+                new LongPollGuarantee(),
+                new DelayGuarantee(),
+                new LeaseGuarantee());
 
         var outage = killLeader();
 
@@ -165,6 +169,37 @@ final class LeaseFailoverIT {
             assertTime(after, Duration.ofSeconds(20), outage);
             of(cmq.deleteMessage(QUEUE, again.receiptHandle()));
             assertEmpty(QUEUE);
+        }
+    }
+
+    /** A leased message must keep the later messages of its group from consumers. */
+    private static final class GroupOrderGuarantee implements ClientGuarantee {
+        private static final String QUEUE = "grouped";
+        private static final Duration WAIT = Duration.ofSeconds(10);
+
+        private final ReceivedMessage first;
+
+        GroupOrderGuarantee() throws Exception {
+            // A queue that can be rewound keeps all of its messages on pages.
+            of(cmq.createQueue(QUEUE, Map.of("orderedGroups", "1", "visibilityTimeout", "600", "rewindSeconds", "60")));
+            var credential = cluster.access().credential();
+            try (var factory = new ActiveMQConnectionFactory(cluster.access().coreUri());
+                    var context = factory.createContext(credential.secretId(), credential.secretKey())) {
+                for (var body : List.of("a1", "a2", "b1")) {
+                    context.createProducer()
+                            .setProperty("JMSXGroupID", body.substring(0, 1))
+                            .send(context.createQueue(QUEUE), body);
+                }
+            }
+            first = receive(QUEUE, WAIT).orElseThrow();
+        }
+
+        @Override
+        public void assertHolds() throws Exception {
+            assertThat(receive(QUEUE, WAIT).orElseThrow().body()).isEqualTo("b1");
+            assertThat(of(cmq.queueAttributes(QUEUE)).number("heldBackMsgNum")).isOne();
+            of(cmq.deleteMessage(QUEUE, first.receiptHandle()));
+            assertThat(receive(QUEUE, WAIT).orElseThrow().body()).isEqualTo("a2");
         }
     }
 

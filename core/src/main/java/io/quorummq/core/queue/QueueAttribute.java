@@ -95,7 +95,9 @@ public enum QueueAttribute {
     /** Allows half messages if the value is 1. */
     TRANSACTION("transaction", 0, 1, 0),
     FIRST_QUERY_INTERVAL("firstQueryInterval", 1, 86_400, 5),
-    MAX_QUERY_COUNT("maxQueryCount", 1, 1000, 15);
+    MAX_QUERY_COUNT("maxQueryCount", 1, 1000, 15),
+    /** Delivers the messages of each group one at a time, in order, if the value is 1. */
+    ORDERED_GROUPS("orderedGroups", 0, 1, 0);
 
     private static final long ALWAYS_SET = -1;
 

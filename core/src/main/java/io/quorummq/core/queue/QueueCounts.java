@@ -20,6 +20,8 @@ import java.util.Optional;
  * @param oldest when the oldest message in the queue was produced
  * @param nextDelayed when the first delayed message is due; approximate while messages are being moved
  * @param deadLetter the origin of the first message in the queue, if it was dead-lettered from another queue
+ * @param heldBack how many of the active messages are in memory and wait for an earlier message of their ordered group
+ * @param isReadAheadBlocked whether held-back messages keep the queue from reading more of its paged messages
  */
 public record QueueCounts(
         long active,
@@ -31,8 +33,10 @@ public record QueueCounts(
         long acknowledged,
         Optional<Instant> oldest,
         Optional<Instant> nextDelayed,
-        Optional<DeadLetter> deadLetter) {
-    /** Creates the counts of a queue without dead letters. */
+        Optional<DeadLetter> deadLetter,
+        long heldBack,
+        boolean isReadAheadBlocked) {
+    /** Creates the counts of a queue without dead letters and ordered groups. */
     public QueueCounts(
             long active,
             long leased,
@@ -43,6 +47,18 @@ public record QueueCounts(
             long acknowledged,
             Optional<Instant> oldest,
             Optional<Instant> nextDelayed) {
-        this(active, leased, delayed, rewindable, paged, added, acknowledged, oldest, nextDelayed, Optional.empty());
+        this(
+                active,
+                leased,
+                delayed,
+                rewindable,
+                paged,
+                added,
+                acknowledged,
+                oldest,
+                nextDelayed,
+                Optional.empty(),
+                0,
+                false);
     }
 }

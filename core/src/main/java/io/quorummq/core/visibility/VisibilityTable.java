@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * of messages that were received before.
  *
  * <p>A lease that was loaded from the journal is counted, and hides its message, even before the message is read from
- * its page. Such a lease is called <em>unread</em>. Every operation except {@link #takeAll}, {@link #takeLater} and
- * {@link #leases} takes O(log n) time in the number of hidden messages and does not scan. Thread-safe: each method is
+ * its page. Such a lease is called <em>unread</em>. Every operation except {@link #takeAll}, {@link #takeLater},
+ * {@link #messages} and {@link #leases} takes O(log n) time in the number of hidden messages and does not scan. Thread-safe: each method is
  * atomic and makes no outside calls.
  *
  * @param <R> the queue's own type of message reference
@@ -231,6 +231,13 @@ public final class VisibilityTable<R> {
         return entries.values().stream()
                 .map(entry -> entry.lease)
                 .filter(lease -> lease != null)
+                .toList();
+    }
+
+    /** Returns all messages that the table holds. */
+    public synchronized List<R> messages() {
+        return entries.values().stream()
+                .flatMap(entry -> Stream.ofNullable(entry.message))
                 .toList();
     }
 

@@ -32,7 +32,7 @@ public final class QueueCommand implements Runnable {
     private static final String ATTRIBUTES =
             "Attributes by their CMQ names, case-insensitive: maxMsgHeapNum, pollingWaitSeconds,"
                     + " visibilityTimeout, maxMsgSize, msgRetentionSeconds, rewindSeconds, trace,"
-                    + " deadLetterPolicy; the value none removes an attribute";
+                    + " orderedGroups, deadLetterPolicy; the value none removes an attribute";
 
     @Mixin
     private CmqCommandSupport commands;

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 
 /** Parses queue attributes from request parameters, and formats them as response members. */
 public final class AttributeParams {
@@ -18,6 +19,9 @@ public final class AttributeParams {
      * they do not set, changes nothing.
      */
     private static final String NONE = "none";
+
+    private static final Set<QueueAttribute> FLAGS =
+            Set.of(QueueAttribute.TRACE, QueueAttribute.TRANSACTION, QueueAttribute.ORDERED_GROUPS);
 
     private AttributeParams() {}
 
@@ -32,7 +36,7 @@ public final class AttributeParams {
                 changes = changes.without(attribute);
                 continue;
             }
-            var value = attribute == QueueAttribute.TRACE || attribute == QueueAttribute.TRANSACTION
+            var value = FLAGS.contains(attribute)
                     ? params.flag(attribute.parameter())
                     : params.integer(attribute.parameter());
             if (value.isPresent()) {

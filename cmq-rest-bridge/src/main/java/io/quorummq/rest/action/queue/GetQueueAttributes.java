@@ -41,6 +41,10 @@ public final class GetQueueAttributes implements Action {
         members.put("Bps", members.getOrDefault(QueueAttribute.MAX_BYTES.parameter(), BYTES_PER_SECOND));
         members.put("qps", members.getOrDefault(QueueAttribute.MAX_REQUESTS.parameter(), REQUESTS_PER_SECOND));
         queue.halfMessageCount().ifPresent(count -> members.put("halfMsgNum", count));
+        if (members.containsKey(QueueAttribute.ORDERED_GROUPS.parameter())) {
+            members.put("heldBackMsgNum", counts.heldBack());
+            members.put("readAheadBlocked", counts.isReadAheadBlocked() ? 1 : 0);
+        }
         members.put("createUin", 0);
         members.put("tags", List.of());
         return CompletableFuture.completedStage(Reply.of(members));

@@ -148,6 +148,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new ManagementEngine(server, context, permissions, sendPolicy, System::nanoTime),
                 new MqttEngine(server, context, security, credentials, incomingFlow.frameBytesMax()),
                 new ClientStateLimits(server, context.budget()),
+                new BlockedGroupMonitor(server, queues::all),
                 new MessageAgeScanner(server, queues, settings.ageScan()));
     }
 

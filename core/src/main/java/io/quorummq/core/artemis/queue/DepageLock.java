@@ -19,13 +19,30 @@ final class DepageLock {
 
     /** Runs an operation that takes the monitor and then the lock. The caller must not hold the monitor. */
     static <T> T callWithLock(QueueImpl queue, Callable<T> operation) throws Exception {
-        var lock = (ReentrantLock) LOCK.get(queue);
-        lock.lock();
+        lockOf(queue).lock();
         try {
             return operation.call();
         } finally {
-            lock.unlock();
-            queue.forceDelivery(); // Artemis does not retry a page read that found the lock taken.
+            unlock(queue);
         }
+    }
+
+    /** Runs an operation while the queue reads no pages. The caller must not hold the monitor. */
+    static void runWithLock(QueueImpl queue, Runnable operation) {
+        lockOf(queue).lock();
+        try {
+            operation.run();
+        } finally {
+            unlock(queue);
+        }
+    }
+
+    private static void unlock(QueueImpl queue) {
+        lockOf(queue).unlock();
+        queue.forceDelivery(); // Artemis does not retry a page read that found the lock taken.
+    }
+
+    private static ReentrantLock lockOf(QueueImpl queue) {
+        return (ReentrantLock) LOCK.get(queue);
     }
 }

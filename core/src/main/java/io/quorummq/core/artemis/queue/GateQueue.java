@@ -12,10 +12,14 @@ import io.quorummq.core.artemis.protocol.convert.DeliveryAttemptTracker;
 import io.quorummq.core.artemis.queue.gate.HiddenMessages;
 import io.quorummq.core.artemis.queue.gate.QueuePositionJournal;
 import io.quorummq.core.artemis.queue.gate.VisibilityGate;
+import io.quorummq.core.artemis.queue.group.OrderedGroups;
 import io.quorummq.core.artemis.queue.lease.LeaseManager;
 import io.quorummq.core.artemis.queue.lease.RollbackWrites;
 import io.quorummq.core.artemis.storage.commit.XaBranchTracker;
 import io.quorummq.core.artemis.storage.message.BodySizeLimit;
+import io.quorummq.core.artemis.storage.paging.ReadAheadOverhead;
+import io.quorummq.core.queue.QueueAttribute;
+import io.quorummq.core.queue.QueueRecord;
 import io.quorummq.core.visibility.Lease;
 import io.quorummq.core.visibility.VisibilityTable;
 import java.util.ArrayList;
@@ -35,6 +39,7 @@ import org.apache.activemq.artemis.core.server.impl.AckReason;
 import org.apache.activemq.artemis.core.server.impl.QueueImpl;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
+import org.apache.activemq.artemis.utils.collections.LinkedListIterator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * scheduled delivery is never used, because it follows the wall clock and persists nothing for a paged message. Leased
  * messages do not count as in delivery for Artemis, so they do not stop it from reading pages.
  */
-public final class GateQueue extends QueueImpl implements TraceableQueue, DeadLetterSource {
+public final class GateQueue extends QueueImpl implements TraceableQueue, DeadLetterSource, ReadAheadOverhead {
     private final ActiveMQServer server;
     private final VisibilityTable<MessageReference> table;
     private final QueueRules rules;
@@ -56,6 +61,7 @@ public final class GateQueue extends QueueImpl implements TraceableQueue, DeadLe
     private final RedeliveryHandler redelivery;
     private final LongPollConsumer receiver;
     private final QueueTrace trace;
+    private final OrderedGroups groups;
     private final NonDurableArrivals arrivals = new NonDurableArrivals();
     private volatile boolean closed;
 
@@ -83,6 +89,7 @@ public final class GateQueue extends QueueImpl implements TraceableQueue, DeadLe
         this.rules = context.rulesAt(getAddress());
         this.trace = context.part(TraceEngine.class).traceOf(this, rules::isTraced);
         this.table = new VisibilityTable<>(rules.tenant().hidden());
+        this.groups = new OrderedGroups(this, messageReferences, table);
 
         var storage = server.getStorageManager();
         var places = new QueuePositionJournal(this, storage);
@@ -101,6 +108,29 @@ public final class GateQueue extends QueueImpl implements TraceableQueue, DeadLe
 
     public QueueRules rules() {
         return rules;
+    }
+
+    /** Puts the queue's CMQ attributes into effect. The caller must not hold the queue's monitor. */
+    public void apply(QueueRecord record) {
+        rules.record(record);
+        var isOrdered = QueueAttribute.ORDERED_GROUPS.of(record.attributes()) == 1 && !isNonDestructive();
+        if (isOrdered != groups.isOn()) {
+            DepageLock.runWithLock(this, isOrdered ? () -> groups.switchOn(purger::heldByClients) : groups::switchOff);
+        }
+    }
+
+    public OrderedGroups groups() {
+        return groups;
+    }
+
+    /** Returns whether held-back messages of ordered groups keep the queue from reading more of its paged messages. */
+    public boolean isReadAheadBlocked() {
+        return groups.isOn() && groups.blocksReadAhead(activeCount());
+    }
+
+    @Override
+    public long additionalReferences() {
+        return groups.additionalReferences();
     }
 
     @Override
@@ -163,11 +193,24 @@ public final class GateQueue extends QueueImpl implements TraceableQueue, DeadLe
 
     @Override
     public void addTail(MessageReference ref, boolean direct) {
+        // Direct delivery bypasses the message list, which is where groups are ordered.
         if (isDurable() || ref.isPaged()) {
-            super.addTail(ref, direct);
+            super.addTail(ref, direct && !groups.isOn());
         } else {
-            arrivals.arrive(() -> super.addTail(ref, direct));
+            arrivals.arrive(() -> super.addTail(ref, direct && !groups.isOn()));
         }
+    }
+
+    @Override
+    public LinkedListIterator<MessageReference> iterator() {
+        return groups.isOn() ? groups.includingHeldBack(super::iterator) : super.iterator();
+    }
+
+    /** Removes a message that the delivery loop has delivered or expired. */
+    @Override
+    protected void removeMessageReference(ConsumerHolder<? extends Consumer> holder, MessageReference ref) {
+        super.removeMessageReference(holder, ref);
+        groups.unassignConsumers();
     }
 
     /**
@@ -179,6 +222,7 @@ public final class GateQueue extends QueueImpl implements TraceableQueue, DeadLe
         if (gate.isDeleted(ref) || gate.hideUntilCommitted(ref)) {
             return true;
         }
+        groups.markInFlightIfLeased(ref);
         if (!gate.hide(ref) && !gate.holdForDeadLettering(ref)) {
             return false;
         }
@@ -194,6 +238,7 @@ public final class GateQueue extends QueueImpl implements TraceableQueue, DeadLe
     @Override
     public synchronized void reload(MessageReference ref) {
         leases.reloaded(ref);
+        groups.markInFlightIfLeased(ref);
         if (gate.hide(ref, due.loadedAsOf(ref))) {
             hidden.loaded(ref);
             reloadSequence(ref);
@@ -257,7 +302,8 @@ public final class GateQueue extends QueueImpl implements TraceableQueue, DeadLe
             boolean delivering)
             throws Exception {
         var lease = table.isEmpty() || isNonDestructive() ? Optional.<Lease>empty() : table.lease(ref.getMessageID());
-        if (lease.isPresent() && ref.isPaged() && tx == null) {
+        // A transaction also keeps an ordered group blocked until the deletion is durable.
+        if (lease.isPresent() && (ref.isPaged() || groups.isOn()) && tx == null) {
             var own = new TransactionImpl(server.getStorageManager());
             acknowledge(own, ref, reason, consumer, delivering);
             own.commit();
@@ -389,7 +435,11 @@ public final class GateQueue extends QueueImpl implements TraceableQueue, DeadLe
 
     @Override
     public void postAcknowledge(MessageReference ref, AckReason reason, boolean delivering) {
+        if (!isNonDestructive()) {
+            ref.setAlreadyAcked(); // A committed transaction still lists the message, but it must not block a group.
+        }
         super.postAcknowledge(ref, reason, delivering);
+        groups.finish(ref);
         purger.acknowledged(ref);
     }
 

@@ -48,6 +48,7 @@ final class LeasedDeliveries {
             var deliveries = new ArrayList<D>();
             for (var i = 0; i < fitting.size(); i++) {
                 var ref = fitting.get(i);
+                queue.groups().markInFlight(ref); // Ordering may have been switched on since the message was taken.
                 var isLast = i == fitting.size() - 1;
                 var lease = queue.leases().grant(ref, receive.visibility().toMillis(), isLast, operation.completion());
                 unleased.remove();

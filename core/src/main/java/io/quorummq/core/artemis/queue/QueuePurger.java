@@ -105,6 +105,7 @@ final class QueuePurger {
         count += deleteHidden(filter, reason);
         if (filter == null && !queue.isClosed()) {
             count += deleteReceived();
+            queue.groups().finishInFlight(this::isCleared);
         }
         return count;
     }
@@ -214,8 +215,11 @@ final class QueuePurger {
         try {
             if (!isDeletedWithItsPage(ref)) {
                 queue.acknowledge(null, ref, AckReason.KILLED, null, delivering);
-            } else if (delivering) {
-                queue.decDelivering(ref);
+            } else {
+                queue.groups().finish(ref);
+                if (delivering) {
+                    queue.decDelivering(ref);
+                }
             }
         } catch (ActiveMQShutdownException closing) {
             LOG.debug(
@@ -261,20 +265,25 @@ final class QueuePurger {
                 && queue.getPageSubscription().isAcked(paged.getPagedMessage());
     }
 
-    /**
-     * Deletes the cleared messages that consumers and open transactions hold. Consumers are checked first, because
-     * messages move from consumers to transactions and could otherwise be missed.
-     */
+    /** Deletes the cleared messages that consumers and open transactions hold. */
     private int deleteReceived() throws Exception {
         beginSearch();
         try {
-            var received = new ArrayList<MessageReference>();
-            queue.getDeliveringMessages().values().forEach(received::addAll);
-            branches.undecided().forEach(tx -> received.addAll(acknowledgedIn(tx)));
-            return deleteHeld(received);
+            return deleteHeld(heldByClients());
         } finally {
             endSearch();
         }
+    }
+
+    /**
+     * Returns the messages that consumers and open transactions hold. Consumers are checked first, because messages
+     * move from consumers to transactions and could otherwise be missed.
+     */
+    List<MessageReference> heldByClients() {
+        var received = new ArrayList<MessageReference>();
+        queue.getDeliveringMessages().values().forEach(received::addAll);
+        branches.undecided().forEach(tx -> received.addAll(acknowledgedIn(tx)));
+        return received;
     }
 
     private List<MessageReference> acknowledgedIn(Transaction tx) {

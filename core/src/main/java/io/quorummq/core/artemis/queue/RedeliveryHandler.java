@@ -224,6 +224,9 @@ final class RedeliveryHandler {
         if (!ref.isDurable() || new DelayTargets(context).find(queue.getID()).isEmpty() || delays.isNear(due)) {
             return false;
         }
+        if (queue.groups().appliesTo(ref)) {
+            return false; // A message returns from a bucket at the end of the queue, behind the rest of its group.
+        }
         var firstReceived = queue.table().lease(id).map(Lease::firstReceived).orElse(0L);
         delays.postpone(
                 queue,

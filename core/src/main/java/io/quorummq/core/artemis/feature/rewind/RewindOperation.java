@@ -147,6 +147,7 @@ final class RewindOperation {
     private Map<Long, BitSet> takeReady() {
         var ready = new HashMap<Long, BitSet>();
         for (var ref : queue.take(this::isAffected, Integer.MAX_VALUE, false)) {
+            queue.groups().finish(ref); // The replayed messages of its group come first.
             var message = ((PagedReference) ref).getPagedMessage();
             ready.computeIfAbsent(message.getPageNumber(), page -> new BitSet()).set(message.getMessageNumber());
         }

@@ -41,6 +41,7 @@ import io.quorummq.core.message.ReceiptHandle;
 import io.quorummq.core.queue.Broker;
 import io.quorummq.core.queue.HalfMessages;
 import io.quorummq.core.queue.NonCmqQueue;
+import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueCounts;
 import io.quorummq.core.queue.QueueRecord;
@@ -217,7 +218,7 @@ public final class ArtemisBroker implements Broker {
             server.createQueue(QueueAddress.queue(address), true);
             var queue = gate(name);
             var created = new QueueRecord(name, QueueRecords.idOf(queue), attributes, true, now, now);
-            queue.rules().record(created);
+            queue.apply(created);
             return created;
         });
     }
@@ -230,7 +231,7 @@ public final class ArtemisBroker implements Broker {
             var modified = Instant.ofEpochMilli(context.now());
             var updated = new QueueRecord(queue.name(), queue.id(), attributes, true, queue.created(), modified);
             records.store(updated);
-            gate.rules().record(updated);
+            gate.apply(updated);
             rewinds().applyAttributes(gate);
             return updated;
         });
@@ -322,7 +323,9 @@ public final class ArtemisBroker implements Broker {
                 gate.getMessagesAcknowledged(),
                 oldest,
                 TimeMetricsCollector.next(gate),
-                first.flatMap(MessageMapper::deadLetter));
+                first.flatMap(MessageMapper::deadLetter),
+                gate.groups().heldBackCount(),
+                gate.isReadAheadBlocked());
     }
 
     @Override
@@ -373,7 +376,8 @@ public final class ArtemisBroker implements Broker {
 
     private void requireClusterSupport(QueueAttributes attributes) {
         attributes.optional().forEach((attribute, value) -> {
-            if (!level().allows(FeatureLevel.TOPICS)) {
+            var needed = attribute == QueueAttribute.ORDERED_GROUPS ? FeatureLevel.OWNERSHIP : FeatureLevel.TOPICS;
+            if (!level().allows(needed)) {
                 throw CmqError.PARAMETERS_ERROR.because(
                         attribute.parameter(),
                         value,

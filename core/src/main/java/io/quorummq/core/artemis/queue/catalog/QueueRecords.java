@@ -58,7 +58,7 @@ public final class QueueRecords implements EnginePart, ActiveMQServerQueuePlugin
                     var created = creationTimes.of(queue);
                     return new QueueRecord(name, id, QueueAttributes.UNSET, false, created, created);
                 });
-        queue.rules().record(read);
+        queue.apply(read);
         return Optional.of(read);
     }
 

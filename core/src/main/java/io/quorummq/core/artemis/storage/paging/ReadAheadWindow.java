@@ -53,9 +53,10 @@ final class ReadAheadWindow {
         return (SizeAwareMetric) WAITING.get((QueueImpl) queue);
     }
 
-    /** Returns the number of messages that are waiting, prefetched or not yet acknowledged. */
+    /** Returns the number of messages that are waiting, prefetched or not yet acknowledged, plus any overhead. */
     long held() {
-        return waiting().getElements() + queue.getDeliveringCount();
+        var overhead = queue instanceof ReadAheadOverhead state ? state.additionalReferences() : 0;
+        return waiting().getElements() + queue.getDeliveringCount() + overhead;
     }
 
     boolean hasConsumers() {

@@ -15,6 +15,11 @@ public final class LineSanitizer {
     /** Replaces each non-printable character with a question mark and truncates the text to the given length. */
     public static String of(String text, int charactersMax) {
         var visible = INVISIBLE.matcher(text).replaceAll("?");
-        return visible.length() <= charactersMax ? visible : visible.substring(0, charactersMax) + "…";
+        if (visible.length() <= charactersMax) {
+            return visible;
+        }
+        // Half of a surrogate pair cannot be encoded, for example in an AMQP message.
+        var end = Character.isLowSurrogate(visible.charAt(charactersMax)) ? charactersMax - 1 : charactersMax;
+        return visible.substring(0, end) + "…";
     }
 }

@@ -121,7 +121,8 @@ final class ReplicatedPagingStoreFactory extends PagingStoreFactoryNIO {
     private Optional<SimpleString> addressOf(String directory) throws IOException {
         return errors.files()
                 .readAll(new FileName(PAGES + "/" + directory + "/" + ADDRESS_FILE))
-                .map(bytes -> UTF_8.decode(bytes).toString().strip())
+                // Spaces are part of the address. Only the final line break is not.
+                .map(bytes -> UTF_8.decode(bytes).toString().replaceFirst("\\r?\\n\\z", ""))
                 .filter(address -> !address.isEmpty())
                 .map(SimpleString::of);
     }

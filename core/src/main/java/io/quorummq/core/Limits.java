@@ -14,7 +14,7 @@ import java.time.Duration;
  *     not govern, in bytes
  * @param delay the maximum delaySeconds of a send
  * @param deadLetterSources the maximum number of queues that can share a dead-letter queue
- * @param strictNames whether new queues must follow the older naming rules, which do not allow underscores
+ * @param strictNames whether only names in CMQ's grammar are accepted, and new ones must not have underscores
  */
 public record Limits(
         int queues,

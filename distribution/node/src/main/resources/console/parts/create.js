@@ -15,7 +15,7 @@ export function askToCreate(what) {
     body: html`
       <${Field} label="Name" name="name" required />
       <${Field} label="Type" name="verb" as="select">
-        <option value="Declare">JMS: any name, settings from broker.xml</option>
+        <option value="Declare">JMS: with the settings of broker.xml</option>
         <option value="Create">CMQ: with CMQ limits and retention</option>
       <//>`,
     perform: async ({ name, verb }) => {

@@ -6,6 +6,7 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.Limits;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.feature.management.MessageSelector;
+import io.quorummq.core.message.NameRules;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
@@ -23,8 +24,6 @@ import org.apache.activemq.artemis.api.core.SimpleString;
  */
 record QueueImportPlanner(ImportPlan plan, CmqClient client, boolean mayCostMessages) {
     static final String DEAD_LETTER_QUEUE = "deadLetterQueue";
-
-    private static final int NAME_LENGTH_MAX = 1000;
 
     /** Returns the default values of the members that a file may omit. */
     static Map<String, Object> defaults(String name) {
@@ -44,10 +43,10 @@ record QueueImportPlanner(ImportPlan plan, CmqClient client, boolean mayCostMess
     }
 
     static void checkName(String name) {
-        if (name.length() > NAME_LENGTH_MAX
+        if (name.length() > NameRules.LENGTH_MAX
                 || name.contains("::")
                 || InternalQueues.of(SimpleString.of(name)).isPresent()) {
-            throw new IllegalArgumentException("invalid name: it must have at most " + NAME_LENGTH_MAX
+            throw new IllegalArgumentException("invalid name: it must have at most " + NameRules.LENGTH_MAX
                     + " characters, must not contain ::, and must not be one of the broker's internal names");
         }
     }
@@ -61,7 +60,7 @@ record QueueImportPlanner(ImportPlan plan, CmqClient client, boolean mayCostMess
                 || whole.has("lastValueKey")) {
             throw new IllegalArgumentException(
                     "CMQ attributes, dead-lettering and subscription delivery require a plain queue with a "
-                            + "valid CMQ name, which " + queue.name() + " is not");
+                            + "valid name, which " + queue.name() + " is not");
         }
     }
 

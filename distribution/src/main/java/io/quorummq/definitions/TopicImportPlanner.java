@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.definitions;
 
+import io.quorummq.core.CmqError;
 import io.quorummq.core.Limits;
+import io.quorummq.core.message.NameRules;
 import io.quorummq.core.topic.FilterType;
-import io.quorummq.core.topic.TopicName;
 import io.quorummq.definitions.ImportPlan.ImportPhase;
 import io.quorummq.rest.action.RequestParams;
 import java.util.List;
@@ -47,10 +48,8 @@ record TopicImportPlanner(ImportPlan plan) {
 
     private static void check(Definition topic) {
         QueueImportPlanner.checkName(topic.name());
-        if (DEFAULTS.keySet().stream().anyMatch(topic::has) && !TopicName.isValid(topic.name())) {
-            throw new IllegalArgumentException("only a topic with a valid CMQ name can have attributes"
-                    + " (up to 64 characters: a letter followed by letters, digits, '-' or '_'); rename"
-                    + " the topic or remove its attributes");
+        if (DEFAULTS.keySet().stream().anyMatch(topic::has)) {
+            NameRules.requireValid(topic.name(), CmqError.TOPIC_NAME_FORMAT, "topicName");
         }
         var params = new RequestParams(topic.parameters());
         params.within(FILTER_TYPE, FilterType.TAGS.number(), FilterType.ROUTING_KEY.number());

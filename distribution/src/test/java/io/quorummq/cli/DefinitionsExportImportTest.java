@@ -80,6 +80,8 @@ final class DefinitionsExportImportTest {
                     .containsPattern("maxMsgSize +none")
                     .contains("\"maxReceiveCount\":3");
             assertThat(to.out("subscription show routed all")).contains("eu.#");
+            assertThat(to.out("subscription show eu/news.été all")).contains("com.acme.news");
+            assertThat(to.out("queue show com.acme.news")).containsPattern("visibilityTimeout +9");
             assertThat(to.out("credential list --keys")).contains("till keyOfTill2 roles=shop older-key=keyOfTill1");
             importing(to, "'users':[{'secretId':'till','roles':['audit']}]").out("definitions import -");
             assertThat(to.out("credential list")).contains("till roles=audit");
@@ -111,6 +113,9 @@ final class DefinitionsExportImportTest {
         send orders hello
         topic create news maxMsgSize=2048
         topic create routed filterType=2
+        topic create eu/news.été trace=1
+        queue create com.acme.news visibilityTimeout=9
+        subscription create eu/news.été all com.acme.news
         subscription create news fruit orders filterTag=apple filterTag=pear
         subscription create routed all orders bindingKey=eu.#
         credential add till --secret-key=keyOfTill1 --role shop
@@ -130,7 +135,7 @@ final class DefinitionsExportImportTest {
         queues | {'queueName':'a','visibilityTimeout':0}            | allowed: 1 to 43200
         queues | {'queueName':'a','visibilityTimeout':null}         | has no value
         queues | {'queueName':'a','trace':1,'trace':0}              | Duplicate
-        queues | {'queueName':'a.b','visibilityTimeout':5}          | a valid CMQ name
+        queues | {'queueName':'a.*','visibilityTimeout':5}          | a valid name
         queues | {'queueName':'a','filter':'n = = 1'}               | a JMS selector
         queues | {'queueName':'quorummq.delay.1'}                   | the broker's internal names
         queues | {'queueName':'a'},{'queueName':'a'}                | already defined on line 2

@@ -73,19 +73,35 @@ final class QueueOperatorCommandsTest {
     }
 
     @Test
-    void showSendClearAndDeleteWorkForNonCmqQueueNames() {
+    void showSendClearAndDeleteWorkForExtendedNames() {
         fill("com.acme.orders", 1);
 
         shell.out("send com.acme.orders more");
-        assertThat(shell.runExpecting(1, "send com.acme.orders later --delay 5").err())
-                .contains("--delay");
+        shell.out("send com.acme.orders later --delay 600");
         awaitBodies("com.acme.orders", "0", "more");
-        assertThat(shell.out("queue show com.acme.orders")).containsPattern("messages +2");
+        assertThat(shell.out("queue show com.acme.orders"))
+                .containsPattern("messages +3")
+                .containsPattern("activeMsgNum +2");
         shell.out("queue clear com.acme.orders");
         awaitBodies("com.acme.orders");
         shell.out("queue delete com.acme.orders");
         assertThat(shell.runExpecting(1, "queue show com.acme.orders").err())
-                .contains("there is no queue com.acme.orders");
+                .contains("queue is not existed", "com.acme.orders");
+    }
+
+    @Test
+    void showSendClearAndDeleteWorkForQueuesThatCmqActionsReject() {
+        for (var name : List.of("quorummq.mine", "issue#7")) {
+            try (var cmq = node.cmq()) {
+                cmq.callAndWait("DeclareQueue", Map.of("queueName", name));
+            }
+
+            shell.out("send " + name + " hello");
+            assertThat(shell.out("queue show " + name)).containsPattern("messages +1");
+            shell.out("queue clear " + name);
+            shell.out("queue delete " + name);
+            shell.runExpecting(1, "queue show " + name);
+        }
     }
 
     @Test

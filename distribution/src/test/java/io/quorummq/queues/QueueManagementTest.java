@@ -95,7 +95,7 @@ final class QueueManagementTest {
             assertThat(list("DescribeQueues searchWord=ACME.ord", "queueList").get(0))
                     .containsEntry("visible", 2)
                     .containsEntry("consumers", 1)
-                    .containsEntry("queueId", "");
+                    .containsEntry("governed", 0);
             assertThat(list("DescribeConsumers queueName=com.acme.orders", "consumerList")
                             .get(0))
                     .containsEntry("user", ADMIN)

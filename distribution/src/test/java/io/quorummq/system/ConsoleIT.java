@@ -300,6 +300,7 @@ final class ConsoleIT {
                 .click("Messages")
                 .awaitText(name, "<script>alert(2)</script>")
                 .awaitCondition(noImage);
+        browser.click("Attributes").awaitText("Retention").awaitCondition(noImage);
         browser.click("Queues")
                 .click("marked")
                 .awaitText("Depth")

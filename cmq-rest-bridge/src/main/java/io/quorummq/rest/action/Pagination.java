@@ -43,6 +43,11 @@ public final class Pagination {
         return String.join("\0", names);
     }
 
+    /** Returns whether the caller asks for queues or topics with extended names too. */
+    public static boolean allNames(RequestParams params) {
+        return params.flag("allNames").orElse(0) == 1;
+    }
+
     /** Builds a response that contains the page as a list with the given name, converting each item to its members. */
     public static <T> Reply reply(Page<T> page, String list, Function<T, Map<String, Object>> members) {
         var reply = new LinkedHashMap<String, Object>();

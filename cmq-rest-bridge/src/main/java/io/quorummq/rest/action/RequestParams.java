@@ -2,6 +2,7 @@
 package io.quorummq.rest.action;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.message.NameRules;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.topic.SubscriptionName;
 import io.quorummq.core.topic.TopicName;
@@ -65,9 +66,7 @@ public final class RequestParams {
     /** Returns a required queue name. */
     public QueueName queueName(String name) {
         var value = required(name);
-        if (!QueueName.isValid(value)) {
-            throw CmqError.QUEUE_NAME_FORMAT.because(name, value);
-        }
+        NameRules.requireValid(value, CmqError.QUEUE_NAME_FORMAT, name);
         return new QueueName(value);
     }
 

@@ -9,6 +9,7 @@ import io.quorummq.core.push.PushMessage;
 import io.quorummq.core.topic.Subscription;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URLEncoder;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -28,7 +29,11 @@ record CloudEvent(PushMessage.Body body, Map<String, String> attributes, String 
         var attributes = new LinkedHashMap<String, String>();
         attributes.put("specversion", "1.0");
         attributes.put("id", message.id().toString());
-        attributes.put("source", "/topics/" + subscription.topic());
+        // The source is a URI reference, in which the topic is one path segment.
+        attributes.put(
+                "source",
+                "/topics/"
+                        + URLEncoder.encode(subscription.topic().value(), UTF_8).replace("+", "%20"));
         attributes.put("type", "io.quorummq.message");
         attributes.put("time", message.published().toString());
         attributes.put("subscription", subscription.name().value());

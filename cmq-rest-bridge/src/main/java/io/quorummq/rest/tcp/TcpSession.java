@@ -4,6 +4,7 @@ package io.quorummq.rest.tcp;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.message.NameRules;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.json.JsonValues;
@@ -41,7 +42,7 @@ public final class TcpSession implements ClientConnection {
     private final Consumer<byte[]> unasked;
     private final Set<Runnable> watches = ConcurrentHashMap.newKeySet();
 
-    /** The lower-case names of the queues on which this client has sent or confirmed half messages. */
+    /** The {@linkplain #keyOf keys} of the queues on which this client has sent or confirmed half messages. */
     private final Set<String> transactional = ConcurrentHashMap.newKeySet();
 
     private volatile @Nullable Credential login;
@@ -143,9 +144,14 @@ public final class TcpSession implements ClientConnection {
     }
 
     private void startRelayingQueries(Credential caller, String queue) {
-        if (transactional.add(queue.toLowerCase(Locale.ROOT))) {
+        if (transactional.add(keyOf(queue))) {
             relayQueries(caller, queue);
         }
+    }
+
+    /** Returns the same key for all spellings of one queue's name. */
+    private static String keyOf(String queue) {
+        return NameRules.isCmqName(queue) ? queue.toLowerCase(Locale.ROOT) : queue;
     }
 
     /** Polls the leader for transaction status queries and relays them to the client for as long as it is connected. */
@@ -161,7 +167,7 @@ public final class TcpSession implements ClientConnection {
                         Map.of("queueName", queue, "pollingWaitSeconds", "30")),
                 (reply, bug) -> {
                     if (bug != null || !shouldPollAgain(reply.outcome().code())) {
-                        transactional.remove(queue.toLowerCase(Locale.ROOT));
+                        transactional.remove(keyOf(queue));
                         return;
                     }
                     for (var query : JsonValues.objects(reply.members(), "queryList")) {

@@ -88,7 +88,7 @@ final class ForwardingTest {
     private static final String EVERY_ACTION = """
             CreateQueue queueName=orders pollingWaitSeconds=0 clientRequestId=18446744073709551615
             CreateQueue queueName=ORDERS
-            CreateQueue queueName=1
+            CreateQueue queueName=*
             CreateQueue queueName=dead
             SetQueueAttributes queueName=orders visibilityTimeout=60 deadLetterQueueName=dead policy=0 maxReceiveCount=5
             GetQueueAttributes queueName=orders

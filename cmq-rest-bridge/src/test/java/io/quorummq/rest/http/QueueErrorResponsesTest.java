@@ -30,8 +30,8 @@ final class QueueErrorResponsesTest {
 
     @ParameterizedTest(name = "{0} {1}: {2}")
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            CreateQueue | queueName=1abc                                   | 4000 (10020)queue name format error
-            CreateQueue | queueName=a.b                                    | 4000 (10020)queue name format error
+            CreateQueue | queueName=a*bc                                   | 4000 (10020)queue name format error
+            CreateQueue | queueName=a,b                                    | 4000 (10020)queue name format error
             CreateQueue | queueName=                                       | 4000 (10390)lacked of required parameter queueName
             CreateQueue |                                                  | 4000 (10390)lacked of required parameter queueName
             CreateQueue | queueName=ORDERS                                 | 4460 (10210)queue is already existed,case insensitive
@@ -66,7 +66,7 @@ final class QueueErrorResponsesTest {
             GetQueueAttributes | queueName=none                            | 4440 (10100)queue is not existed, or deleted
             ClearQueue | queueName=none                                    | 4440 (10100)queue is not existed, or deleted
             QueryQueueRoute | queueName=none                               | 4440 (10100)queue is not existed, or deleted
-            ListDeadLetterSourceQueues | deadLetterQueueName=1             | 4000 (10020)queue name format error
+            ListDeadLetterSourceQueues | deadLetterQueueName=#             | 4000 (10020)queue name format error
             ListQueue | offset=0 limit=51                                  | 4000 (10350)parameter limit value or length is out of range
             ListQueue | offset=-1 limit=1                                  | 4000 (10350)parameter offset value or length is out of range
             SendMessage | queueName=none msgBody=x                         | 4440 (10100)queue is not existed, or deleted

@@ -163,7 +163,9 @@ final class RequestParsingTest {
                 .containsEntry("code", 0L);
         assertThat(cmq.call("ReceiveMessage", "queueName", "orders")).containsEntry("msgBody", "a\0b");
         assertThat(cmq.call("ReceiveMessage", "queueName", "or\0ders"))
-                .containsEntry("message", "(10020)queue name format error (queueName=or?ders)");
+                .containsEntry(
+                        "message",
+                        "(10020)queue name format error (queueName=or?ders, allowed: valid Unicode without control characters and line breaks)");
     }
 
     @Test

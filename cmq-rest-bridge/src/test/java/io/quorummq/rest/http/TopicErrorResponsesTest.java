@@ -51,7 +51,7 @@ final class TopicErrorResponsesTest {
     @ParameterizedTest(name = "{0} {1}: {2}")
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             CreateTopic | topicName= | 4000 (10390)lacked of required parameter topicName
-            CreateTopic | topicName=1abc | 4000 (10590)topic name format error
+            CreateTopic | topicName=a.# | 4000 (10590)topic name format error
             CreateTopic | topicName=NEWS | 4460 (10550)topic is already existed
             CreateTopic | topicName=t maxMsgSize=1023 | 4000 (10350)parameter maxMsgSize value or length is out of range (maxMsgSize=1023, allowed: 1024 to 20000)
             CreateTopic | topicName=t maxMsgSize=20001 | 4000 (10350)parameter maxMsgSize value or length is out of range

@@ -9,6 +9,7 @@ import java.net.http.HttpRequest;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,6 +35,45 @@ final class V3ErrorResponsesTest {
             })
     void respondsWithExpectedResultOrErrorCode(String action, String version, int age, String body, String word)
             throws Exception {
+        var request = signed(action, version, age, body);
+
+        assertThat(post(request, body)).contains('"' + word + '"');
+        assertThat(post(request, body + " ")).contains("AuthFailure");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            DescribeCmqQueues   | 2020-02-17 | {}                           | plain
+            DescribeCmqQueues   | 2020-02-17 | {"QueueName":"a."}           |
+            DescribeCmqQueues   | 2020-02-17 | {"AllNames":true}            | a.b a.B plain
+            DescribeCmqQueues   | 2020-02-17 | {"QueueNameList":["a.B"]}    | a.B
+            DescribeQueueDetail | 2019-03-04 | {"QueueName":"a.b"}          | a.b
+            DescribeQueueDetail | 2019-03-04 | {"QueueName":"PLAIN"}        | plain
+            DescribeCmqTopics   | 2020-02-17 | {}                           | plain
+            DescribeCmqTopics   | 2020-02-17 | {"AllNames":1,"TopicName":"a."} | a.b
+            """)
+    void listsIncludeExtendedNamesOnlyOnRequest(String action, String version, String body, String names)
+            throws Exception {
+        List.of("plain", "a.b", "a.B").forEach(name -> fixture.caller().call("CreateQueue", "queueName", name));
+        List.of("plain", "a.b").forEach(name -> fixture.caller().call("CreateTopic", "topicName", name));
+
+        var response = post(signed(action, version, 0, body), body);
+
+        assertThat(response).contains("TotalCount");
+        assertThat(Pattern.compile("\"(?:Queue|Topic)Name\":\"([^\"]*)")
+                        .matcher(response)
+                        .results()
+                        .map(found -> found.group(1)))
+                .containsExactly(names == null ? new String[0] : names.split(" "));
+    }
+
+    private String post(HttpRequest.Builder request, String body) {
+        return fixture.caller()
+                .send(request.POST(HttpRequest.BodyPublishers.ofString(body)).build())
+                .body();
+    }
+
+    private HttpRequest.Builder signed(String action, String version, int age, String body) throws Exception {
         var endpoint = fixture.server.endpoints().get(0);
         var time = Long.toString(CmqFixture.NOON.getEpochSecond() - age);
         var scope = "2026-11-24/tdmq/tc3_request";
@@ -46,24 +86,13 @@ final class V3ErrorResponsesTest {
                 String.join("\n", "TC3-HMAC-SHA256", time, scope, sha256(canonical)))) {
             mac = SignatureMethod.HMAC_SHA256.mac(mac, step);
         }
-        var request = HttpRequest.newBuilder(endpoint.resolve("/"))
+        return HttpRequest.newBuilder(endpoint.resolve("/"))
                 .headers("X-TC-Action", action, "X-TC-Version", version, "X-TC-Timestamp", time)
                 .header(
                         "Authorization",
                         "TC3-HMAC-SHA256 Credential=" + CmqFixture.CREDENTIAL.secretId() + "/" + scope
                                 + ", SignedHeaders=host, Signature="
                                 + HexFormat.of().formatHex(mac));
-
-        assertThat(fixture.caller()
-                        .send(request.POST(HttpRequest.BodyPublishers.ofString(body))
-                                .build())
-                        .body())
-                .contains('"' + word + '"');
-        assertThat(fixture.caller()
-                        .send(request.POST(HttpRequest.BodyPublishers.ofString(body + " "))
-                                .build())
-                        .body())
-                .contains("AuthFailure");
     }
 
     private static String sha256(String text) throws Exception {

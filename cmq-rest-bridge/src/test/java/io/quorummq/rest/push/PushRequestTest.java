@@ -10,6 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorummq.core.push.PushMessage;
 import io.quorummq.core.topic.ContentFormat;
 import io.quorummq.core.topic.RetryPolicy;
+import io.quorummq.core.topic.Subscription;
+import io.quorummq.core.topic.TopicName;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +32,17 @@ final class PushRequestTest {
         assertThat(text(request))
                 .isEqualTo("{\"TopicOwner\":\"AKIDowner\",\"topicName\":\"news\",\"subscriptionName\":\"shop\","
                         + "\"msgId\":\"77\",\"msgBody\":\"say \\\"hi\\\"\",\"publishTime\":1777863721}");
+    }
+
+    @Test
+    void cloudEventSourceEscapesTheTopicName() {
+        var target = target(RetryPolicy.BACKOFF_RETRY, ContentFormat.CLOUDEVENTS_STRUCTURED, Optional.empty());
+        var usual = subscription(target);
+        var subscription = new Subscription(
+                new TopicName("eu/news 100%.é"), usual.name(), usual.id(), "", target, usual.filter(), NOW, NOW);
+
+        assertThat(text(PushRequest.of(message("x", false), subscription, target, "", NOW)))
+                .contains("\"source\":\"/topics/eu%2Fnews%20100%25.%C3%A9\"");
     }
 
     @Test

@@ -6,17 +6,13 @@ import io.quorummq.core.tenant.TenantName;
 import java.util.Optional;
 
 /**
- * The name of a CMQ queue: a letter followed by letters, digits, hyphens or underscores, with at most 64 characters.
- * CMQ compares names case-insensitively, but JMS and AMQP do not, so the original case is preserved.
+ * The name of a queue within its tenant, which follows {@link NameRules}. The original case is preserved, because JMS
+ * and AMQP are case-sensitive.
  */
 public record QueueName(TenantName tenant, String value) {
-    private static final int LENGTH_MAX = 64;
-
-    /** Rejects a name that CMQ's grammar does not allow with 4000/10020. */
+    /** Rejects an invalid name with 4000/10020. */
     public QueueName {
-        if (!isValid(value)) {
-            throw CmqError.QUEUE_NAME_FORMAT.because("queueName", value);
-        }
+        NameRules.requireValid(value, CmqError.QUEUE_NAME_FORMAT, "queueName");
     }
 
     /** Creates a name in the default tenant. */
@@ -24,10 +20,14 @@ public record QueueName(TenantName tenant, String value) {
         this(TenantName.DEFAULT, value);
     }
 
-    /** Parses an address as a queue name, if CMQ's grammar allows it. The tenant does not have to exist. */
-    public static Optional<QueueName> fromAddress(String address) {
-        var tenant = TenantName.namedBy(address);
-        return Optional.of(tenant.nameOf(address)).filter(QueueName::isValid).map(name -> new QueueName(tenant, name));
+    /**
+     * Returns the name by which a tenant refers to one of its addresses, if there is one. The owner must be given,
+     * because {@code acme.orders} belongs to the default tenant unless the tenant {@code acme} exists.
+     */
+    public static Optional<QueueName> fromAddress(TenantName owner, String address) {
+        return address.startsWith(owner.addressOf(""))
+                ? Optional.of(owner.nameOf(address)).filter(QueueName::isValid).map(name -> new QueueName(owner, name))
+                : Optional.empty();
     }
 
     /** Returns the same name in the given tenant. */
@@ -40,27 +40,19 @@ public record QueueName(TenantName tenant, String value) {
         return tenant.addressOf(value);
     }
 
-    /** Returns whether CMQ's grammar allows this name, which is required for CMQ callers to see the queue. */
+    /** Returns whether a queue can have this name. */
     public static boolean isValid(String value) {
-        if (value.isEmpty() || value.length() > LENGTH_MAX || !isLetter(value.charAt(0))) {
-            return false;
-        }
-        for (var i = 1; i < value.length(); i++) {
-            var c = value.charAt(i);
-            if (!isLetter(c) && (c < '0' || c > '9') && c != '-' && c != '_') {
-                return false;
-            }
-        }
-        return true;
+        return NameRules.isValid(value);
     }
 
-    /** Returns whether CMQ treats both names as the same queue. */
+    /** Returns whether the name follows CMQ's own grammar, and is therefore not an extended name. */
+    public boolean isCmqName() {
+        return NameRules.isCmqName(value);
+    }
+
+    /** Returns whether both names refer to the same queue. */
     public boolean matches(QueueName other) {
-        return tenant.equals(other.tenant) && value.equalsIgnoreCase(other.value);
-    }
-
-    private static boolean isLetter(char c) {
-        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+        return tenant.equals(other.tenant) && NameRules.match(value, other.value);
     }
 
     @Override

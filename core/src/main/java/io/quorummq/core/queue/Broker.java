@@ -71,13 +71,21 @@ public interface Broker {
     /** Returns every durable queue that CMQ callers may see, ordered case-insensitively by name. */
     List<QueueRecord> queues();
 
-    /** Returns the durable queues that CMQ callers cannot see, in no particular order. */
+    /** Returns the durable queues that ListQueue omits by default, in no particular order. */
     default List<NonCmqQueue> otherQueues() {
         return List.of();
     }
 
-    /** Returns the queue with exactly this name, or else the one whose name differs only in case. */
+    /** Returns the queue with exactly this name, or else the one whose CMQ name differs only in case. */
     Optional<QueueRecord> find(QueueName name);
+
+    /**
+     * Returns the temporary queue with exactly this name. The record can be used only to send, and its name is that of
+     * the queue's address, which need not have the tenant's prefix.
+     */
+    default Optional<QueueRecord> findTemporary(QueueName name) {
+        return Optional.empty();
+    }
 
     /**
      * Resolves the queue name of a send or receive. Works like {@link #find}, except that a name that once resolved to

@@ -7,8 +7,10 @@ import io.quorummq.core.Page;
 import io.quorummq.core.Permission;
 import io.quorummq.core.management.Inventory;
 import io.quorummq.core.management.QueueManagement;
+import io.quorummq.core.management.StrictNamesInventory;
 import io.quorummq.core.management.TenantInventory;
 import io.quorummq.core.management.TenantManagement;
+import io.quorummq.core.message.NameRules;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.tenant.Tenants;
@@ -22,6 +24,7 @@ import io.quorummq.core.topic.TopicName;
 import io.quorummq.core.trace.TraceDestination;
 import io.quorummq.core.trace.TracePage;
 import io.quorummq.core.trace.TraceQuery;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -156,34 +159,37 @@ public final class CmqQueueService {
     /** Searches the message trace of a queue. The caller must have the permission to receive from it. */
     public CompletionStage<TracePage> trace(QueueName name, TraceQuery query) {
         var broker = broker();
-        var queue = QueueNameResolver.ignoringCase(broker, name.withTenant(tenant));
+        var queue = QueueNameResolver.ignoringCase(broker, own(name));
         require(broker, Permission.RECEIVE, queue.name());
-        return broker.traces().find(TraceDestination.queue(queue.name().address()), withinTenantLifetime(query));
+        return trace(TraceDestination.queue(queue.name().address()), queue.created(), query);
     }
 
     /** Searches the message trace of a topic. The caller must have the permission to receive from it. */
     public CompletionStage<TracePage> trace(TopicName name, TraceQuery query) {
-        return broker().traces()
-                .find(
-                        TraceDestination.topic(
-                                topics().getToReceive(name).name().address()),
-                        withinTenantLifetime(query));
+        var topic = topics().getToReceive(name);
+        return trace(TraceDestination.topic(topic.name().address()), topic.created(), query);
     }
 
     /**
-     * Restricts a query to the lifetime of the tenant. Traces outlive their queues and could otherwise expose events of
-     * a deleted tenant of the same name.
+     * Searches the events that cannot be those of a deleted tenant. Traces outlive their queues, and the address may
+     * have belonged to an earlier tenant of the same name, or to the tenant that the first word of a dotted name
+     * spells.
      */
-    private TraceQuery withinTenantLifetime(TraceQuery query) {
-        return broker().tenants()
-                .map(tenants -> query.notBefore(tenants.get(tenant).createdMillis()))
-                .orElse(query);
+    private CompletionStage<TracePage> trace(TraceDestination destination, Instant created, TraceQuery query) {
+        var broker = broker();
+        var ownedSince = TenantName.namedBy(destination.name()).equals(tenant)
+                ? broker.tenants()
+                        .map(tenants -> tenants.get(tenant).createdMillis())
+                        .orElse(0L)
+                : created.toEpochMilli();
+        return broker.traces().find(destination, query.notBefore(ownedSince));
     }
 
     /** Returns the queues and topics, with any name, that the caller may see. */
     public Inventory inventory() {
         var own = broker().inventory(account.orElse(""), tenant);
-        return tenant.isDefault() ? own : new TenantInventory(own, tenant);
+        var named = tenant.isDefault() ? own : new TenantInventory(own, tenant);
+        return limits.strictNames() ? new StrictNamesInventory(named) : named;
     }
 
     /** Returns the management operations for the queues and topics that the caller may use. */
@@ -192,14 +198,16 @@ public final class CmqQueueService {
         return tenant.isDefault() ? own : new TenantManagement(own, tenant);
     }
 
-    /** Deletes a queue with any name. A queue that is visible to CMQ is deleted with {@link #delete}. */
+    /** Deletes a queue of any kind by its exact name. The rules of {@link #delete} apply to a regular queue. */
     public CompletionStage<Void> remove(String name) {
         var known = Optional.of(name)
                 .filter(QueueName::isValid)
                 .map(valid -> new QueueName(tenant, valid))
                 .flatMap(broker()::find)
                 .filter(queue -> queue.name().value().equals(name));
-        return known.isPresent() ? delete(known.get().name()) : management().remove(name);
+        return known.isPresent()
+                ? deleteQueue(known.get().name())
+                : management().remove(name);
     }
 
     /** Returns whether a temporary queue of any tenant has this name. Only {@link #management} can send to it. */
@@ -213,15 +221,13 @@ public final class CmqQueueService {
     }
 
     /**
-     * Creates a queue. Fails if the name exists in any letter case or belongs to something else (4460/10210), if it has
-     * an underscore and names are strict (4000/10020), if there would be too many governed queues (4450/10220), or if
-     * {@link AttributeChanges} or the dead-letter rules reject the attributes.
+     * Creates a queue. Fails if the name exists or belongs to something else (4460/10210), if it is not allowed for a
+     * new queue (4000/10020), if there would be too many governed queues (4450/10220), or if {@link AttributeChanges}
+     * or the dead-letter rules reject the attributes.
      */
     public CompletionStage<CmqQueue> create(QueueName given, AttributeChanges changes) {
         var name = given.withTenant(tenant);
-        if (limits.strictNames() && name.value().indexOf('_') >= 0) {
-            throw CmqError.QUEUE_NAME_FORMAT.because("queueName", name, "letters, digits and hyphens");
-        }
+        NameRules.requireCreatable(name.value(), limits.strictNames(), CmqError.QUEUE_NAME_FORMAT, "queueName");
         var broker = broker();
         require(broker, Permission.CREATE, name);
         return this.changes.run(broker, () -> {
@@ -242,7 +248,28 @@ public final class CmqQueueService {
      */
     public CmqQueue get(QueueName name) {
         var broker = broker();
-        return new CmqQueue(broker, QueueNameResolver.resolve(broker, name.withTenant(tenant)), this);
+        return new CmqQueue(broker, QueueNameResolver.resolve(broker, own(name)), this);
+    }
+
+    /** Works like {@link #get}, but also finds the temporary queue on which a JMS or AMQP client awaits a reply. */
+    public CmqQueue getToSend(QueueName name) {
+        var broker = broker();
+        var own = own(name);
+        return broker.resolve(own)
+                .or(() -> limits.strictNames() ? Optional.empty() : broker.findTemporary(own))
+                .map(queue -> new CmqQueue(broker, queue, this))
+                .orElseGet(() -> get(name));
+    }
+
+    /** Returns the name within the caller's tenant. Fails with 4000/10020 for an extended name if names are strict. */
+    private QueueName own(QueueName name) {
+        requireAllowed(name, CmqError.QUEUE_NAME_FORMAT, "queueName");
+        return name.withTenant(tenant);
+    }
+
+    /** Fails with the given error for an extended name if names are strict. */
+    private void requireAllowed(QueueName name, CmqError error, String parameter) {
+        NameRules.requireAllowed(name.value(), limits.strictNames(), error, parameter);
     }
 
     /**
@@ -251,7 +278,7 @@ public final class CmqQueueService {
      */
     public CmqQueue getToShow(QueueName name) {
         var broker = broker();
-        var queue = QueueNameResolver.ignoringCase(broker, name.withTenant(tenant));
+        var queue = QueueNameResolver.ignoringCase(broker, own(name));
         require(broker, Permission.SEE, queue.name());
         return new CmqQueue(broker, queue, this);
     }
@@ -262,7 +289,7 @@ public final class CmqQueueService {
      */
     public CmqQueue getExact(QueueName name) {
         var broker = broker();
-        return new CmqQueue(broker, QueueNameResolver.unambiguous(broker, name.withTenant(tenant)), this);
+        return new CmqQueue(broker, QueueNameResolver.unambiguous(broker, own(name)), this);
     }
 
     /**
@@ -271,6 +298,10 @@ public final class CmqQueueService {
      * or of a subscription.
      */
     public CompletionStage<Void> delete(QueueName name) {
+        return deleteQueue(own(name));
+    }
+
+    private CompletionStage<Void> deleteQueue(QueueName name) {
         var broker = broker();
         return change(broker, name, (queue, all) -> {
             require(broker, Permission.DELETE, queue.name());
@@ -303,16 +334,24 @@ public final class CmqQueueService {
     }
 
     /**
-     * Returns one page of the queues that the caller may use and whose names contain the search word, ordered by name.
+     * Returns one page of the {@linkplain #visibleQueues(boolean) visible queues} whose names contain the search word.
      */
-    public Page<QueueRecord> list(Page.Query query) {
-        return page(query, visibleQueues());
+    public Page<QueueRecord> list(Page.Query query, boolean allNames) {
+        return page(query, visibleQueues(allNames));
     }
 
-    /** Returns all queues that the caller may use, ordered by name. */
-    public List<QueueRecord> visibleQueues() {
+    /**
+     * Returns the queues that the caller may use, ordered by name. Those with extended names are included only on
+     * request, and never if names are strict.
+     */
+    public List<QueueRecord> visibleQueues(boolean allNames) {
         var broker = broker();
-        return visibleQueues(broker, all(broker));
+        var withExtended = allNames && !limits.strictNames();
+        return visibleQueues(
+                broker,
+                all(broker).stream()
+                        .filter(queue -> withExtended || queue.name().isCmqName())
+                        .toList());
     }
 
     /**
@@ -321,6 +360,7 @@ public final class CmqQueueService {
      */
     public Page<QueueRecord> deadLetterSources(QueueName target, Page.Query query) {
         var broker = broker();
+        requireAllowed(target, CmqError.QUEUE_NAME_FORMAT, "deadLetterQueueName");
         var queue = QueueNameResolver.ignoringCase(broker, target.withTenant(tenant));
         require(broker, Permission.SEE, queue.name());
         return page(query, visibleQueues(broker, DeadLetterRules.sourcesOf(queue.name(), all(broker))));
@@ -353,6 +393,10 @@ public final class CmqQueueService {
      * dead-letter queue, because dead letters count as messages that the caller sends.
      */
     QueueAttributes withTarget(Broker broker, QueueName source, QueueAttributes attributes, List<QueueRecord> all) {
+        attributes
+                .deadLetterPolicy()
+                .ifPresent(policy ->
+                        requireAllowed(policy.target(), CmqError.DEAD_LETTER_QUEUE_NOT_FOUND, "deadLetterQueue"));
         var checked = DeadLetterRules.checked(source, attributes, all, limits);
         checked.deadLetterPolicy().ifPresent(policy -> require(broker, Permission.SEND, policy.target()));
         return checked;

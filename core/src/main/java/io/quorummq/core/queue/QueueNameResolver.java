@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Resolves the queue names in CMQ requests. Reading and sending ignore letter case, as CMQ does. Deleting, clearing and
- * changing require the exact name, unless the queue {@linkplain Broker#isCaseInsensitive cannot be mistaken} for a JMS
- * or AMQP queue. If one action reports that a name exists (4460/10210), no other action reports that it does not exist
- * (4440/10100).
+ * Resolves the queue names in CMQ requests. An extended name must match exactly. For a CMQ name, reading and sending
+ * ignore letter case, as CMQ does; deleting, clearing and changing require the exact name, unless the queue {@linkplain
+ * Broker#isCaseInsensitive cannot be mistaken} for a JMS or AMQP queue. If one action reports that a name exists
+ * (4460/10210), no other action reports that it does not exist (4440/10100).
  */
 final class QueueNameResolver {
     private QueueNameResolver() {}

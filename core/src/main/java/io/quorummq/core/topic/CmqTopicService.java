@@ -7,6 +7,7 @@ import io.quorummq.core.Limits;
 import io.quorummq.core.Page;
 import io.quorummq.core.Permission;
 import io.quorummq.core.message.MessageId;
+import io.quorummq.core.message.NameRules;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
@@ -36,16 +37,11 @@ public final class CmqTopicService {
         this.account = account;
     }
 
-    /**
-     * Creates a topic. Fails if the name exists in any letter case (4460/10550) or if there would be too many topics
-     * (4450/10610).
-     */
+    /** Creates a topic. Fails if the name exists (4460/10550) or if there would be too many topics (4450/10610). */
     public CompletionStage<Topic> create(
             TopicName given, OptionalInt maxMessageBytes, FilterType filterType, boolean trace) {
         var name = given.withTenant(account.tenant());
-        if (limits.strictNames() && name.value().indexOf('_') >= 0) {
-            throw CmqError.TOPIC_NAME_FORMAT.because("topicName", name, "letters, digits and hyphens");
-        }
+        NameRules.requireCreatable(name.value(), limits.strictNames(), CmqError.TOPIC_NAME_FORMAT, "topicName");
         require(Permission.CREATE, name);
         var bytes = checkedBytes(maxMessageBytes.orElse(Math.min(MESSAGE_BYTES_DEFAULT, limits.messageBytes())));
         return account.runSequentially(() -> {
@@ -53,8 +49,9 @@ public final class CmqTopicService {
                 throw CmqError.TOPIC_EXISTS.because(
                         "topicName", name, "a different name, because " + found.name() + " already exists");
             });
-            var topics = all().count();
-            if (topics >= TOPICS_MAX) {
+            // Topics with extended names, of which MQTT clients create many, are limited only by queues-max.
+            var topics = all().filter(topic -> topic.name().isCmqName()).count();
+            if (name.isCmqName() && topics >= TOPICS_MAX) {
                 throw CmqError.TOO_MANY_TOPICS.because("topics", topics, "at most " + TOPICS_MAX);
             }
             return broker.create(name, account.id(), bytes, filterType, trace);
@@ -98,16 +95,19 @@ public final class CmqTopicService {
         return account.runSequentially(() -> broker.delete(findOrThrow(name)));
     }
 
-    /**
-     * Returns one page of the topics that the caller may use and whose names contain the search word, ordered by name.
-     */
-    public Page<Topic> list(Page.Query query) {
-        return query.of(visibleTopics(), topic -> topic.name().value());
+    /** Returns one page of the {@linkplain #visibleTopics visible topics} whose names contain the search word. */
+    public Page<Topic> list(Page.Query query, boolean allNames) {
+        return query.of(visibleTopics(allNames), topic -> topic.name().value());
     }
 
-    /** Returns all topics that the caller may use, ordered by name. */
-    public List<Topic> visibleTopics() {
-        return all().filter(topic -> account.id().isEmpty()
+    /**
+     * Returns the topics that the caller may use, ordered by name. Those with extended names are included only on
+     * request, and never if names are strict.
+     */
+    public List<Topic> visibleTopics(boolean allNames) {
+        var withExtended = allNames && !limits.strictNames();
+        return all().filter(topic -> withExtended || topic.name().isCmqName())
+                .filter(topic -> account.id().isEmpty()
                         || broker.missingPermission(account.id(), Permission.SEE, topic.name())
                                 .isEmpty())
                 .toList();
@@ -236,6 +236,7 @@ public final class CmqTopicService {
     }
 
     private Topic findOrThrow(TopicName name) {
+        NameRules.requireAllowed(name.value(), limits.strictNames(), CmqError.TOPIC_NAME_FORMAT, "topicName");
         return broker.find(name.withTenant(account.tenant()))
                 .orElseThrow(() -> CmqError.TOPIC_NOT_FOUND.because("topicName", name));
     }
@@ -262,12 +263,19 @@ public final class CmqTopicService {
     private SubscriptionTarget checked(SubscriptionTarget target) {
         var isUpgraded = level.allows(FeatureLevel.OWNERSHIP);
         if (target instanceof SubscriptionTarget.QueueTarget ofQueue) {
+            if (limits.strictNames() && !ofQueue.queue().isCmqName()) {
+                throw CmqError.ENDPOINT_FORMAT.because(
+                        "endpoint", ofQueue.queue(), "a queue name, because protocol is queue");
+            }
             var queue = account.target(ofQueue.queue());
             return isUpgraded
                     ? new SubscriptionTarget.QueueTarget(queue, ofQueue.retries())
                     : new SubscriptionTarget.QueueTarget(queue);
         }
         var http = (SubscriptionTarget.HttpTarget) target;
+        http.deadLetterQueue()
+                .ifPresent(queue -> NameRules.requireAllowed(
+                        queue.value(), limits.strictNames(), CmqError.QUEUE_NAME_FORMAT, "deadLetterQueueName"));
         if (!isUpgraded && http.uri().getHost() == null) {
             throw CmqError.ILLEGAL_ENDPOINT.because(
                     "endpoint",

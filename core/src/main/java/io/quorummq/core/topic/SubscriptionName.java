@@ -2,13 +2,13 @@
 package io.quorummq.core.topic;
 
 import io.quorummq.core.CmqError;
-import io.quorummq.core.message.QueueName;
+import io.quorummq.core.message.NameRules;
 
-/** The name of a subscription, which is unique within its topic and follows the grammar of queue names. */
+/** The name of a subscription, which is unique within its topic and follows CMQ's grammar for names. */
 public record SubscriptionName(String value) {
     /** Rejects a name that CMQ's grammar does not allow with 4000/10580. */
     public SubscriptionName {
-        if (!QueueName.isValid(value)) {
+        if (!NameRules.isCmqName(value)) {
             throw CmqError.SUBSCRIPTION_NAME_FORMAT.because("subscriptionName", value);
         }
     }

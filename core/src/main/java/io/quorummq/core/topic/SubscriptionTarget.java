@@ -13,6 +13,11 @@ public sealed interface SubscriptionTarget {
     /** Returns the retry policy, which CMQ calls {@code notifyStrategy}. */
     RetryPolicy retries();
 
+    /** Returns the queue that receives the subscription's messages or its dead letters, if there is one. */
+    default Optional<QueueName> referencedQueue() {
+        return this instanceof HttpTarget http ? http.deadLetterQueue() : Optional.of(((QueueTarget) this).queue());
+    }
+
     /**
      * A target that copies each message into a queue as a new message.
      *

@@ -2,17 +2,16 @@
 package io.quorummq.core.topic;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.message.NameRules;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.tenant.TenantName;
 import java.util.Optional;
 
-/** The name of a CMQ topic, which follows the grammar of queue names. A queue may have the same name. */
+/** The name of a topic within its tenant, which follows {@link NameRules}. A queue may have the same name. */
 public record TopicName(TenantName tenant, String value) {
-    /** Rejects a name that CMQ's grammar does not allow with 4000/10590. */
+    /** Rejects an invalid name with 4000/10590. */
     public TopicName {
-        if (!isValid(value)) {
-            throw CmqError.TOPIC_NAME_FORMAT.because("topicName", value);
-        }
+        NameRules.requireValid(value, CmqError.TOPIC_NAME_FORMAT, "topicName");
     }
 
     /** Creates a name in the default tenant. */
@@ -20,9 +19,9 @@ public record TopicName(TenantName tenant, String value) {
         this(TenantName.DEFAULT, value);
     }
 
-    /** Parses an address as a topic name, if CMQ's grammar allows it. The tenant does not have to exist. */
-    public static Optional<TopicName> fromAddress(String address) {
-        return QueueName.fromAddress(address).map(name -> new TopicName(name.tenant(), name.value()));
+    /** Works like {@link QueueName#fromAddress}. */
+    public static Optional<TopicName> fromAddress(TenantName owner, String address) {
+        return QueueName.fromAddress(owner, address).map(name -> new TopicName(owner, name.value()));
     }
 
     /** Returns the same name in the given tenant. */
@@ -35,14 +34,19 @@ public record TopicName(TenantName tenant, String value) {
         return tenant.addressOf(value);
     }
 
-    /** Returns whether CMQ's grammar allows this name. */
+    /** Returns whether a topic can have this name. */
     public static boolean isValid(String value) {
-        return QueueName.isValid(value);
+        return NameRules.isValid(value);
     }
 
-    /** Returns whether CMQ treats both names as the same topic. */
+    /** Returns whether the name follows CMQ's own grammar, and is therefore not an extended name. */
+    public boolean isCmqName() {
+        return NameRules.isCmqName(value);
+    }
+
+    /** Returns whether both names refer to the same topic. */
     public boolean matches(TopicName other) {
-        return tenant.equals(other.tenant) && value.equalsIgnoreCase(other.value);
+        return tenant.equals(other.tenant) && NameRules.match(value, other.value);
     }
 
     @Override

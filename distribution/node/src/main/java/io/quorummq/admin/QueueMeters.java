@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.ToDoubleFunction;
 
 /**
@@ -47,13 +48,17 @@ final class QueueMeters {
                 .register(registry);
     }
 
-    /** Updates the meters from the given statistics and removes the meters of queues that are no longer included. */
-    void refresh(long time, List<QueueSummary> figures, int connected) {
+    /**
+     * Updates the meters from the given statistics and removes the meters of queues that are no longer included. The
+     * queues named in {@code others}, which ListQueue omits by default, are reported only if they are among the
+     * largest.
+     */
+    void refresh(long time, List<QueueSummary> figures, Set<String> others, int connected) {
         now = time;
         var all = figures.stream().filter(QueueSummary::isDurable).toList();
         var chosen = new HashMap<String, QueueStatistics>();
         all.stream()
-                .filter(queue -> !queue.id().isEmpty())
+                .filter(queue -> !queue.id().isEmpty() && !others.contains(queue.name()))
                 .limit(QUEUES_MAX)
                 .forEach(queue -> chosen.put(queue.name(), queue.counts()));
         all.stream()

@@ -8,6 +8,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorummq.core.management.Inventory;
 import io.quorummq.core.management.Inventory.QueueSummary;
 import io.quorummq.core.queue.Broker;
+import io.quorummq.core.queue.NonCmqQueue;
 import io.quorummq.core.tenant.TenantName;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +27,8 @@ final class QueueMetrics implements AutoCloseable {
     private final QueueMeters queues = new QueueMeters(registry);
     private final TenantMeters tenants = new TenantMeters(registry);
     private final MultiGauge others = MultiGauge.builder("quorummq.other.queue.messages")
-            .description("Messages in a durable queue that is not visible to CMQ callers, such as a subscription")
+            .description("Messages in a durable queue that has an extended name or that "
+                    + "CMQ actions cannot use, such as a subscription")
             .register(registry);
 
     /**
@@ -55,8 +57,10 @@ final class QueueMetrics implements AutoCloseable {
 
     private void refresh(Broker broker, Inventory seen) {
         var figures = seen.queues();
-        queues.refresh(seen.now(), figures, seen.connections().size());
-        others.register(countOthers(broker, figures), true);
+        var unlisted = broker.otherQueues();
+        var unlistedNames = unlisted.stream().map(NonCmqQueue::name).collect(Collectors.toSet());
+        queues.refresh(seen.now(), figures, unlistedNames, seen.connections().size());
+        others.register(countOthers(unlisted, figures), true);
     }
 
     private void clear() {
@@ -64,9 +68,9 @@ final class QueueMetrics implements AutoCloseable {
         others.register(List.of(), true);
     }
 
-    private static List<MultiGauge.Row<?>> countOthers(Broker broker, List<QueueSummary> seen) {
+    private static List<MultiGauge.Row<?>> countOthers(List<NonCmqQueue> unlisted, List<QueueSummary> seen) {
         var names = seen.stream().map(QueueSummary::name).collect(Collectors.toSet());
-        return broker.otherQueues().stream()
+        return unlisted.stream()
                 .filter(queue -> names.contains(queue.name()))
                 .limit(OTHERS_MAX)
                 .<MultiGauge.Row<?>>map(queue ->

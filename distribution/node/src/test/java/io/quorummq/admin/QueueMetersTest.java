@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -18,8 +19,8 @@ final class QueueMetersTest {
 
     @Test
     void monotonicValuesAreCountersAndDeletedQueuesAreRemoved() {
-        meters.refresh(NOW, List.of(queue("com.a", 1), queue("b", 1)), 0);
-        meters.refresh(NOW, List.of(queue("com.a", 5)), 0);
+        meters.refresh(NOW, List.of(queue("com.a", 1), queue("b", 1)), Set.of(), 0);
+        meters.refresh(NOW, List.of(queue("com.a", 5)), Set.of(), 0);
 
         assertThat(registry.scrape().replace('"', '`').lines())
                 .contains(
@@ -37,7 +38,7 @@ final class QueueMetersTest {
     @Test
     void reportsOnlyLargestQueuesWhenThereAreTooMany() {
         meters.refresh(
-                NOW, IntStream.range(0, 2003).mapToObj(n -> queue("q" + n, n)).toList(), 0);
+                NOW, IntStream.range(0, 2003).mapToObj(n -> queue("q" + n, n)).toList(), Set.of(), 0);
 
         assertThat(registry.scrape())
                 .contains("quorummq_queues 2003.0", "quorummq_queues_omitted 3.0", "\"q3\"")

@@ -45,7 +45,7 @@ final class ImportSummaryPrinter {
         var unseen = names(queue -> queue.kind() == SourceQueue.Kind.QUEUE && !queue.isForCmq());
         if (!unseen.isEmpty()) {
             notes.add("CMQ callers do not see " + unseen
-                    + ": their names are not valid in CMQ, or CMQ does not support their queue type. JMS and"
+                    + ": their names contain wildcards or other invalid characters, or CMQ does not support their queue type. JMS and"
                     + " AMQP clients can use them as before.");
         }
         var forwarded = messages(SourceQueue::isStoreAndForward);

@@ -5,24 +5,42 @@ import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqErrorResponseException;
 import io.quorummq.cmqclient.PagedListAction;
 import io.quorummq.cmqclient.QueueDescription;
+import io.quorummq.cmqclient.ResponseRow;
 import io.quorummq.core.CmqError;
+import io.quorummq.core.message.NameRules;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
 /**
- * Performs the CLI's operations on a queue with any name. It uses the standard CMQ actions, which older nodes also
- * support, and falls back to the actions of the management API for names that CMQ does not accept.
+ * Performs the CLI's operations on a queue of any kind. It uses the standard CMQ actions, and falls back to those of
+ * the management API for subscriptions and other queues that CMQ actions cannot use, and for extended names on a node
+ * that rejects them.
  */
 record NamedQueueClient(CmqClient client, String name) {
     QueueDescription describe() {
         return withFallback(
-                () -> client.queueAttributes(name).join(),
-                () -> PagedListAction.QUEUES.all(client, nameParameter()).stream()
-                        .findFirst()
-                        .map(queue -> new QueueDescription(queue.members()))
-                        .orElseThrow(() -> new IllegalStateException("there is no queue " + name)));
+                this::attributes,
+                () -> new QueueDescription(
+                        summary().orElseThrow(() -> new IllegalStateException("there is no queue " + name))));
+    }
+
+    /** Scripts read the members of {@code queue list} from the description of a queue with an extended name. */
+    private QueueDescription attributes() {
+        var members = new LinkedHashMap<>(client.queueAttributes(name).join().members());
+        if (!NameRules.isCmqName(name)) {
+            summary().ifPresent(summary -> summary.forEach(members::putIfAbsent));
+        }
+        return new QueueDescription(members);
+    }
+
+    private Optional<Map<String, Object>> summary() {
+        return PagedListAction.QUEUES.all(client, nameParameter()).stream()
+                .findFirst()
+                .map(ResponseRow::members);
     }
 
     void clear() {
@@ -54,10 +72,17 @@ record NamedQueueClient(CmqClient client, String name) {
         return Map.of("queueName", name);
     }
 
-    private static <T> T withFallback(Supplier<T> ofCmq, Supplier<T> ofOperators) {
+    private <T> T withFallback(Supplier<T> ofCmq, Supplier<T> ofOperators) {
         try {
             return ofCmq.get();
         } catch (CompletionException first) {
+            if (CmqErrorResponseException.is(first, CmqError.QUEUE_NOT_FOUND) && !NameRules.isCmqName(name)) {
+                // CMQ actions do not reveal queues with reserved names, or a tenant's queues that lack its prefix.
+                if (summary().isPresent()) {
+                    return ofOperators.get();
+                }
+                throw first;
+            }
             // This error is returned for the name of a subscription and for a name that differs only in letter case.
             var isTaken = CmqErrorResponseException.is(first, CmqError.QUEUE_EXISTS);
             if (!isTaken && !CmqErrorResponseException.is(first, CmqError.QUEUE_NAME_FORMAT)) {

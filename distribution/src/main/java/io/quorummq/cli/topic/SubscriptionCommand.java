@@ -138,7 +138,7 @@ public final class SubscriptionCommand implements Runnable {
                 spec.subcommands().getOrDefault("create", spec.commandLine()),
                 attributes == null ? List.of() : attributes));
         parameters.put("endpoint", endpoint);
-        parameters.put("protocol", endpoint.contains(":") ? "http" : "queue");
+        parameters.put("protocol", endpoint.contains("://") ? "http" : "queue");
         return commands.run(
                 spec,
                 (client, out) ->

@@ -13,7 +13,7 @@ import java.util.Comparator;
 import java.util.concurrent.CompletionStage;
 import java.util.function.ToLongFunction;
 
-/** Lists all queues with their counts, including those whose names CMQ does not allow. */
+/** Lists all queues with their counts, including subscriptions and other queues that CMQ actions cannot use. */
 public final class DescribeQueues implements Action {
 
     @Override

@@ -9,7 +9,7 @@ import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
 import java.util.concurrent.CompletionStage;
 
-/** Lists all topics with the counts of their subscriptions, including those whose names CMQ does not allow. */
+/** Lists all topics with the counts of their subscriptions. */
 public final class DescribeTopics implements Action {
 
     @Override

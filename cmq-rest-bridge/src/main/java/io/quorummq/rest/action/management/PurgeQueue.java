@@ -8,7 +8,7 @@ import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
 import java.util.concurrent.CompletionStage;
 
-/** The management API action that deletes every message of a queue, including a queue whose name CMQ does not allow. */
+/** The management API action that deletes every message of a queue of any kind. */
 public final class PurgeQueue implements Action {
 
     @Override

@@ -8,9 +8,7 @@ import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
 import java.util.concurrent.CompletionStage;
 
-/**
- * The management API action that deletes a queue and all its messages, including a queue whose name CMQ does not allow.
- */
+/** The management API action that deletes a queue of any kind and all its messages. */
 public final class RemoveQueue implements Action {
 
     @Override

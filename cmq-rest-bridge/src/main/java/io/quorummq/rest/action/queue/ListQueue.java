@@ -18,7 +18,7 @@ import java.util.concurrent.CompletionStage;
 public final class ListQueue implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
-        var page = queues.list(Pagination.query(params));
+        var page = queues.list(Pagination.query(params), Pagination.allNames(params));
         return CompletableFuture.completedStage(Pagination.reply(page, "queueList", ListQueue::members));
     }
 

@@ -150,7 +150,7 @@ public final class TargetParams {
     }
 
     private static QueueName queue(String endpoint) {
-        if (!QueueName.isValid(endpoint)) {
+        if (!QueueName.isValid(endpoint) || endpoint.matches("(?i)https?://.*")) {
             throw CmqError.ENDPOINT_FORMAT.because("endpoint", endpoint, "a queue name, because protocol is queue");
         }
         return new QueueName(endpoint);

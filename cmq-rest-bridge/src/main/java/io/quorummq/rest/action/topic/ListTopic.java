@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
 public final class ListTopic implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
-        var page = queues.topics().list(Pagination.query(params));
+        var page = queues.topics().list(Pagination.query(params), Pagination.allNames(params));
         return CompletableFuture.completedStage(Pagination.reply(page, "topicList", ListTopic::members));
     }
 

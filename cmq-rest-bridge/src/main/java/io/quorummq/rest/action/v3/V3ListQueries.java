@@ -3,13 +3,14 @@ package io.quorummq.rest.action.v3;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.Page;
+import io.quorummq.core.message.NameRules;
 import io.quorummq.core.topic.SubscriptionTarget;
+import io.quorummq.rest.action.Pagination;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -21,7 +22,7 @@ record V3ListQueries(V3ModelMapper models, RequestParams params) {
     Reply queues(String list) {
         return listByName(
                 "queueName",
-                models.queues().visibleQueues().stream()
+                models.queues().visibleQueues(true).stream()
                         .map(queue -> queue.name().value()),
                 list,
                 models::queue);
@@ -30,7 +31,7 @@ record V3ListQueries(V3ModelMapper models, RequestParams params) {
     Reply topics(String list) {
         return listByName(
                 "topicName",
-                models.queues().topics().visibleTopics().stream()
+                models.queues().topics().visibleTopics(true).stream()
                         .map(topic -> topic.name().value()),
                 list,
                 models::topic);
@@ -54,7 +55,7 @@ record V3ListQueries(V3ModelMapper models, RequestParams params) {
                         .name()
                 : null;
         var isWanted = filters("subscriptionName");
-        var all = (isOfQueue ? topics.visibleTopics() : List.of(topics.get(params.topicName())))
+        var all = (isOfQueue ? topics.visibleTopics(true) : List.of(topics.get(params.topicName())))
                 .stream()
                         .flatMap(topic -> topics.subscriptions(topic).stream())
                         .filter(one -> (queue == null
@@ -68,13 +69,15 @@ record V3ListQueries(V3ModelMapper models, RequestParams params) {
 
     /**
      * Lists queues or topics by name. The older API version matches the name parameter exactly, whereas the newer one
-     * matches a substring.
+     * matches a substring. An extended name is listed only if the request spells it out or asks for all names.
      */
     private Reply listByName(
             String parameter, Stream<String> names, String list, Function<String, Map<String, Object>> model) {
-        var exact = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
-        exact.addAll(params.texts(models.version() == V3ApiVersion.CMQ ? parameter : parameter + "List"));
-        var all = names.filter(name -> exact.isEmpty() || exact.contains(name))
+        var exact = params.texts(models.version() == V3ApiVersion.CMQ ? parameter : parameter + "List");
+        var allNames = Pagination.allNames(params);
+        var all = names.filter(name -> exact.isEmpty()
+                        ? allNames || NameRules.isCmqName(name)
+                        : exact.stream().anyMatch(wanted -> NameRules.match(wanted, name)))
                 .filter(filters(parameter))
                 .toList();
         return reply(query(parameter).of(all, Function.identity()), list, model);

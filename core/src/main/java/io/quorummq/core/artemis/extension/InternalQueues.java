@@ -14,7 +14,8 @@ public enum InternalQueues {
     DELAY("delay", "delayed messages"),
     PUSH("push", "messages that are pushed to the endpoint of a subscription");
 
-    private static final String PREFIX = "quorummq.";
+    /** The prefix of the names that the broker reserves for its own queues and bindings. */
+    public static final String PREFIX = "quorummq.";
 
     private final String prefix;
     private final String content;

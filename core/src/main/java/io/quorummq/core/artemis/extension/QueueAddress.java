@@ -2,26 +2,17 @@
 package io.quorummq.core.artemis.extension;
 
 import io.quorummq.core.message.QueueName;
-import java.util.Optional;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 
-/**
- * Maps CMQ queue names to Artemis addresses. The Artemis queue has the same name as its address, and that name is also
- * the key of the queue's stored records.
- */
+/** Maps queue names to Artemis addresses. The Artemis queue has the same name as its address. */
 public final class QueueAddress {
     private QueueAddress() {}
 
     /** Returns the address of the named queue. */
     public static SimpleString of(QueueName name) {
         return SimpleString.of(name.address());
-    }
-
-    /** Returns the CMQ name of the queue at this address, or empty if it is not a valid CMQ name. */
-    public static Optional<QueueName> nameOf(SimpleString address) {
-        return QueueName.fromAddress(address.toString());
     }
 
     /** Returns the configuration of a queue created through the CMQ API, which is durable and is not auto-deleted. */

@@ -9,6 +9,7 @@ import io.quorummq.core.artemis.protocol.selector.SelectorRewriter;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import io.quorummq.core.management.QueueDefinition;
 import io.quorummq.core.management.QueueDefinition.Kind;
+import io.quorummq.core.message.NameRules;
 import java.util.EnumSet;
 import java.util.Objects;
 import org.apache.activemq.artemis.api.core.RoutingType;
@@ -20,7 +21,6 @@ import org.apache.activemq.artemis.utils.CompositeAddress;
 
 /** Creates and deletes queues and topics with arbitrary names. The methods block until the change is on disk. */
 record DestinationManager(ActiveMQServer server, OperatorAccess operator) {
-    private static final int NAME_LENGTH_MAX = 1000;
 
     static QueueDefinition definitionOf(Queue queue) {
         var lasting = queue.getRoutingType() == RoutingType.MULTICAST ? Kind.SUBSCRIPTION : Kind.QUEUE;
@@ -83,7 +83,7 @@ record DestinationManager(ActiveMQServer server, OperatorAccess operator) {
 
     private SimpleString checked(String parameter, String text) {
         var name = SimpleString.of(text);
-        if (text.length() > NAME_LENGTH_MAX
+        if (text.length() > NameRules.LENGTH_MAX
                 || CompositeAddress.isFullyQualified(text)
                 || InternalQueues.of(name).isPresent()
                 || !operator.isInTenant(name)
@@ -91,7 +91,7 @@ record DestinationManager(ActiveMQServer server, OperatorAccess operator) {
             throw CmqError.PARAMETERS_ERROR.because(
                     parameter,
                     text,
-                    "up to " + NAME_LENGTH_MAX + " characters, without :: and not a name reserved by the broker");
+                    "up to " + NameRules.LENGTH_MAX + " characters, without :: and not a name reserved by the broker");
         }
         return name;
     }

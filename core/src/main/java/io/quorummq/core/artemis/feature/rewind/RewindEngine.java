@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.feature.rewind;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.artemis.feature.tenant.TenantEngine;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.catalog.QueueRecords;
@@ -91,8 +92,9 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
         var seekable = new SeekablePageSubscription(pages);
         var retention = new PageRetention(server.getStorageManager(), seekable, context.clock());
         retentions.put(pages.getId(), retention);
+        var owner = context.part(TenantEngine.class).at(queue.getAddress()).name();
         applyRetention(
-                pages.getId(), retention, context.part(QueueRecords.class).rewindOf(queue.getName()));
+                pages.getId(), retention, context.part(QueueRecords.class).rewindOf(owner, queue.getName()));
         return seekable;
     }
 

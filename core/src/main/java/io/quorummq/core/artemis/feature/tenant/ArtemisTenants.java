@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.core.postoffice.Binding;
@@ -27,6 +28,7 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
  * Creates and deletes the tenants of an engine, sets their limits and reports their usage.
  *
  * @param operators tests whether the credential with a given ID may manage the whole broker
+ * @param references describes a stored reference to an address that a new tenant of this name would take over
  * @param control the executor on which queues are created and deleted sequentially
  */
 public record ArtemisTenants(
@@ -34,6 +36,7 @@ public record ArtemisTenants(
         TenantEngine engine,
         Credentials credentials,
         Predicate<String> operators,
+        Function<TenantName, Optional<String>> references,
         FeatureLevel level,
         FutureExecutor control,
         InstantSource clock)
@@ -132,6 +135,10 @@ public record ArtemisTenants(
                         !TenantName.namedBy(taken.toString()).equals(name),
                         name,
                         "a different name, because it conflicts with the existing address or queue " + taken));
+        references
+                .apply(name)
+                .ifPresent(
+                        reference -> require(false, name, "a different name, because it conflicts with " + reference));
         if (!engine.owners().isMultiTenant()) {
             server.getPostOffice()
                     .getAllBindings()

@@ -103,13 +103,14 @@ public final class ArtemisTopics implements TopicBroker {
 
     @Override
     public List<Subscription> subscriptions(Topic topic) {
-        return subscriptions.of(topic.name());
+        return catalog.isStored(TopicCatalog.addressOf(topic.name())) ? subscriptions.of(topic.name()) : List.of();
     }
 
     @Override
     public CompletionStage<Subscription> subscribe(
             Topic topic, SubscriptionName name, String owner, SubscriptionTarget target, SubscriptionFilter filter) {
         return control.call(() -> {
+            requireStorable(target);
             tenants.requireSubscriptionCapacity(TopicCatalog.addressOf(topic.name()));
             catalog.ensureStored(topic);
             var now = now();
@@ -124,6 +125,7 @@ public final class ArtemisTopics implements TopicBroker {
     public CompletionStage<Subscription> update(
             Subscription subscription, SubscriptionTarget target, SubscriptionFilter filter) {
         return control.call(() -> {
+            requireStorable(target);
             var changed = new Subscription(
                     subscription.topic(),
                     subscription.name(),
@@ -168,6 +170,11 @@ public final class ArtemisTopics implements TopicBroker {
                 .rate()
                 .sent(() -> messages.stream().mapToLong(PublishedMessage::size).sum());
         return publisher.publish(topic.name(), messages);
+    }
+
+    private void requireStorable(SubscriptionTarget target) {
+        var parameter = target instanceof SubscriptionTarget.QueueTarget ? "endpoint" : "deadLetterQueueName";
+        target.referencedQueue().ifPresent(queue -> catalog.names().requireStorable(parameter, queue));
     }
 
     /** Returns the current time with the millisecond precision in which it is stored. */

@@ -55,7 +55,9 @@ final class SubscriberValidator {
     }
 
     /** Rejects the messages if any of them matches no subscriber. JMS subscribers count too. */
-    void requireSubscribers(SimpleString topic, List<Message> messages) throws ActiveMQException {
+    void requireSubscribers(SimpleString topic, List<Message> messages) throws Exception {
+        // Artemis binds wildcard subscribers to a topic without other subscribers only when it first routes to it.
+        server.getPostOffice().getAddressManager().getBindingsForRoutingAddress(topic);
         var subscribers = of(topic);
         if (subscribers.isEmpty()) {
             throw CmqError.NO_SUBSCRIPTION.because("topicName", topic);

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
@@ -135,8 +136,17 @@ final class SubscriptionManager {
     private void disableDeadLetterOnNoRoute(String topic) {
         var settings = server.getAddressSettingsRepository();
         var known = settings.getMatch(topic);
-        if (known.isSendToDLAOnNoRoute()) {
+        if (!known.isSendToDLAOnNoRoute()) {
+            return;
+        }
+        try {
             settings.addMatch(topic, new AddressSettings(known).setSendToDLAOnNoRoute(false));
+        } catch (PatternSyntaxException e) {
+            LOG.warn(
+                    "Failed to turn off send-to-dla-on-no-route for topic {}, because Artemis reads the name as an"
+                            + " invalid regular expression. Messages that only queue subscriptions receive will also"
+                            + " be dead-lettered.",
+                    topic);
         }
     }
 

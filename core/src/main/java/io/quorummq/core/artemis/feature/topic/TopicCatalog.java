@@ -6,6 +6,7 @@ import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.Limits;
 import io.quorummq.core.artemis.extension.CmqResourceIds;
 import io.quorummq.core.artemis.feature.tenant.TenantEngine;
+import io.quorummq.core.artemis.queue.catalog.DestinationNames;
 import io.quorummq.core.topic.FilterType;
 import io.quorummq.core.topic.Topic;
 import io.quorummq.core.topic.TopicName;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -36,6 +38,7 @@ final class TopicCatalog {
     private final TenantEngine tenants;
     private final InstantSource clock;
     private final FeatureLevel level;
+    private final DestinationNames names;
     /** The stored topics, keyed by name. */
     private final Map<String, Topic> storedTopics = new ConcurrentHashMap<>();
 
@@ -50,6 +53,7 @@ final class TopicCatalog {
         this.records = records;
         this.clock = clock;
         this.level = level;
+        this.names = new DestinationNames(server.getConfiguration(), tenants.owners(), level);
     }
 
     /** Loads the stored topics. This runs before Artemis' first scan for unused addresses. */
@@ -66,18 +70,23 @@ final class TopicCatalog {
 
     /** Returns all topics, ordered by name. */
     List<Topic> all() {
+        return topicsAt(address -> true);
+    }
+
+    private List<Topic> topicsAt(Predicate<String> isWanted) {
         return server.getPostOffice().getAddresses().stream()
-                .flatMap(address -> TopicName.fromAddress(address.toString()).stream())
-                .filter(name -> name.tenant().equals(tenants.owners().of(name.address())))
+                .map(SimpleString::toString)
+                .filter(isWanted)
+                .flatMap(address -> TopicName.fromAddress(tenants.owners().of(address), address).stream())
                 .flatMap(name -> exact(name).stream())
                 .sorted(Comparator.comparing(topic -> topic.name().address(), String.CASE_INSENSITIVE_ORDER))
                 .toList();
     }
 
-    /** Returns the topic with exactly this name, or else the one whose name differs only in case. */
+    /** Returns the topic with exactly this name, or else the one whose CMQ name differs only in case. */
     Optional<Topic> find(TopicName name) {
         return exact(name)
-                .or(() -> all().stream()
+                .or(() -> topicsAt(name.address()::equalsIgnoreCase).stream()
                         .filter(topic -> topic.name().matches(name))
                         .findFirst());
     }
@@ -85,6 +94,7 @@ final class TopicCatalog {
     private Optional<Topic> exact(TopicName name) {
         var address = server.getAddressInfo(addressOf(name));
         if (address == null
+                || !names.isUsable(name)
                 || address.isTemporary()
                 || address.isInternal()
                 || !address.getRoutingTypes().contains(RoutingType.MULTICAST)) {
@@ -110,6 +120,11 @@ final class TopicCatalog {
             throw CmqError.TOPIC_EXISTS.exception();
         }
         requireTopicSupport(name);
+        var known = server.getAddressInfo(addressOf(name));
+        if (known != null && (known.isTemporary() || known.isInternal())) {
+            throw CmqError.TOPIC_EXISTS.because(
+                    "topicName", name, "a different name, because this one is that of a temporary or internal address");
+        }
         tenants.requireTopicCapacity(addressOf(name));
         var now = Instant.ofEpochMilli(clock.millis());
         var id = CmqResourceIds.of("topic-", server.getStorageManager().generateID());
@@ -129,6 +144,14 @@ final class TopicCatalog {
     /** Returns whether the topic at this address is stored and therefore remains when it is unused. */
     boolean isStored(SimpleString address) {
         return storedTopics.containsKey(address.toString());
+    }
+
+    Optional<Topic> storedAt(SimpleString address) {
+        return Optional.ofNullable(storedTopics.get(address.toString()));
+    }
+
+    DestinationNames names() {
+        return names;
     }
 
     boolean isTraced(SimpleString address) {
@@ -156,6 +179,7 @@ final class TopicCatalog {
                     "topics only after every node of the cluster supports them. Install this version"
                             + " on all nodes first; 'quorummq cluster status' lists the older nodes");
         }
+        names.requireStorable(name);
     }
 
     /** Ensures that the topic's multicast address exists permanently. A queue may share the address. */

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.feature.topic;
 
 import io.quorummq.core.artemis.extension.KeyValueRecords;
 import io.quorummq.core.message.QueueName;
+import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.topic.BindingKey;
 import io.quorummq.core.topic.ContentFormat;
 import io.quorummq.core.topic.FilterType;
@@ -26,6 +27,7 @@ import org.apache.activemq.artemis.core.persistence.StorageManager;
  */
 final class TopicRecords {
     private static final String ENDED = "ended";
+    private static final String TENANT = "tenant";
     private static final String KEY_ENCODED = "signatureKeyEncoded";
 
     private final KeyValueRecords topics;
@@ -62,12 +64,15 @@ final class TopicRecords {
                 .put("trace", topic.trace() ? List.of("true") : List.of())
                 .put("created", topic.created())
                 .put("modified", topic.modified());
+        if (!topic.name().isCmqName()) {
+            fields.put(TENANT, topic.name().tenant().value());
+        }
         topics.store(topic.name().address(), fields.toString());
     }
 
     private static Topic topic(RecordFields fields) {
         return new Topic(
-                TopicName.fromAddress(fields.get("name")).orElseThrow(),
+                topicName(fields, "name"),
                 fields.get("id"),
                 fields.get("owner"),
                 Integer.parseInt(fields.get("maxMessageBytes")),
@@ -75,6 +80,13 @@ final class TopicRecords {
                 fields.find("trace").isPresent(),
                 fields.time("created"),
                 fields.time("modified"));
+    }
+
+    /** Only a record with an extended name stores its tenant. In any other, a dot follows the tenant's name. */
+    private static TopicName topicName(RecordFields fields, String field) {
+        var address = fields.get(field);
+        var tenant = fields.find(TENANT).map(TenantName::new).orElseGet(() -> TenantName.namedBy(address));
+        return TopicName.fromAddress(tenant, address).orElseThrow();
     }
 
     void delete(Topic topic) throws Exception {
@@ -89,6 +101,11 @@ final class TopicRecords {
                 .put("owner", subscription.owner())
                 .put("created", subscription.created())
                 .put("modified", subscription.modified());
+        var queue = subscription.target().referencedQueue();
+        if (!subscription.topic().isCmqName()
+                || !queue.map(QueueName::isCmqName).orElse(true)) {
+            fields.put(TENANT, subscription.topic().tenant().value());
+        }
         put(fields, subscription.filter());
         put(fields, subscription.target());
         subscriptions.store(subscription.id(), fields.toString());
@@ -125,29 +142,30 @@ final class TopicRecords {
     }
 
     private static Subscription subscription(RecordFields fields) {
+        var topic = topicName(fields, "topic");
         return new Subscription(
-                TopicName.fromAddress(fields.get("topic")).orElseThrow(),
+                topic,
                 new SubscriptionName(fields.get("name")),
                 fields.get("id"),
                 fields.get("owner"),
-                target(fields),
+                target(fields, topic.tenant()),
                 filter(fields),
                 fields.time("created"),
                 fields.time("modified"));
     }
 
-    private static SubscriptionTarget target(RecordFields fields) {
+    private static SubscriptionTarget target(RecordFields fields, TenantName tenant) {
         var queue = fields.find("queue");
         if (queue.isPresent()) {
             return new SubscriptionTarget.QueueTarget(
-                    QueueName.fromAddress(queue.get()).orElseThrow(),
+                    QueueName.fromAddress(tenant, queue.get()).orElseThrow(),
                     fields.find("retries").map(RetryPolicy::valueOf).orElse(RetryPolicy.EXPONENTIAL_DECAY_RETRY));
         }
         return new SubscriptionTarget.HttpTarget(
                 URI.create(fields.get("uri")),
                 RetryPolicy.valueOf(fields.get("retries")),
                 ContentFormat.valueOf(fields.get("format")),
-                fields.find("deadLetterQueue").flatMap(QueueName::fromAddress),
+                fields.find("deadLetterQueue").flatMap(address -> QueueName.fromAddress(tenant, address)),
                 fields.find("signatureKey")
                         .map(key ->
                                 new SignatureKey(key, fields.find(KEY_ENCODED).isPresent())),

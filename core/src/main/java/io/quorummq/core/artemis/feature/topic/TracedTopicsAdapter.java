@@ -4,7 +4,7 @@ package io.quorummq.core.artemis.feature.topic;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.feature.trace.TracedTopics;
 import io.quorummq.core.topic.SubscriptionTarget;
-import io.quorummq.core.topic.TopicName;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.activemq.artemis.api.core.Message;
@@ -30,8 +30,10 @@ record TracedTopicsAdapter(TopicCatalog catalog, SubscriptionManager subscriptio
     public Map<String, String> queuesFor(SimpleString address, Message message) {
         var labels = MessageLabels.of(message);
         var queues = new TreeMap<String, String>();
-        for (var subscription :
-                subscriptions.of(TopicName.fromAddress(address.toString()).orElseThrow())) {
+        var all = catalog.storedAt(address)
+                .map(topic -> subscriptions.of(topic.name()))
+                .orElse(List.of());
+        for (var subscription : all) {
             if (subscription.target() instanceof SubscriptionTarget.QueueTarget target
                     && subscription.filter().matches(labels.tags(), labels.routingKey())) {
                 queues.put(subscription.name().value(), target.queue().value());

@@ -18,6 +18,7 @@ import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.catalog.CaseConflicts;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
+import io.quorummq.core.artemis.queue.catalog.DestinationNames;
 import io.quorummq.core.artemis.queue.catalog.QueueAliases;
 import io.quorummq.core.artemis.queue.catalog.QueueLookup;
 import io.quorummq.core.artemis.queue.catalog.QueueRecords;
@@ -65,6 +66,7 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.protocol.amqp.exceptions.ActiveMQAMQPNotFoundException;
 
 /** Implements the broker interface of the CMQ API on the queues of an embedded Artemis server. */
 public final class ArtemisBroker implements Broker {
@@ -73,6 +75,7 @@ public final class ArtemisBroker implements Broker {
     private final EngineContext context;
     private final CallerPermissions permissions;
     private final QueueLookup lookup;
+    private final DestinationNames names;
     private final QueueAliases spellings;
     private final QueueRecords records;
     private final CmqSender sender;
@@ -102,6 +105,8 @@ public final class ArtemisBroker implements Broker {
         this.permissions = new CallerPermissions(server, security);
         this.spellings = context.part(QueueAliases.class);
         this.lookup = new QueueLookup(server, context.queues());
+        this.names = new DestinationNames(
+                server.getConfiguration(), context.part(TenantEngine.class).owners(), context.level());
         this.records = context.part(QueueRecords.class);
         this.sender = new CmqSender(server, repeatedSends, policy, context.clock());
         this.deletion = new LeasedMessageDeleter(server, answers);
@@ -111,6 +116,7 @@ public final class ArtemisBroker implements Broker {
                 context.part(TenantEngine.class),
                 credentials,
                 permissions::mayManage,
+                new StoredReferences(records, context.part(TopicEngine.class))::conflictWith,
                 context.level(),
                 control,
                 context.clock());
@@ -188,7 +194,22 @@ public final class ArtemisBroker implements Broker {
 
     @Override
     public Optional<String> nameConflict(QueueName name) {
-        return lookup.describeNameConflict(name);
+        return names.isUsable(name) ? lookup.describeNameConflict(name) : Optional.empty();
+    }
+
+    @Override
+    public Optional<QueueRecord> findTemporary(QueueName name) {
+        return lookup.findTemporary(name).map(queue -> {
+            var created = Instant.ofEpochMilli(queue.getCreatedTimestamp());
+            var hasPrefix = queue.getName().equals(QueueAddress.of(name));
+            return new QueueRecord(
+                    hasPrefix ? name : name.withTenant(TenantName.DEFAULT),
+                    QueueRecords.idOf(queue),
+                    QueueAttributes.UNSET,
+                    false,
+                    created,
+                    created);
+        });
     }
 
     @Override
@@ -205,6 +226,7 @@ public final class ArtemisBroker implements Broker {
     public CompletionStage<QueueRecord> create(QueueName name, QueueAttributes attributes) {
         return control.call(() -> {
             var now = Instant.ofEpochMilli(context.now());
+            requireStorable(name, attributes);
             var address = QueueAddress.of(name);
             if (server.getPostOffice().getBinding(address) != null) {
                 throw CmqError.QUEUE_EXISTS.exception();
@@ -215,7 +237,13 @@ public final class ArtemisBroker implements Broker {
             // Store the record first, because a queue without its attributes would be worse than attributes without a
             // queue.
             records.store(pending);
-            server.createQueue(QueueAddress.queue(address), true);
+            try {
+                server.createQueue(QueueAddress.queue(address), true);
+            } catch (ActiveMQAMQPNotFoundException wasTemporary) {
+                records.delete(name);
+                throw CmqError.QUEUE_NAME_FORMAT.because(
+                        "queueName", name, "a name other than that of a deleted temporary queue");
+            }
             var queue = gate(name);
             var created = new QueueRecord(name, QueueRecords.idOf(queue), attributes, true, now, now);
             queue.apply(created);
@@ -227,6 +255,7 @@ public final class ArtemisBroker implements Broker {
     public CompletionStage<QueueRecord> update(QueueRecord queue, QueueAttributes attributes) {
         return control.call(() -> {
             var gate = gate(queue.name());
+            requireStorable(queue.name(), attributes);
             requireClusterSupport(attributes);
             var modified = Instant.ofEpochMilli(context.now());
             var updated = new QueueRecord(queue.name(), queue.id(), attributes, true, queue.created(), modified);
@@ -345,12 +374,12 @@ public final class ArtemisBroker implements Broker {
 
     @Override
     public CompletionStage<List<MessageId>> send(QueueRecord queue, List<NewMessage> messages) {
-        return sender.send(gate(queue.name()), queue, messages);
+        return sender.send(sendTarget(queue), queue, messages);
     }
 
     @Override
     public CompletionStage<List<MessageId>> sendOnce(QueueRecord queue, List<NewMessage> messages, DeduplicationId id) {
-        return sender.sendOnce(gate(queue.name()), queue, messages, id);
+        return sender.sendOnce(sendTarget(queue), queue, messages, id);
     }
 
     @Override
@@ -385,6 +414,18 @@ public final class ArtemisBroker implements Broker {
                                 + " the nodes that need an upgrade");
             }
         });
+    }
+
+    private void requireStorable(QueueName name, QueueAttributes attributes) {
+        names.requireStorable("queueName", name);
+        attributes.deadLetterPolicy().ifPresent(policy -> names.requireStorable("deadLetterQueue", policy.target()));
+    }
+
+    private GateQueue sendTarget(QueueRecord queue) {
+        return lookup.findExact(queue.name())
+                .or(() -> lookup.temporaryAt(queue.name())
+                        .filter(found -> QueueRecords.idOf(found).equals(queue.id())))
+                .orElseThrow(() -> CmqError.QUEUE_NOT_FOUND.because("queueName", queue.name()));
     }
 
     private GateQueue gate(QueueName name) {

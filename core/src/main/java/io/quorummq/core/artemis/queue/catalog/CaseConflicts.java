@@ -4,7 +4,6 @@ package io.quorummq.core.artemis.queue.catalog;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.extension.KeyValueRecords;
-import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.queue.GateQueueRegistry;
 import io.quorummq.core.message.QueueName;
 import java.util.Set;
@@ -82,12 +81,12 @@ public final class CaseConflicts implements EnginePart, ActiveMQServerQueuePlugi
             boolean removeConsumers,
             boolean autoDeleteAddress)
             throws ActiveMQException {
-        if (queue.isTemporary() || QueueAddress.nameOf(queue.getName()).isEmpty()) {
+        if (queue.isTemporary()) {
             return;
         }
         var name = queue.getName().toString();
         for (var other : queues.namedIgnoringCase(queue.getName())) {
-            if (differsOnlyInCase(other.getName(), name) && QueueLookup.isShared(other) && isCreatedByApi(other)) {
+            if (differsOnlyInCase(other.getName(), name) && hasCmqName(other) && isCreatedByApi(other)) {
                 mark(other, name);
             }
         }
@@ -117,7 +116,7 @@ public final class CaseConflicts implements EnginePart, ActiveMQServerQueuePlugi
             boolean checkConsumerCount,
             boolean removeConsumers,
             boolean autoDeleteAddress) {
-        if (!QueueLookup.isShared(queue)) {
+        if (!hasCmqName(queue)) {
             return;
         }
         unstoredMarks.remove(key(queue));
@@ -129,6 +128,10 @@ public final class CaseConflicts implements EnginePart, ActiveMQServerQueuePlugi
                     queue.getName(),
                     e);
         }
+    }
+
+    private boolean hasCmqName(Queue queue) {
+        return lookup.nameOf(queue).filter(QueueName::isCmqName).isPresent();
     }
 
     private static String key(Queue queue) {

@@ -50,10 +50,14 @@ public final class QueueAliases implements EnginePart, ActiveMQServerQueuePlugin
 
     /** Resolves the name used in a send or receive request to a queue. */
     public Optional<GateQueue> queue(QueueName name) {
+        if (!name.isCmqName()) {
+            // An extended name of the default tenant can spell the alias of another tenant's queue.
+            return lookup.findExact(name);
+        }
         var spelling = QueueAddress.of(name);
         var known = Optional.ofNullable(meant.get(spelling.toString()))
                 .flatMap(queues::find)
-                .filter(QueueLookup::isShared);
+                .filter(queue -> lookup.nameOf(queue).isPresent());
         if (known.isPresent()) {
             return known;
         }

@@ -8,10 +8,13 @@ import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.GateQueueRegistry;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.queue.NonCmqQueue;
+import io.quorummq.core.queue.QueueRecord;
+import io.quorummq.core.tenant.TenantName;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
 import org.apache.activemq.artemis.api.core.Message;
@@ -36,18 +39,32 @@ public final class QueueLookup {
         this.queues = queues;
     }
 
-    /** Returns whether this is a regular queue that all protocols can use and that is visible to CMQ callers. */
-    static boolean isShared(Queue queue) {
-        return queue instanceof GateQueue gate
-                && isQueueOfItsAddress(queue)
-                && queue.isDurable()
-                && !queue.isTemporary()
-                && !queue.isInternalQueue()
-                && !queue.isNonDestructive()
-                && QueueAddress.nameOf(queue.getName())
-                        .filter(name ->
-                                name.tenant().equals(gate.rules().tenant().name()))
-                        .isPresent();
+    /** Returns the name by which API callers know the queue, if it is a regular queue that all protocols can use. */
+    Optional<QueueName> nameOf(Queue queue) {
+        if (!(queue instanceof GateQueue gate)
+                || !queue.isDurable()
+                || queue.isTemporary()
+                || queue.isNonDestructive()
+                || !isClientQueue(queue)) {
+            return Optional.empty();
+        }
+        return gate.rules()
+                .record()
+                .map(QueueRecord::name)
+                .or(() -> nameOf(gate.rules().tenant().name(), queue.getName()));
+    }
+
+    /** Returns the name by which a tenant's API callers refer to one of its addresses, if they can. */
+    Optional<QueueName> nameOf(TenantName owner, SimpleString address) {
+        return QueueName.fromAddress(owner, address.toString()).filter(name -> !isReserved(name));
+    }
+
+    private boolean isReserved(QueueName name) {
+        return DestinationNames.isReserved(server.getConfiguration(), name.tenant(), name.value());
+    }
+
+    private static boolean isClientQueue(Queue queue) {
+        return isQueueOfItsAddress(queue) && !queue.isInternalQueue();
     }
 
     /** Returns whether messages sent to the queue's name are routed to this queue. */
@@ -57,14 +74,32 @@ public final class QueueLookup {
 
     /** Returns the queue with exactly this name. */
     public Optional<GateQueue> findExact(QueueName name) {
-        return queueNamed(QueueAddress.of(name)).filter(QueueLookup::isShared).map(GateQueue.class::cast);
+        return queueNamed(QueueAddress.of(name))
+                .filter(queue -> nameOf(queue).filter(name::equals).isPresent())
+                .map(GateQueue.class::cast);
     }
 
-    /** Returns the queue with exactly this name, or else the oldest queue whose name differs only in case. */
+    /** Returns the temporary queue of the name's tenant that has this name. Generated names have no tenant prefix. */
+    public Optional<GateQueue> findTemporary(QueueName name) {
+        return Stream.of(name, name.withTenant(TenantName.DEFAULT))
+                .flatMap(candidate -> temporaryAt(candidate).stream())
+                .filter(queue -> queue.rules().tenant().name().equals(name.tenant()))
+                .findFirst();
+    }
+
+    /** Returns the temporary queue at the name's address, whichever tenant owns it. */
+    public Optional<GateQueue> temporaryAt(QueueName name) {
+        return queueNamed(QueueAddress.of(name))
+                .filter(queue -> queue.isTemporary() && isClientQueue(queue) && !isReserved(name))
+                .filter(GateQueue.class::isInstance)
+                .map(GateQueue.class::cast);
+    }
+
+    /** Returns the queue with exactly this name, or else the oldest queue whose CMQ name differs only in case. */
     public Optional<GateQueue> findIgnoringCase(QueueName name) {
         return findExact(name)
                 .or(() -> queues.namedIgnoringCase(QueueAddress.of(name)).stream()
-                        .filter(QueueLookup::isShared)
+                        .filter(queue -> nameOf(queue).filter(name::matches).isPresent())
                         .min(Comparator.comparingLong(GateQueue::getID)));
     }
 
@@ -77,10 +112,10 @@ public final class QueueLookup {
         if (!(binding.getBindable() instanceof Queue queue)) {
             return Optional.of("a divert of address " + binding.getAddress());
         }
-        return isShared(queue) ? Optional.empty() : Optional.of(kind(queue));
+        return nameOf(queue).isPresent() ? Optional.empty() : Optional.of(kind(queue));
     }
 
-    /** Returns the durable queues that are not visible to CMQ callers, excluding the broker's internal queues. */
+    /** Returns the durable queues that ListQueue omits by default, excluding the broker's internal queues. */
     public List<NonCmqQueue> others() {
         return server.getPostOffice()
                 .getAllBindings()
@@ -88,8 +123,8 @@ public final class QueueLookup {
                 .filter(Queue.class::isInstance)
                 .map(Queue.class::cast)
                 .filter(queue -> queue.isDurable() && !queue.isTemporary() && !queue.isInternalQueue())
-                .filter(queue ->
-                        !isShared(queue) && InternalQueues.of(queue.getName()).isEmpty())
+                .filter(queue -> nameOf(queue).filter(QueueName::isCmqName).isEmpty()
+                        && InternalQueues.of(queue.getName()).isEmpty())
                 .map(queue -> new NonCmqQueue(
                         queue.getName().toString(), queue.getAddress().toString(), queue.getMessageCount()))
                 .toList();

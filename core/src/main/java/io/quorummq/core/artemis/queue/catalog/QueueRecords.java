@@ -4,13 +4,15 @@ package io.quorummq.core.artemis.queue.catalog;
 import io.quorummq.core.artemis.extension.CmqResourceIds;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.extension.KeyValueRecords;
-import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.GateQueueRegistry;
+import io.quorummq.core.message.QueueName;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueRecord;
+import io.quorummq.core.tenant.TenantName;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.security.SecurityAuth;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -23,12 +25,17 @@ import org.slf4j.LoggerFactory;
 public final class QueueRecords implements EnginePart, ActiveMQServerQueuePlugin {
     private static final Logger LOG = LoggerFactory.getLogger(QueueRecords.class);
 
+    /** Cannot occur in a name. */
+    private static final String TENANT_SEPARATOR = "::";
+
     private final KeyValueRecords records;
+    private final QueueLookup lookup;
     private final GateQueueRegistry queues;
     private final QueueCreationTimes creationTimes;
 
     public QueueRecords(ActiveMQServer server, GateQueueRegistry queues, QueueCreationTimes creationTimes) {
         this.records = new KeyValueRecords("quorummq.queue", server::getStorageManager);
+        this.lookup = new QueueLookup(server, queues);
         this.queues = queues;
         this.creationTimes = creationTimes;
     }
@@ -43,16 +50,17 @@ public final class QueueRecords implements EnginePart, ActiveMQServerQueuePlugin
      * the store once and then cached on the queue.
      */
     public Optional<QueueRecord> of(GateQueue queue) {
-        if (!QueueLookup.isShared(queue)) {
+        var named = lookup.nameOf(queue);
+        if (named.isEmpty()) {
             return Optional.empty();
         }
         var known = queue.rules().record();
         if (known.isPresent()) {
             return known;
         }
-        var name = QueueAddress.nameOf(queue.getName()).orElseThrow();
+        var name = named.get();
         var id = idOf(queue);
-        var read = records.find(queue.getName().toString())
+        var read = records.find(key(name))
                 .map(stored -> QueueRecordJson.read(name, id, stored))
                 .orElseGet(() -> {
                     var created = creationTimes.of(queue);
@@ -63,11 +71,33 @@ public final class QueueRecords implements EnginePart, ActiveMQServerQueuePlugin
     }
 
     /** Returns how long the named queue retains consumed messages for replay. */
-    public Duration rewindOf(SimpleString queue) {
-        return records.find(queue.toString())
-                .flatMap(stored -> QueueAddress.nameOf(queue).map(name -> QueueRecordJson.read(name, "", stored)))
+    public Duration rewindOf(TenantName owner, SimpleString queue) {
+        return lookup.nameOf(owner, queue)
+                .flatMap(name -> records.find(key(name)).map(stored -> QueueRecordJson.read(name, "", stored)))
                 .map(record -> record.attributes().rewind())
                 .orElse(Duration.ZERO);
+    }
+
+    /** Returns the stored records without their ids, including those of queues that Artemis has auto-deleted. */
+    public Stream<QueueRecord> stored() {
+        return records.all().entrySet().stream()
+                .flatMap(entry -> nameOfKey(entry.getKey()).stream()
+                        .map(name -> QueueRecordJson.read(name, "", entry.getValue())));
+    }
+
+    /**
+     * Returns the key of a queue's record. That of an extended name includes the tenant, because a record can outlive
+     * its queue, and its address can then pass to another tenant.
+     */
+    private static String key(QueueName name) {
+        return name.isCmqName() ? name.address() : name.tenant() + TENANT_SEPARATOR + name.value();
+    }
+
+    private static Optional<QueueName> nameOfKey(String key) {
+        var parts = key.split(TENANT_SEPARATOR, 2);
+        return parts.length == 1
+                ? QueueName.fromAddress(TenantName.namedBy(key), key)
+                : Optional.of(new QueueName(new TenantName(parts[0]), parts[1]));
     }
 
     /** Returns the queue id that CMQ callers see. */
@@ -77,7 +107,12 @@ public final class QueueRecords implements EnginePart, ActiveMQServerQueuePlugin
 
     /** Stores the record and returns when it is durable. */
     public void store(QueueRecord queue) throws Exception {
-        records.store(QueueAddress.of(queue.name()).toString(), QueueRecordJson.write(queue));
+        records.store(key(queue.name()), QueueRecordJson.write(queue));
+    }
+
+    /** Deletes the record without waiting for durability. */
+    public void delete(QueueName name) throws Exception {
+        records.delete(key(name));
     }
 
     /**
@@ -103,11 +138,12 @@ public final class QueueRecords implements EnginePart, ActiveMQServerQueuePlugin
             boolean checkConsumerCount,
             boolean removeConsumers,
             boolean autoDeleteAddress) {
-        if (!QueueLookup.isShared(queue) || DeletionRules.isAutoDelete(queue, checkConsumerCount, autoDeleteAddress)) {
+        var name = lookup.nameOf(queue);
+        if (name.isEmpty() || DeletionRules.isAutoDelete(queue, checkConsumerCount, autoDeleteAddress)) {
             return;
         }
         try {
-            records.delete(queue.getName().toString());
+            delete(name.get());
         } catch (Exception e) {
             LOG.warn(
                     "Failed to delete the stored attributes of deleted queue {}; they remain in the journal",

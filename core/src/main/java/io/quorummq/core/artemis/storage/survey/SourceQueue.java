@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage.survey;
 
-import io.quorummq.core.artemis.extension.QueueAddress;
+import io.quorummq.core.message.QueueName;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 
@@ -37,9 +37,7 @@ public record SourceQueue(String name, String address, Kind kind, boolean isForC
                         && queue.getName().equals(queue.getAddress())
                         && !Boolean.TRUE.equals(queue.isLastValue())
                         && queue.getLastValueKey() == null
-                        && QueueAddress.nameOf(queue.getName())
-                                .filter(named -> named.tenant().isDefault())
-                                .isPresent(),
+                        && QueueName.isValid(queue.getName().toString()),
                 messages);
     }
 

@@ -1,0 +1,80 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.queue.catalog;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.feature.tenant.TenantResolver;
+import io.quorummq.core.artemis.storage.message.OpenWire;
+import io.quorummq.core.message.NameRules;
+import io.quorummq.core.message.QueueName;
+import io.quorummq.core.tenant.TenantName;
+import io.quorummq.core.topic.TopicName;
+import java.util.Optional;
+import org.apache.activemq.artemis.core.config.Configuration;
+
+/**
+ * Decides which valid names API callers can use in this broker, where a name could spell an address of another tenant
+ * or of the broker itself.
+ */
+public record DestinationNames(Configuration configuration, TenantResolver owners, FeatureLevel level) {
+    /** Returns whether the name's address belongs to the name's tenant and is not reserved. */
+    public boolean isUsable(QueueName name) {
+        return violatedRule(name.tenant(), name.value()).isEmpty();
+    }
+
+    /** Works like {@link #isUsable(QueueName)}. */
+    public boolean isUsable(TopicName name) {
+        return violatedRule(name.tenant(), name.value()).isEmpty();
+    }
+
+    /** Fails with 4000/10020 unless a stored record may refer to this name. */
+    public void requireStorable(String parameter, QueueName name) {
+        requireStorable(CmqError.QUEUE_NAME_FORMAT, parameter, name.tenant(), name.value());
+    }
+
+    /** Fails with 4000/10590 unless a stored record may refer to this name. */
+    public void requireStorable(TopicName name) {
+        requireStorable(CmqError.TOPIC_NAME_FORMAT, "topicName", name.tenant(), name.value());
+    }
+
+    /** An older leader would ignore the attributes of such a queue, and fail to load any record that refers to it. */
+    private void requireStorable(CmqError error, String parameter, TenantName tenant, String name) {
+        violatedRule(tenant, name).ifPresent(rule -> {
+            throw error.because(parameter, name, rule);
+        });
+        if (!NameRules.isCmqName(name) && !level.allows(FeatureLevel.OWNERSHIP)) {
+            throw error.because(
+                    parameter,
+                    name,
+                    "a letter followed by up to 63 letters, digits, - and _ until all nodes are upgraded;"
+                            + " 'quorummq cluster status' lists the older nodes");
+        }
+    }
+
+    private Optional<String> violatedRule(TenantName tenant, String name) {
+        if (isReserved(configuration, tenant, name)) {
+            return Optional.of("a name that the broker does not reserve and that contains no wildcard");
+        }
+        // The prefix of any other tenant keeps the address within that tenant.
+        return !tenant.isDefault() || owners.of(name).isDefault()
+                ? Optional.empty()
+                : Optional.of("a name that does not belong to another tenant");
+    }
+
+    /** Returns whether the name is an extended name that the broker uses itself or would read as a pattern. */
+    static boolean isReserved(Configuration configuration, TenantName tenant, String name) {
+        if (NameRules.isCmqName(name)) {
+            return false;
+        }
+        var address = tenant.addressOf(name);
+        return name.startsWith(InternalQueues.PREFIX)
+                || address.startsWith("$")
+                || address.startsWith(OpenWire.ADVISORY_PREFIX)
+                || address.startsWith(configuration.getInternalNamingPrefix())
+                || address.startsWith(configuration.getManagementAddress().toString())
+                || address.equals(
+                        configuration.getManagementNotificationAddress().toString())
+                || configuration.getWildcardConfiguration().isWild(address);
+    }
+}

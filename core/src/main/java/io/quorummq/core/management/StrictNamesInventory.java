@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.management;
+
+import io.quorummq.core.message.NameRules;
+import java.util.List;
+
+/**
+ * The inventory under {@code strict-names}. Queues and topics with extended names have no ID in it, which tells the
+ * console and the command line that CMQ actions reject them.
+ */
+public record StrictNamesInventory(Inventory all) implements Inventory {
+    @Override
+    public long now() {
+        return all.now();
+    }
+
+    @Override
+    public List<QueueSummary> queues() {
+        return all.queues().stream()
+                .map(queue -> NameRules.isCmqName(queue.name())
+                        ? queue
+                        : new QueueSummary(queue.definition(), "", false, queue.isDurable(), queue.counts()))
+                .toList();
+    }
+
+    @Override
+    public List<TopicSummary> topics() {
+        return all.topics().stream()
+                .map(topic -> NameRules.isCmqName(topic.name())
+                        ? topic
+                        : new TopicSummary(topic.name(), "", topic.subscriptions(), topic.published(), topic.counts()))
+                .toList();
+    }
+
+    @Override
+    public List<ConnectionSummary> connections() {
+        return all.connections();
+    }
+
+    @Override
+    public List<ConsumerSummary> consumers(String queue) {
+        return all.consumers(queue);
+    }
+}

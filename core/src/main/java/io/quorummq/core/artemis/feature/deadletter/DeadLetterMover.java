@@ -7,6 +7,9 @@ import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.message.DeadLetter;
 import io.quorummq.core.message.DeadLetterEvent;
 import java.time.InstantSource;
+import org.apache.activemq.artemis.api.core.ActiveMQQueueExistsException;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
@@ -60,6 +63,40 @@ public final class DeadLetterMover {
         return move(from, ref, target, null, reason, true);
     }
 
+    /** Works like {@link #moveAsConfigured}, for a message that is leased and therefore not in delivery. */
+    public boolean moveLeasedAsConfigured(Queue from, MessageReference ref, AddressSettings settings, String reason)
+            throws Exception {
+        if (settings.isAutoCreateDeadLetterResources()) {
+            createDeadLetterQueue(from.getAddress(), settings);
+        }
+        return move(from, ref, settings.getDeadLetterAddress(), null, reason, false);
+    }
+
+    /** Creates the per-address dead-letter queue, as Artemis does when {@code broker.xml} enables this. */
+    private void createDeadLetterQueue(SimpleString address, AddressSettings settings) throws Exception {
+        var name = settings.getDeadLetterQueuePrefix().concat(address).concat(settings.getDeadLetterQueueSuffix());
+        if (server.locateQueue(name) != null) {
+            return;
+        }
+        try {
+            server.createQueue(
+                    QueueConfiguration.of(name)
+                            .setAddress(settings.getDeadLetterAddress())
+                            .setFilterString(Message.HDR_ORIGINAL_ADDRESS + " = '" + address + "'")
+                            .setAutoCreated(true)
+                            .setAutoCreateAddress(true),
+                    true);
+        } catch (ActiveMQQueueExistsException madeMeanwhile) {
+            // The queue was created concurrently, which is fine.
+        }
+    }
+
+    /** Returns whether the target is full and would drop a message. */
+    public boolean wouldDrop(SimpleString target) throws Exception {
+        return server.getPagingManager().getPageStore(target) instanceof EnginePagingStore pages
+                && pages.dropsMessages();
+    }
+
     private boolean move(
             Queue from,
             MessageReference ref,
@@ -77,8 +114,7 @@ public final class DeadLetterMover {
                     target);
             return false;
         }
-        if (server.getPagingManager().getPageStore(target) instanceof EnginePagingStore pages
-                && pages.dropsMessages()) {
+        if (wouldDrop(target)) {
             LOG.warn(
                     "Queue {}: message {} was not dead-lettered because {} is full and would drop it;"
                             + " it stays in the queue",

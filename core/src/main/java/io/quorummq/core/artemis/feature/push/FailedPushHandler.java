@@ -10,14 +10,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
-import org.apache.activemq.artemis.api.core.ActiveMQQueueExistsException;
-import org.apache.activemq.artemis.api.core.Message;
-import org.apache.activemq.artemis.api.core.QueueConfiguration;
-import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.impl.AckReason;
-import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,7 +56,7 @@ final class FailedPushHandler {
         var settings = server.getAddressSettingsRepository()
                 .getMatch(queue.getAddress().toString());
         if (deadLetters.hasDeadLetterDestination(settings)) {
-            return moveToConfiguredAddress(queue, ref, settings, reason) ? Outcome.KEPT : Outcome.STAYS;
+            return deadLetters.moveLeasedAsConfigured(queue, ref, settings, reason) ? Outcome.KEPT : Outcome.STAYS;
         }
         queue.trace().announceRemoval(ref, TraceStage.DELETED, reason);
         queue.acknowledge(null, ref, AckReason.KILLED, null, false);
@@ -85,38 +80,5 @@ final class FailedPushHandler {
                 reason);
         lost = 0;
         nextWarning = clock.instant().plus(WARNING_PAUSE);
-    }
-
-    private boolean moveToConfiguredAddress(
-            GateQueue queue, MessageReference ref, AddressSettings settings, String reason) throws Exception {
-        if (settings.isAutoCreateDeadLetterResources()) {
-            createDeadLetterQueue(queue.getAddress(), settings);
-        }
-        // Count the message as being in delivery, like those that other consumers dead-letter.
-        queue.incDelivering(ref);
-        if (deadLetters.moveAsConfigured(queue, ref, settings.getDeadLetterAddress(), reason)) {
-            return true;
-        }
-        queue.decDelivering(ref);
-        return false;
-    }
-
-    /** Creates the per-address dead-letter queue, as Artemis does when {@code broker.xml} enables this. */
-    private void createDeadLetterQueue(SimpleString address, AddressSettings settings) throws Exception {
-        var name = settings.getDeadLetterQueuePrefix().concat(address).concat(settings.getDeadLetterQueueSuffix());
-        if (server.locateQueue(name) != null) {
-            return;
-        }
-        try {
-            server.createQueue(
-                    QueueConfiguration.of(name)
-                            .setAddress(settings.getDeadLetterAddress())
-                            .setFilterString(Message.HDR_ORIGINAL_ADDRESS + " = '" + address + "'")
-                            .setAutoCreated(true)
-                            .setAutoCreateAddress(true),
-                    true);
-        } catch (ActiveMQQueueExistsException madeMeanwhile) {
-            // The queue was created concurrently, which is fine.
-        }
     }
 }

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.protocol.cmq;
 
 import io.quorummq.core.artemis.queue.gate.VisibilityGate;
 import io.quorummq.core.artemis.queue.lease.LeaseManager;
+import io.quorummq.core.artemis.queue.lease.UnreadMessageRemover;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.artemis.storage.commit.DeferredResponses;
 import io.quorummq.core.message.ReceiptHandle;
@@ -85,45 +86,8 @@ final class LeasedMessageDeleter {
         }
     }
 
-    /**
-     * Deletes a message that has not been read from its page since the engine started, because earlier messages fill
-     * the memory that Artemis reads pages into. The pages up to the message are read in the background.
-     *
-     * @return a future that tells whether the message was found, and completes when the deletion is durable
-     */
     private CompletableFuture<Boolean> deleteUnread(Queue queue, VisibilityGate gate, Lease lease) {
-        var deleted = new CompletableFuture<Boolean>();
-        // Run on the executor that reads pages, so that no other reader can interleave.
-        queue.getPageSubscription().getPagingStore().execute(() -> {
-            try (var operation = new StorageOperation(server)) {
-                var found = takeUnread(queue, gate, lease);
-                operation.whenDurable(() -> deleted.complete(found), deleted::completeExceptionally);
-            } catch (Throwable e) {
-                gate.table().unclaim(lease.messageId());
-                gate.scheduleWakeUp();
-                deleted.completeExceptionally(e);
-            }
-        });
-        return deleted;
-    }
-
-    private static boolean takeUnread(Queue queue, VisibilityGate gate, Lease lease) throws Exception {
-        var readMeanwhile = gate.table().takeClaimed(lease.messageId());
-        if (readMeanwhile.isPresent()) {
-            queue.acknowledge(null, readMeanwhile.get(), AckReason.NORMAL, null, false);
-            return true;
-        }
-        try (var pages = queue.getPageSubscription().iterator()) {
-            while (pages.hasNext()) {
-                var ref = pages.next();
-                if (ref.getMessageID() == lease.messageId()) {
-                    queue.acknowledge(null, ref, AckReason.NORMAL, null, false);
-                    pages.remove();
-                    return true;
-                }
-            }
-        }
-        gate.table().unclaim(lease.messageId());
-        return false;
+        return new UnreadMessageRemover(server, queue, gate)
+                .remove(lease, ref -> queue.acknowledge(null, ref, AckReason.NORMAL, null, false));
     }
 }

@@ -164,10 +164,17 @@ final class ActionMatrix {
                     ExpectedEffect.TWO_TAKEN,
                     optional("receive QUEUE --delete"),
                     optional("ReceiveMessage queueName=QUEUE pollingWaitSeconds=0"),
+                    optional("ExtendLease queueName=QUEUE HANDLES visibilityTimeout=600"),
+                    optional("ReleaseMessage queueName=QUEUE HANDLES"),
+                    optional("ReceiveMessage queueName=QUEUE pollingWaitSeconds=0 visibilityTimeout=600"),
                     optional("DeleteMessage queueName=QUEUE HANDLES")),
             action(
                     "receive-all",
                     ExpectedEffect.ALL_TAKEN,
+                    optional("BatchReceiveMessage queueName=QUEUE numOfMsg=16 pollingWaitSeconds=0"),
+                    optional("BatchExtendLease queueName=QUEUE HANDLES"),
+                    optional("BatchReleaseMessage queueName=QUEUE HANDLES"),
+                    rejected("DeadLetterMessage queueName=QUEUE receiptHandle=1"),
                     optional("BatchReceiveMessage queueName=QUEUE numOfMsg=16 pollingWaitSeconds=0"),
                     optional("BatchDeleteMessage queueName=QUEUE HANDLES")));
 

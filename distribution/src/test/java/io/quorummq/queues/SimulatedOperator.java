@@ -120,7 +120,9 @@ final class SimulatedOperator {
         }
         try {
             var reply = cmq.call(words.get(0), parameters).join();
-            handles = handles(reply.text("receiptHandle"), reply.objects("msgInfoList"));
+            if (words.get(0).endsWith("ReceiveMessage")) {
+                handles = handles(reply.text("receiptHandle"), reply.objects("msgInfoList"));
+            }
             return "";
         } catch (CompletionException e) {
             if (e.getCause() instanceof CmqErrorResponseException refusal) {

@@ -16,6 +16,7 @@ import jakarta.jms.Session;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -109,12 +110,15 @@ final class LeaseFailoverIT {
     }
 
     private static void assertPromisesOutliveTheLeader() throws Exception {
+        // Prepared first and checked last, so that it takes none of the time that the other guarantees measure.
+        var changes = new LeaseChangeGuarantee();
         var promises = List.of(
                 new GroupOrderGuarantee(),
                 new AttributesGuarantee(),
                 new LongPollGuarantee(),
                 new DelayGuarantee(),
-                new LeaseGuarantee());
+                new LeaseGuarantee(),
+                changes);
 
         var outage = killLeader();
 
@@ -200,6 +204,62 @@ final class LeaseFailoverIT {
             assertThat(of(cmq.queueAttributes(QUEUE)).number("heldBackMsgNum")).isOne();
             of(cmq.deleteMessage(QUEUE, first.receiptHandle()));
             assertThat(receive(QUEUE, WAIT).orElseThrow().body()).isEqualTo("a2");
+        }
+    }
+
+    /** Extensions, releases and dead-lettering that were confirmed must remain in effect. */
+    private static final class LeaseChangeGuarantee implements ClientGuarantee {
+        private static final String QUEUE = "changed";
+        private static final String DEAD = "changed-dead";
+
+        private final String extended;
+
+        LeaseChangeGuarantee() throws Exception {
+            of(cmq.createQueue(DEAD, Map.of()));
+            of(cmq.createQueue(
+                    QUEUE,
+                    Map.of(
+                            "visibilityTimeout",
+                            "600",
+                            "deadLetterQueueName",
+                            DEAD,
+                            "policy",
+                            "0",
+                            "maxReceiveCount",
+                            "9")));
+            of(cmq.batchSendMessage(QUEUE, List.of("extended", "delayed", "dead", "released"), Duration.ZERO));
+            // Without the extension, this lease would end before assertKept runs.
+            extended = call("ReceiveMessage", Map.of("visibilityTimeout", "10")).text("receiptHandle");
+            call("ExtendLease", Map.of("receiptHandle", extended, "visibilityTimeout", "600"));
+            call("ReleaseMessage", Map.of("receiptHandle", nextHandle(), "delaySeconds", "110"));
+            call("DeadLetterMessage", Map.of("receiptHandle", nextHandle(), "reason", "cannot be parsed"));
+            call("ReleaseMessage", Map.of("receiptHandle", nextHandle()));
+        }
+
+        private static String nextHandle() throws Exception {
+            return receive(QUEUE, Duration.ofSeconds(5)).orElseThrow().receiptHandle();
+        }
+
+        private static CmqReply call(String action, Map<String, String> parameters) throws Exception {
+            var all = new HashMap<>(parameters);
+            all.put("queueName", QUEUE);
+            return of(cmq.call(action, all));
+        }
+
+        @Override
+        public void assertHolds() throws Exception {
+            var released = receive(QUEUE, Duration.ofSeconds(5)).orElseThrow();
+            assertThat(released.body()).isEqualTo("released");
+            assertThat(released.dequeueCount()).isEqualTo(2);
+            assertThat(of(cmq.queueAttributes(QUEUE)).delayedMessages()).isEqualTo(1);
+            assertThat(receive(DEAD, Duration.ofSeconds(5)).orElseThrow().deadLetterReason())
+                    .isEqualTo("cannot be parsed");
+        }
+
+        @Override
+        public void assertKept(Duration outage) throws Exception {
+            assertThat(receive(QUEUE, Duration.ZERO)).isEmpty();
+            of(cmq.deleteMessage(QUEUE, extended));
         }
     }
 

@@ -20,13 +20,18 @@ import io.quorummq.rest.action.management.PurgeQueue;
 import io.quorummq.rest.action.management.PutMessage;
 import io.quorummq.rest.action.management.RemoveQueue;
 import io.quorummq.rest.action.message.BatchDeleteMessage;
+import io.quorummq.rest.action.message.BatchExtendLease;
 import io.quorummq.rest.action.message.BatchReceiveMessage;
+import io.quorummq.rest.action.message.BatchReleaseMessage;
 import io.quorummq.rest.action.message.BatchSendMessage;
 import io.quorummq.rest.action.message.ConfirmTransaction;
+import io.quorummq.rest.action.message.DeadLetterMessage;
 import io.quorummq.rest.action.message.DeleteMessage;
+import io.quorummq.rest.action.message.ExtendLease;
 import io.quorummq.rest.action.message.QueryMessageTrace;
 import io.quorummq.rest.action.message.ReceiveMessage;
 import io.quorummq.rest.action.message.ReceiveTransactionQuery;
+import io.quorummq.rest.action.message.ReleaseMessage;
 import io.quorummq.rest.action.message.SendMessage;
 import io.quorummq.rest.action.queue.ClearQueue;
 import io.quorummq.rest.action.queue.CreateQueue;
@@ -93,6 +98,11 @@ public final class ActionRegistry {
                 new BatchReceiveMessage(),
                 new DeleteMessage(),
                 new BatchDeleteMessage(),
+                new ExtendLease(),
+                new BatchExtendLease(),
+                new ReleaseMessage(),
+                new BatchReleaseMessage(),
+                new DeadLetterMessage(),
                 new ConfirmTransaction(),
                 new ReceiveTransactionQuery(),
                 new QueryMessageTrace(),

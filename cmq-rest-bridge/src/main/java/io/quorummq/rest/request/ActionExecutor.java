@@ -111,7 +111,9 @@ final class ActionExecutor {
                                 + request.formatParameters());
             }
             if (performed != null) {
-                var didNothing = onlyReads() || performed.outcome() == CmqError.DELETE_FAILED;
+                var didNothing = onlyReads()
+                        || performed.outcome() == CmqError.DELETE_FAILED
+                        || performed.outcome() == CmqError.ALL_HANDLES_INVALID;
                 if (didNothing && !isStillLeader()) {
                     reply.completeExceptionally(noActiveBroker());
                 } else {

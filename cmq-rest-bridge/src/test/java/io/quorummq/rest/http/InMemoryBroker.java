@@ -14,6 +14,7 @@ import io.quorummq.core.message.ReceiptHandle;
 import io.quorummq.core.queue.Broker;
 import io.quorummq.core.queue.BrokerClosedException;
 import io.quorummq.core.queue.DelayHorizon;
+import io.quorummq.core.queue.LeaseControl;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueCounts;
 import io.quorummq.core.queue.QueueRecord;
@@ -35,6 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -287,14 +289,14 @@ final class InMemoryBroker implements Broker {
     }
 
     @Override
-    public CompletableFuture<List<Delivery>> receive(QueueRecord queue, int max, Duration wait) {
+    public CompletableFuture<List<Delivery>> receive(QueueRecord queue, int max, Duration wait, Duration visibility) {
         synchronized (this) {
             var stored = stored(queue);
-            var found = lease(stored, max);
+            var found = lease(stored, max, visibility);
             if (!found.isEmpty() || wait.isZero()) {
                 return CompletableFuture.completedFuture(found);
             }
-            var waiter = new Waiter(max, clock.instant().plus(wait));
+            var waiter = new Waiter(max, visibility, clock.instant().plus(wait));
             stored.waiters.add(waiter);
             CompletionStage<List<Delivery>> stage = waiter;
             stage.whenComplete((done, failed) -> forget(stored, waiter));
@@ -312,6 +314,48 @@ final class InMemoryBroker implements Broker {
                         message -> handle.equals(message.handle) && message.visibleAt.isAfter(now)))
                 .toList();
         return CompletableFuture.completedStage(refused);
+    }
+
+    @Override
+    public LeaseControl leases(QueueRecord queue) {
+        return new LeaseControl() {
+            @Override
+            public CompletionStage<Extension> extend(List<ReceiptHandle> handles, Duration timeout) {
+                var end = clock.instant().plus(timeout);
+                var invalid = changeLeases(queue, handles, message -> message.visibleAt = end);
+                return CompletableFuture.completedStage(new Extension(end, invalid));
+            }
+
+            @Override
+            public CompletionStage<List<ReceiptHandle>> release(List<ReceiptHandle> handles, Duration delay) {
+                var invalid = changeLeases(queue, handles, message -> {
+                    message.handle = null;
+                    message.visibleAt = clock.instant().plus(delay);
+                });
+                wakeAll();
+                return CompletableFuture.completedStage(invalid);
+            }
+
+            @Override
+            public CompletionStage<Boolean> deadLetter(ReceiptHandle handle, String reason) {
+                if (queue.attributes().deadLetterPolicy().isEmpty()) {
+                    throw CmqError.NO_DEAD_LETTER_QUEUE.because("queueName", queue.name());
+                }
+                return deleteLeased(queue, List.of(handle)).thenApply(List::isEmpty);
+            }
+        };
+    }
+
+    /** Changes the messages of the valid handles and returns the other handles. */
+    private synchronized List<ReceiptHandle> changeLeases(
+            QueueRecord queue, List<ReceiptHandle> handles, Consumer<StoredMessage> change) {
+        var invalid = new ArrayList<>(handles);
+        for (var message : stored(queue).messages) {
+            if (message.visibleAt.isAfter(clock.instant()) && invalid.remove(message.handle)) {
+                change.accept(message);
+            }
+        }
+        return invalid;
     }
 
     private InMemoryQueue put(QueueName name, QueueAttributes attributes, boolean governed) {
@@ -344,13 +388,13 @@ final class InMemoryBroker implements Broker {
         }
     }
 
-    private List<Delivery> lease(InMemoryQueue stored, int max) {
+    private List<Delivery> lease(InMemoryQueue stored, int max, Duration visibility) {
         expire(stored);
         var now = clock.instant();
         var found = new ArrayList<Delivery>();
         for (var message : stored.messages) {
             if (found.size() < max && !message.visibleAt.isAfter(now)) {
-                message.visibleAt = now.plus(stored.queue.attributes().visibilityTimeout());
+                message.visibleAt = now.plus(visibility);
                 message.handle = new ReceiptHandle(nextId++);
                 message.count++;
                 if (message.firstReceived == null) {
@@ -369,7 +413,7 @@ final class InMemoryBroker implements Broker {
             for (var stored : queues.values()) {
                 for (Iterator<Waiter> all = stored.waiters.iterator(); all.hasNext(); ) {
                     var waiter = all.next();
-                    var found = lease(stored, waiter.max);
+                    var found = lease(stored, waiter.max, waiter.visibility);
                     if (!found.isEmpty() || !waiter.until.isAfter(clock.instant())) {
                         all.remove();
                         woken.put(waiter, found);
@@ -417,9 +461,11 @@ final class InMemoryBroker implements Broker {
 
     private static final class Waiter extends CompletableFuture<List<Delivery>> {
         private final int max;
+        private final Duration visibility;
         private final Instant until;
 
-        Waiter(int max, Instant until) {
+        Waiter(int max, Duration visibility, Instant until) {
+            this.visibility = visibility;
             this.max = max;
             this.until = until;
         }

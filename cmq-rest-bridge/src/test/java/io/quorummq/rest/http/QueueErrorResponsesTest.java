@@ -100,6 +100,16 @@ final class QueueErrorResponsesTest {
             BatchDeleteMessage | queueName=orders receiptHandle.1=         | 4000 (10470)receiptHandle error
             BatchDeleteMessage | queueName=orders receiptHandle.1=7        | 6020 (10290)batch delete message failed
             BatchDeleteMessage | queueName=orders                          | 4000 (10390)lacked of required parameter receiptHandle.n
+            ReceiveMessage | queueName=orders visibilityTimeout=0          | 4000 (10350)parameter visibilityTimeout value or length is out of range
+            ExtendLease | queueName=orders                                 | 4000 (10390)lacked of required parameter receiptHandle
+            ExtendLease | queueName=orders receiptHandle=7                 | 4430 (10260)receipt handle is invalid
+            ExtendLease | queueName=orders receiptHandle=7 visibilityTimeout=43201 | 4000 (10350)parameter visibilityTimeout value
+            BatchExtendLease | queueName=orders receiptHandle.1=not-ours   | 6020 (11401)all receipt handles are invalid
+            ReleaseMessage | queueName=orders receiptHandle=7              | 4430 (10260)receipt handle is invalid
+            ReleaseMessage | queueName=orders receiptHandle=7 delaySeconds=3601 | 4000 (10692)delay seconds is out of range
+            BatchReleaseMessage | queueName=orders receiptHandle.1=7 delaySeconds=-1 | 4000 (10692)delay seconds is out of range
+            BatchReleaseMessage | queueName=orders receiptHandle.1=a,b     | 4000 (10470)receiptHandle error
+            DeadLetterMessage | queueName=source receiptHandle=7           | 4430 (10260)receipt handle is invalid
             RewindQueue | queueName=orders startConsumeTime=1              | 6050 (10670)your queue cannot be rewinded
             """)
     void errorHasCmqCodeAndText(String action, String parameters, String expected) {

@@ -184,14 +184,22 @@ public interface Broker {
     CompletionStage<List<MessageId>> sendOnce(QueueRecord queue, List<NewMessage> messages, DeduplicationId id);
 
     /**
-     * Leases up to {@code max} visible messages for the queue's visibility timeout, waiting up to {@code wait} for the
+     * Leases up to {@code max} visible messages for the given visibility timeout, waiting up to {@code wait} for the
      * first one. Completes with an empty list if there was none, and occupies no thread while it waits. Fails with
      * {@link BrokerClosedException} if the broker is closed before a message was leased.
      *
      * <p>Cancel the future when the caller has disconnected. A message whose lease has not been recorded yet then
      * returns to the queue without counting as received.
      */
-    CompletableFuture<List<Delivery>> receive(QueueRecord queue, int max, Duration wait);
+    CompletableFuture<List<Delivery>> receive(QueueRecord queue, int max, Duration wait, Duration visibility);
+
+    /** Receives messages with the queue's own visibility timeout. */
+    default CompletableFuture<List<Delivery>> receive(QueueRecord queue, int max, Duration wait) {
+        return receive(queue, max, wait, queue.attributes().visibilityTimeout());
+    }
+
+    /** Returns the operations that extend or end the queue's leases. */
+    LeaseControl leases(QueueRecord queue);
 
     /**
      * Atomically deletes the messages that these handles lease. Completes with the handles that are unknown, superseded

@@ -197,16 +197,27 @@ public final class CmqQueue {
     }
 
     /**
-     * Leases up to {@code max} messages, waiting up to the given time for the first one, and completes with an empty
-     * list if there was none. Cancel the future when the caller no longer waits for it.
+     * Leases up to {@code max} messages for the visibility timeout, waiting up to {@code wait} for the first one, and
+     * completes with an empty list if there was none. Cancel the future when the caller no longer waits for it.
      */
-    public CompletableFuture<List<Delivery>> receive(int max, Duration wait) {
+    public CompletableFuture<List<Delivery>> receive(int max, Duration wait, Duration visibility) {
         queues.require(broker, Permission.RECEIVE, queue.name());
         if (max < 1 || max > queues.limits().batchMessages()) {
             throw CmqError.BATCH_SIZE.because(
                     "numOfMsg", max, "1 to " + queues.limits().batchMessages());
         }
-        return broker.receive(queue, max, wait);
+        return broker.receive(queue, max, wait, visibility);
+    }
+
+    /** Receives messages with the queue's own visibility timeout. */
+    public CompletableFuture<List<Delivery>> receive(int max, Duration wait) {
+        return receive(max, wait, queue.attributes().visibilityTimeout());
+    }
+
+    /** Returns the operations that extend or end leases. The caller must have the permission to receive. */
+    public LeaseControl leases() {
+        queues.require(broker, Permission.RECEIVE, queue.name());
+        return broker.leases(queue);
     }
 
     /**

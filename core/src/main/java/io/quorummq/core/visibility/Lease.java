@@ -24,6 +24,11 @@ public record Lease(
     /** The handle value of a message that is hidden but not owned by a receiver. */
     public static final long NO_HANDLE = -1;
 
+    /** Returns this lease with another handle and deadline. The receive count stays the same. */
+    public Lease with(long newHandle, long newVisibleAt) {
+        return new Lease(recordId, messageId, paged, newHandle, newVisibleAt, receiveCount, firstReceived);
+    }
+
     /** Returns whether the message is hidden at the given time. */
     public boolean hidesAt(long now) {
         return visibleAt > now;

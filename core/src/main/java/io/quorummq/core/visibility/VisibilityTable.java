@@ -154,6 +154,31 @@ public final class VisibilityTable<R> {
         return Optional.ofNullable(remove(entry));
     }
 
+    /** Returns the lease of this handle, or an empty result if the handle is not currently valid. */
+    public synchronized Optional<Lease> leaseOwnedBy(long handle, long now) {
+        var entry = byHandle.get(handle);
+        return entry == null || entry.until <= now ? Optional.empty() : Optional.ofNullable(entry.lease);
+    }
+
+    /**
+     * Replaces the lease of a hidden message, whether or not it is unread. The message stays in this table until it is
+     * taken as {@linkplain #due due}, even if the new lease has already ended.
+     */
+    public synchronized void replace(Lease lease) {
+        var entry = entries.get(lease.messageId());
+        if (entry != null && entry.isHidden) {
+            reveal(entry);
+            entry.lease = lease;
+            insert(entry, lease.visibleAt(), lease.handle() != Lease.NO_HANDLE);
+        }
+    }
+
+    /** Returns a hidden message without taking it, or an empty result if it is unread. */
+    public synchronized Optional<R> peek(long messageId) {
+        var entry = entries.get(messageId);
+        return entry == null ? Optional.empty() : Optional.ofNullable(entry.message);
+    }
+
     /** Takes the hidden message with this ID, regardless of when it is due. */
     public synchronized Optional<R> takeMessage(long messageId) {
         var entry = entries.get(messageId);

@@ -13,6 +13,7 @@ import io.quorummq.core.message.QueueName;
 import io.quorummq.core.message.ReceiptHandle;
 import io.quorummq.core.queue.Broker;
 import io.quorummq.core.queue.DelayHorizon;
+import io.quorummq.core.queue.LeaseControl;
 import io.quorummq.core.queue.NonCmqQueue;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueCounts;
@@ -221,7 +222,13 @@ final class MetricsTest {
         }
 
         @Override
-        public CompletableFuture<List<Delivery>> receive(QueueRecord queue, int max, Duration wait) {
+        public CompletableFuture<List<Delivery>> receive(
+                QueueRecord queue, int max, Duration wait, Duration visibility) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public LeaseControl leases(QueueRecord queue) {
             throw new UnsupportedOperationException();
         }
 

@@ -95,7 +95,8 @@ final class MessageParams {
 
     /** Receives messages with long polling. Fails with 7000/10200 if no message arrived. */
     static CompletionStage<List<Delivery>> receive(CmqQueue queue, int most, RequestParams params, Caller caller) {
-        return poll(queue, params, caller, wait -> queue.receive(most, wait));
+        var visibility = LeaseParams.visibilityTimeout(queue, params);
+        return poll(queue, params, caller, wait -> queue.receive(most, wait, visibility));
     }
 
     /** Long-polls for any kind of result. Fails with 7000/10200 if none arrived. */

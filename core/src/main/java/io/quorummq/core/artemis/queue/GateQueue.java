@@ -159,6 +159,10 @@ public final class GateQueue extends QueueImpl implements TraceableQueue, DeadLe
         return purger.watermark();
     }
 
+    RedeliveryHandler redelivery() {
+        return redelivery;
+    }
+
     QueuePurger purger() {
         return purger;
     }

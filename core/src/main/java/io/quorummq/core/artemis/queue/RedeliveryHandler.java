@@ -163,7 +163,7 @@ final class RedeliveryHandler {
     }
 
     /** Returns the {@code broker.xml} settings for the queue's address. */
-    private AddressSettings settings() {
+    AddressSettings settings() {
         return server.getAddressSettingsRepository().getMatch(queue.getAddress().toString());
     }
 
@@ -204,7 +204,7 @@ final class RedeliveryHandler {
      * Moves the message to a bucket if its redelivery delay is long, and returns whether it was moved. If the move
      * fails, the message waits in memory instead, because an exception would leave it in no queue.
      */
-    private boolean tryPostpone(MessageReference ref, long delayMillis) {
+    boolean tryPostpone(MessageReference ref, long delayMillis) {
         try {
             return postponeIfDistant(ref, delayMillis);
         } catch (Exception e) {

@@ -7,6 +7,7 @@ import io.quorummq.core.trace.TraceStage;
 import io.quorummq.core.trace.TracedMessage;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.core.server.MessageReference;
@@ -58,6 +59,16 @@ public final class QueueTrace {
     /** Returns the current thread's client, so that work done for it on another thread can be attributed to it. */
     public String client() {
         return isOn() && !isOfTopic() ? TraceClientContext.current() : "";
+    }
+
+    /** Runs work on this thread and attributes its events to a {@linkplain #client client} of another thread. */
+    public <T> T onBehalfOf(String client, Callable<T> work) throws Exception {
+        TraceClientContext.enter(() -> client);
+        try {
+            return work.call();
+        } finally {
+            TraceClientContext.leave();
+        }
     }
 
     /** Records a delivery to the client. The message's delivery count already includes this delivery. */

@@ -16,6 +16,7 @@ import io.quorummq.core.artemis.feature.trace.TraceEngine;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.QueueLeaseControl;
 import io.quorummq.core.artemis.queue.catalog.CaseConflicts;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import io.quorummq.core.artemis.queue.catalog.DestinationNames;
@@ -41,6 +42,7 @@ import io.quorummq.core.message.QueueName;
 import io.quorummq.core.message.ReceiptHandle;
 import io.quorummq.core.queue.Broker;
 import io.quorummq.core.queue.HalfMessages;
+import io.quorummq.core.queue.LeaseControl;
 import io.quorummq.core.queue.NonCmqQueue;
 import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
@@ -80,6 +82,7 @@ public final class ArtemisBroker implements Broker {
     private final QueueRecords records;
     private final CmqSender sender;
     private final LeasedMessageDeleter deletion;
+    private final DeferredResponses answers;
     /**
      * Runs operations that create or change queues and topics. They block on disk I/O, so they run serially on a broker
      * thread.
@@ -110,6 +113,7 @@ public final class ArtemisBroker implements Broker {
         this.records = context.part(QueueRecords.class);
         this.sender = new CmqSender(server, repeatedSends, policy, context.clock());
         this.deletion = new LeasedMessageDeleter(server, answers);
+        this.answers = answers;
         this.control = new FutureExecutor(server.getExecutorFactory().getExecutor());
         this.tenants = new ArtemisTenants(
                 server,
@@ -383,7 +387,7 @@ public final class ArtemisBroker implements Broker {
     }
 
     @Override
-    public CompletableFuture<List<Delivery>> receive(QueueRecord queue, int max, Duration wait) {
+    public CompletableFuture<List<Delivery>> receive(QueueRecord queue, int max, Duration wait, Duration visibility) {
         var gate = gate(queue.name());
         if (gate.leases().areFull()) {
             throw CmqError.TOO_MANY_INACTIVE.because("queueName", queue.name());
@@ -391,10 +395,12 @@ public final class ArtemisBroker implements Broker {
         gate.rules().rate().admit(TrafficClass.RECEIVE, Duration.ZERO);
         return gate.rules()
                 .tenant()
-                .countWhileWaiting(
-                        wait,
-                        () -> gate.receiver()
-                                .receive(max, wait, queue.attributes().visibilityTimeout()));
+                .countWhileWaiting(wait, () -> gate.receiver().receive(max, wait, visibility));
+    }
+
+    @Override
+    public LeaseControl leases(QueueRecord queue) {
+        return new QueueLeaseControl(gate(queue.name()), server, context, answers);
     }
 
     @Override

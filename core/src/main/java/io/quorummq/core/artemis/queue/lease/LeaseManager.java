@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 import org.apache.activemq.artemis.api.core.Message;
@@ -89,7 +90,7 @@ public final class LeaseManager {
     }
 
     /** Returns a random receipt handle. It is positive, so that its decimal form is also a valid uint64. */
-    private long newHandle() {
+    public long newHandle() {
         return random.nextLong(1, Long.MAX_VALUE);
     }
 
@@ -106,6 +107,29 @@ public final class LeaseManager {
     /** Removes and returns the message leased under this handle, so that it can be deleted. */
     public Optional<MessageReference> take(long handle) {
         return table.take(handle, gate.now());
+    }
+
+    /**
+     * Gives the lease of this handle a new deadline and owner, and returns whether the handle was valid at the given
+     * time. The message need not have been read from its page.
+     */
+    @SuppressWarnings("try") // The lock is held but not otherwise referenced.
+    public boolean change(long handle, long now, UnaryOperator<Lease> change, IOCompletion completion)
+            throws Exception {
+        // Holding the table's monitor keeps a concurrent delete from removing the record before it is updated. The
+        // storage lock comes first, as it does for callers that use the table during a storage operation.
+        try (var lock = server.getStorageManager().closeableReadLock()) {
+            synchronized (table) {
+                var changed = table.leaseOwnedBy(handle, now).map(change);
+                if (changed.isEmpty()) {
+                    return false;
+                }
+                journal.store(queue.getID(), changed.get(), false, true, completion);
+                table.replace(changed.get());
+            }
+        }
+        gate.scheduleWakeUp();
+        return true;
     }
 
     /**

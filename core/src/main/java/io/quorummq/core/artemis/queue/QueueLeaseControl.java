@@ -1,0 +1,186 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.queue;
+
+import io.quorummq.core.artemis.feature.deadletter.DeadLetterMover;
+import io.quorummq.core.artemis.feature.delay.DelayEngine;
+import io.quorummq.core.artemis.queue.gate.VisibilityGate;
+import io.quorummq.core.artemis.queue.lease.UnreadMessageRemover;
+import io.quorummq.core.artemis.storage.StorageOperation;
+import io.quorummq.core.artemis.storage.commit.DeferredResponses;
+import io.quorummq.core.message.ReceiptHandle;
+import io.quorummq.core.queue.LeaseControl;
+import io.quorummq.core.visibility.Lease;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.bouncycastle.asn1.x509.Extension;
+
+/**
+ * Extends, releases and dead-letters the leased messages of one queue. All changes run on the queue's own thread, which
+ * also grants and expires its leases.
+ */
+public final class QueueLeaseControl implements LeaseControl {
+    private final GateQueue queue;
+    private final ActiveMQServer server;
+    private final EngineContext context;
+    private final DeferredResponses responses;
+
+    public QueueLeaseControl(
+            GateQueue queue, ActiveMQServer server, EngineContext context, DeferredResponses responses) {
+        this.queue = queue;
+        this.server = server;
+        this.context = context;
+        this.responses = responses;
+    }
+
+    @Override
+    public CompletionStage<Extension> extend(List<ReceiptHandle> handles, Duration timeout) {
+        return onQueueThread(operation -> {
+            var now = context.now();
+            var end = now + timeout.toMillis();
+            var invalid = changeEach(
+                    handles,
+                    handle -> queue.leases()
+                            .change(handle, now, lease -> lease.with(handle, end), operation.completion()));
+            return operation.whenDurable(new Extension(Instant.ofEpochMilli(end), invalid));
+        });
+    }
+
+    @Override
+    public CompletionStage<List<ReceiptHandle>> release(List<ReceiptHandle> handles, Duration delay) {
+        return onQueueThread(operation -> {
+            var now = context.now();
+            var invalid = changeEach(handles, handle -> release(handle, now, delay, operation));
+            // The messages return as they do when a lease expires, but before the response, so that the caller's next
+            // receive finds them.
+            queue.due().releaseUntil(0);
+            return operation.whenDurable(invalid);
+        });
+    }
+
+    private boolean release(long handle, long now, Duration delay, StorageOperation operation) throws Exception {
+        var inMemory = queue.table()
+                .leaseOwnedBy(handle, now)
+                .flatMap(lease -> queue.table().peek(lease.messageId()));
+        if (inMemory.isPresent() && queue.trace().isOn()) {
+            queue.trace()
+                    .returned(inMemory.get(), delay.isZero() ? "released" : "released for " + delay.toSeconds() + " s");
+        }
+        if (delay.isZero()) {
+            return queue.leases().change(handle, now, lease -> lease.with(Lease.NO_HANDLE, 0), operation.completion());
+        }
+        var due = now + delay.toMillis();
+        var delays = context.part(DelayEngine.class);
+        var mayLeave = inMemory.isPresent()
+                && (!delays.isNear(due)
+                        || queue.rules().deadLetterByCount(inMemory.get()).isPresent());
+        if (mayLeave && tryRemove(handle, now, ref -> evictOrPostpone(ref, delay))) {
+            return true;
+        }
+        // If the memory for delayed messages is used up, the message stays leased under a handle that nobody knows.
+        // The lease limits then keep receivers from filling the heap with released messages.
+        var owner = delays.isNear(now) ? Lease.NO_HANDLE : queue.leases().newHandle();
+        return queue.leases().change(handle, now, lease -> lease.with(owner, due), operation.completion());
+    }
+
+    private boolean evictOrPostpone(MessageReference ref, Duration delay) {
+        return queue.evictor().tryEvict(ref) || queue.redelivery().tryPostpone(ref, delay.toMillis());
+    }
+
+    @Override
+    public CompletionStage<Boolean> deadLetter(ReceiptHandle handle, String reason) {
+        var client = queue.trace().client();
+        return onQueueThread(operation -> {
+            var now = context.now();
+            if (queue.table().leaseOwnedBy(handle.value(), now).isEmpty()) {
+                return invalid(operation);
+            }
+            var mover =
+                    new ReceiverDeadLetterMover(queue, new DeadLetterMover(server, context.clock()), reason, client);
+            mover.requireTarget();
+            // Claim first: an unread message can be read at any moment, but a message in memory stays there.
+            var unread = queue.leases().claimUnread(handle.value());
+            if (unread.isPresent()) {
+                return new UnreadMessageRemover(server, queue, queue.gate()).remove(unread.get(), mover::move);
+            }
+            var isMoved = tryRemove(handle.value(), context.now(), ref -> {
+                mover.move(ref);
+                return true;
+            });
+            return isMoved ? operation.whenDurable(true) : invalid(operation);
+        });
+    }
+
+    private CompletableFuture<Boolean> invalid(StorageOperation operation) {
+        responses.holdUntilEarlierWritesDurable();
+        return operation.whenDurable(false);
+    }
+
+    /**
+     * Takes the message of this handle and returns whether the step removed it from the queue. If the step declines or
+     * fails, the message remains leased.
+     */
+    private boolean tryRemove(long handle, long now, Step<MessageReference> removal) throws Exception {
+        var lease = queue.table().leaseOwnedBy(handle, now);
+        var taken = queue.table().take(handle, now);
+        if (lease.isEmpty() || taken.isEmpty()) {
+            return false;
+        }
+        var ref = taken.get();
+        var isRemoved = false;
+        try {
+            isRemoved = removal.apply(ref);
+            return isRemoved;
+        } finally {
+            if (!isRemoved) {
+                queue.table().lease(ref, VisibilityGate.bytes(ref), lease.get());
+                queue.purger().deleteLeasedIfCleared(ref);
+                queue.gate().scheduleWakeUp();
+            }
+        }
+    }
+
+    /**
+     * Applies the change to each handle and returns the invalid ones. Their response waits for all earlier writes,
+     * because a caller that repeats a request takes "invalid" to mean that the first attempt took effect.
+     */
+    private List<ReceiptHandle> changeEach(List<ReceiptHandle> handles, Step<Long> change) throws Exception {
+        var invalid = new ArrayList<ReceiptHandle>();
+        for (var handle : handles) {
+            if (!change.apply(handle.value())) {
+                invalid.add(handle);
+            }
+        }
+        if (!invalid.isEmpty()) {
+            responses.holdUntilEarlierWritesDurable();
+        }
+        return invalid;
+    }
+
+    private <T> CompletableFuture<T> onQueueThread(Change<T> change) {
+        return CompletableFuture.completedFuture(change).thenComposeAsync(this::applyInOperation, queue.getExecutor());
+    }
+
+    private <T> CompletableFuture<T> applyInOperation(Change<T> change) {
+        try (var operation = new StorageOperation(server)) {
+            return change.apply(operation);
+        } catch (Exception e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** A request's changes, which return a future for its durable result. */
+    private interface Change<T> {
+        CompletableFuture<T> apply(StorageOperation operation) throws Exception;
+    }
+
+    /** An action on one handle or message, which returns whether it took effect. */
+    private interface Step<T> {
+        boolean apply(T subject) throws Exception;
+    }
+}

@@ -1,0 +1,76 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.queue;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.CmqException;
+import io.quorummq.core.artemis.feature.deadletter.DeadLetterMover;
+import java.util.Optional;
+import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
+
+/**
+ * Dead-letters one leased message at the request of its receiver. The target is that of the queue's dead-letter policy
+ * or, without a policy, the dead-letter address in {@code broker.xml}.
+ */
+final class ReceiverDeadLetterMover {
+    private final GateQueue queue;
+    private final DeadLetterMover deadLetters;
+    private final Optional<SimpleString> policyTarget;
+    private final AddressSettings settings;
+    private final String reason;
+    private final String client;
+
+    /**
+     * Creates the mover for one request.
+     *
+     * @param client the receiver's name in message traces
+     */
+    ReceiverDeadLetterMover(GateQueue queue, DeadLetterMover deadLetters, String reason, String client) {
+        this.queue = queue;
+        this.deadLetters = deadLetters;
+        this.policyTarget = queue.rules().deadLetterTarget();
+        this.settings = queue.redelivery().settings();
+        this.reason = reason;
+        this.client = client;
+    }
+
+    /** Fails if the queue has no dead-letter queue, or if that queue would drop the message. */
+    void requireTarget() throws Exception {
+        if (policyTarget.isEmpty()
+                && (!deadLetters.hasDeadLetterDestination(settings)
+                        || queue.getAddress().equals(settings.getDeadLetterAddress()))) {
+            throw CmqError.NO_DEAD_LETTER_QUEUE.because(
+                    "queueName", queue.getName(), "a queue with a dead-letter policy or a dead-letter-address");
+        }
+        if (deadLetters.wouldDrop(target())) {
+            throw rejected();
+        }
+    }
+
+    /** Moves a message that was taken from the visibility table, or fails and leaves it to the caller. */
+    void move(MessageReference ref) throws Exception {
+        try {
+            if (!queue.purger().deleteIfCleared(ref, false) && !queue.trace().onBehalfOf(client, () -> tryMove(ref))) {
+                throw rejected();
+            }
+        } catch (ActiveMQAddressFullException full) {
+            throw rejected();
+        }
+    }
+
+    private boolean tryMove(MessageReference ref) throws Exception {
+        return policyTarget.isPresent()
+                ? deadLetters.move(queue, ref, policyTarget.get(), reason, false)
+                : deadLetters.moveLeasedAsConfigured(queue, ref, settings, reason);
+    }
+
+    private SimpleString target() {
+        return policyTarget.orElseGet(settings::getDeadLetterAddress);
+    }
+
+    private CmqException rejected() {
+        return CmqError.DEAD_LETTER_REJECTED.because("deadLetterQueue", target());
+    }
+}

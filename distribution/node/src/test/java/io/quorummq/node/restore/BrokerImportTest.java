@@ -97,7 +97,7 @@ final class BrokerImportTest {
         assertThat(survey.duplicateIds()).isEqualTo(300);
         assertThat(survey.settings()).isEqualTo(Map.of("address settings", 1));
         assertThat(survey.queues().stream().filter(SourceQueue::isForCmq).map(SourceQueue::name))
-                .containsExactly("DLQ", "amqp", "later", "orders", "paged");
+                .containsExactly("DLQ", "amqp", "later", "orders", "paged", "paged.later");
     }
 
     @Test

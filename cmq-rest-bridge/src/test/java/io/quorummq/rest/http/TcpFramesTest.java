@@ -84,6 +84,17 @@ final class TcpFramesTest {
     }
 
     @Test
+    void sendReachesAQueueWithAnExtendedName() throws IOException {
+        fixture.caller().call("CreateQueue", "queueName", "a.é");
+        try (var socket = loggedIn(connect())) {
+            send(socket, "080210fd07c20c090a04" + "612ec3a9" + "120178");
+            readResponse(socket);
+        }
+
+        assertThat(fixture.caller().call("ReceiveMessage", "queueName", "a.é")).containsEntry("msgBody", "x");
+    }
+
+    @Test
     void longPollsEndWhenConnectionCloses() throws IOException {
         fixture.caller().call("CreateQueue", "queueName", "q");
         try (var socket = loggedIn(connect())) {

@@ -12,7 +12,7 @@ import io.quorummq.rest.action.RequestParams;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** The management API action that sends a message to a queue, including a queue whose name CMQ does not allow. */
+/** The management API action that sends a message to a queue of any kind. */
 public final class PutMessage implements Action {
 
     @Override

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /**
- * Management actions for operators, which extend the CMQ API and also work on queues whose names CMQ does not allow.
+ * Management actions for operators, which extend the CMQ API and also work on subscriptions and other queues.
  */
 @NullMarked
 package io.quorummq.rest.action.management;

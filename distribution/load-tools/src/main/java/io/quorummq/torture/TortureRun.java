@@ -9,6 +9,8 @@ import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.replication.identity.RetrySleeper;
 import io.quorummq.torture.fault.FaultFailure;
 import io.quorummq.torture.history.ClientHistory;
+import io.quorummq.torture.history.GroupCheckResult;
+import io.quorummq.torture.history.GroupHistory;
 import io.quorummq.torture.load.HalfMessageCounts;
 import io.quorummq.torture.load.LoadFailure;
 import io.quorummq.torture.load.LoadSettings;
@@ -174,6 +176,7 @@ public final class TortureRun {
 
     private boolean torture(LocalCluster cluster, ResourceBaseline baseline) throws Exception {
         var history = new ClientHistory(nanoTime);
+        var groups = new GroupHistory(nanoTime);
         boolean isWhole;
         boolean isInTime;
         HalfMessageCounts halfMessages;
@@ -184,6 +187,9 @@ public final class TortureRun {
                 load.keepForRewind();
             }
             load.start();
+            if (settings.outlets().hasQueues()) {
+                load.startGroups(groups);
+            }
             RetrySleeper.real().sleep(BEGINNING);
             var before = load.messages();
             RetrySleeper.real().sleep(WARM_UP);
@@ -215,12 +221,23 @@ public final class TortureRun {
         if (isWhole && !verdict.isValid()) {
             print("FAILED: " + verdict.describeViolations());
         }
+        var areGroupsValid = !isWhole || !settings.outlets().hasQueues() || report(groups.check());
         return isWhole
                 && areReplicasEqual(cluster)
                 && returnsToBaseline(cluster, baseline)
                 && verdict.isValid()
                 && halfMessages.arePlausible()
+                && areGroupsValid
                 && isInTime;
+    }
+
+    /** Prints the result and returns whether it is valid. */
+    private boolean report(GroupCheckResult groups) {
+        print(groups.summary());
+        if (!groups.isValid()) {
+            print("FAILED: " + groups.describeFailure());
+        }
+        return groups.isValid();
     }
 
     /**

@@ -4,6 +4,7 @@ package io.quorummq.torture.load;
 import io.quorummq.cmqclient.CmqErrorResponseException;
 import io.quorummq.core.CmqError;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -34,10 +35,15 @@ final class LoadQueues {
     /** The dead-letter queue for messages that were delivered a thousand times. It must be empty at the end. */
     private static final String DEAD = PREFIX + "dead";
 
+    /** The queue with ordered groups, which exists only if {@link #createGrouped} was called. */
+    static final String GROUPED = PREFIX + "grouped";
+
+    static final Duration GROUPED_LEASE = Duration.ofSeconds(3);
     static final Duration LEASE = Duration.ofSeconds(5);
     private static final String RECEIVES_MAX = "1000";
 
     private final CmqCaller caller;
+    private final List<String> counted = new ArrayList<>(List.of(SHARED, ORDERED, LATER, LEASED, DEAD));
 
     LoadQueues(CmqCaller caller) {
         this.caller = caller;
@@ -60,6 +66,13 @@ final class LoadQueues {
         }
     }
 
+    /** Creates the queue with ordered groups, and includes it in {@link #remainingMessages}. */
+    void createGrouped() throws Exception {
+        var attributes = Map.of("visibilityTimeout", Long.toString(GROUPED_LEASE.toSeconds()), "orderedGroups", "1");
+        caller.callIdempotent(cmq -> cmq.createQueue(GROUPED, attributes));
+        counted.add(GROUPED);
+    }
+
     /**
      * Enables half messages on the shared queue and returns whether that succeeded. It fails while the cluster has
      * nodes of the first release.
@@ -79,7 +92,7 @@ final class LoadQueues {
     /** Returns the visible, leased and delayed message counts of each non-empty queue. */
     Map<String, String> remainingMessages() throws Exception {
         var left = new TreeMap<String, String>();
-        for (var queue : List.of(SHARED, ORDERED, LATER, LEASED, DEAD)) {
+        for (var queue : counted) {
             var counts = caller.call(cmq -> cmq.queueAttributes(queue));
             if (counts.activeMessages() + counts.inactiveMessages() + counts.delayedMessages() != 0) {
                 left.put(

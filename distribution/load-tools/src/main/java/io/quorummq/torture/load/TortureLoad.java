@@ -3,6 +3,7 @@ package io.quorummq.torture.load;
 
 import io.quorummq.endpoints.ClusterEndpoints;
 import io.quorummq.torture.history.ClientHistory;
+import io.quorummq.torture.history.GroupHistory;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -35,6 +36,12 @@ public final class TortureLoad implements AutoCloseable {
      */
     private static final long INTERRUPTED_BEFORE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** The send rate to the queue with ordered groups, which is not part of the configured rate. */
+    private static final double GROUPED_PER_SECOND = 4;
+
+    private static final double GROUPED_THROTTLED_PER_SECOND = 0.5;
+    private static final int GROUP_CONSUMERS = 3;
+
     private final ClusterEndpoints access;
     private final ClientHistory history;
     private final LoadSettings settings;
@@ -53,6 +60,8 @@ public final class TortureLoad implements AutoCloseable {
     private final LoadConsumerLauncher receivers;
     private final PushEndpoint endpoint;
     private final LoadTopic topic;
+    private final SendPacer groupedPace;
+    private final RandomGenerator random;
 
     /**
      * Creates the load without starting it.
@@ -88,6 +97,8 @@ public final class TortureLoad implements AutoCloseable {
                 new LoadConsumerLauncher(clients, names, shift, witness, new SplittableRandom(random.nextLong()));
         this.endpoint = new PushEndpoint(access.cmq().get(0), shift, witness);
         this.topic = new LoadTopic(clients.caller(), endpoint);
+        this.groupedPace = new SendPacer(GROUPED_PER_SECOND, nanoTime);
+        this.random = random;
     }
 
     /** Creates the queues and starts all clients. The cluster must be available. */
@@ -98,6 +109,25 @@ public final class TortureLoad implements AutoCloseable {
         }
         startConsumers();
         senders.publish();
+    }
+
+    /**
+     * Starts a producer and competing consumers on a queue with ordered groups. One consumer extends its leases. All
+     * nodes must support both features.
+     */
+    public void startGroups(GroupHistory groups) throws Exception {
+        queues.createGrouped();
+        var recorders = new LoadRecorders(history, outages, failures, nanoTime);
+        var seeds = new SplittableRandom(random.nextLong());
+        var producers = senders.permanentWorkers();
+        producers.start(
+                "http.grouped.s",
+                new GroupProducer(clients.caller(), groupedPace, producers, groups, recorders, seeds.split()));
+        for (var n = 0; n < GROUP_CONSUMERS; n++) {
+            consumers.start(
+                    "http.grouped.c" + n,
+                    new GroupConsumer(n == 0, clients.caller(), shift, groups, recorders, seeds.split()));
+        }
     }
 
     /** Starts only the consumers, to find out which messages are still stored. The cluster must be available. */
@@ -149,11 +179,13 @@ public final class TortureLoad implements AutoCloseable {
     /** Limits the send rate to the given messages per second, until {@link #sendAsUsual} is called. */
     public void sendAtMost(double perSecond) {
         pace.set(Math.min(perSecond, settings.ratePerSecond()));
+        groupedPace.set(GROUPED_THROTTLED_PER_SECOND);
     }
 
     /** See {@link #sendAtMost}. */
     public void sendAsUsual() {
         pace.set(settings.ratePerSecond());
+        groupedPace.set(GROUPED_PER_SECOND);
     }
 
     /** Returns the outages of each protocol after faults. */

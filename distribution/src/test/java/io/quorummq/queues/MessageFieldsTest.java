@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -314,10 +315,15 @@ final class MessageFieldsTest extends SharedNodeTestBase {
         user.call("SendMessage queueName=expiring msgBody=short-lived ttlSeconds=1");
         user.call("SendMessage queueName=expiring msgBody=long-lived ttlSeconds=600 delaySeconds=1");
 
-        await().atMost(Duration.ofMillis(PATIENCE))
-                .until(() -> user.call("GetQueueAttributes queueName=expiring").number("delayMsgNum") == 0);
-        var expired = Instant.now().plusMillis(100); // The cluster clock may be slightly ahead.
-        await().until(() -> Instant.now().isAfter(expired));
+        var longLived = await().atMost(Duration.ofMillis(PATIENCE))
+                .until(
+                        () -> user.call("BrowseMessages queueName=expiring").rows("msgList").stream()
+                                .filter(message -> message.text("body").equals("long-lived"))
+                                .findAny(),
+                        Optional::isPresent)
+                .orElseThrow();
+        var shortLivedHasExpired = Instant.ofEpochSecond(longLived.number("expireTime") - 600 + 2);
+        await().until(() -> Instant.now().isAfter(shortLivedHasExpired));
 
         assertThat(cmq.take("expiring").text("msgBody")).isEqualTo("long-lived");
     }

@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.system;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.config.Port;
+import io.quorummq.rest.json.JsonValues;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -98,6 +101,32 @@ final class ThirdPartyClientsIT {
         }
     }
 
+    @Test
+    void springListenerAnswersCurlByReplyToAndCorrelationId() throws Exception {
+        TestPrerequisites.programs("curl");
+        var program = ExternalClientProgram.compiled("spring-boot", directory, adapter());
+        curl("com.acme.orders", "-X", "PUT");
+        curl("com.acme.replies", "-X", "PUT");
+        var replyTo = "-HQMQ-Reply-To: com.acme.replies";
+        var quantity = "-HQMQ-Properties: {\"quantity\":3}";
+        curl("com.acme.orders/messages", "-d", "bolts", replyTo, quantity, "-HQMQ-Correlation-Id: 4711");
+        var withoutCorrelationId = curl("com.acme.orders/messages", "-d", "nuts", replyTo, quantity);
+        var arguments = new ArrayList<>(artemisProperties(""));
+        arguments.add("--messages=2");
+
+        var outcome = program.run(List.of(), "com.acme.OrderService", arguments.toArray(String[]::new));
+
+        assertThat(outcome.out()).as(outcome.err()).contains("all answered");
+        var replies = JsonValues.objects(
+                curl("com.acme.replies/receive?maxMessages=2&waitSeconds=" + SOON, "-X", "POST"), "messages");
+        assertThat(replies)
+                .extracting("body", "correlationId")
+                .containsExactly(tuple("ordered bolts", "4711"), tuple("ordered nuts", withoutCorrelationId.get("id")));
+        assertThat(replies.get(0))
+                .extracting("properties.cents", "propertyTypes.cents")
+                .containsExactly(750, "long");
+    }
+
     /** Uses the setting that docs/clients/spring-boot.md recommends. */
     @Test
     void springBootApplicationReceivesLargeMessagesWithJmsTemplate() throws Exception {
@@ -150,6 +179,19 @@ final class ThirdPartyClientsIT {
                 .user(node.credential().secretId())
                 .password(node.credential().secretKey());
         return client.connect("127.0.0.1", node.port(Port.AMQP), options);
+    }
+
+    /** Calls the REST API at a path below {@code /queues}, and returns the members of the response. */
+    private static Map<String, Object> curl(String path, String... options) throws Exception {
+        var login = node.credential().secretId() + ":" + node.credential().secretKey();
+        var url = "http://" + node.at(Port.CMQ) + "/api/v1/queues/" + path;
+        var words = new ArrayList<>(List.of("curl", "-sS", "--fail-with-body", "--noproxy", "*", "-u", login, url));
+        words.addAll(List.of(options));
+        var outcome = DistributionLauncher.run(new ProcessBuilder(words), directory, Duration.ofSeconds(2 * SOON));
+        assertThat(outcome.exitCode()).as(outcome.out() + outcome.err()).isZero();
+        return outcome.out().isEmpty()
+                ? Map.of()
+                : JsonValues.parse(outcome.out().getBytes(UTF_8));
     }
 
     private static List<String> artemisProperties(String options) {

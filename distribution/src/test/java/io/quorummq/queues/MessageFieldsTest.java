@@ -165,18 +165,15 @@ final class MessageFieldsTest extends SharedNodeTestBase {
     void jmsServiceRepliesToAnHttpRequestByItsMessageId(Jms library) throws Exception {
         var queue = "service-" + library;
         var jms = new JmsMessageClient(user, library);
-        user.call("CreateQueue maxMsgSize=1048576 queueName=" + queue);
+        createQueues(queue);
 
-        var requests = jms.session.createConsumer(jms.queue(queue));
-        for (var body : List.of("small", "large".repeat(120_000))) {
-            var sent = cmq.call("SendMessage", Map.of("msgBody", body), "queueName=" + queue, "replyTo=replies");
-            var request = requests.receive(PATIENCE);
-            var reply = jms.session.createTextMessage("done");
-            reply.setJMSCorrelationID(request.getJMSMessageID());
-            jms.session.createProducer(request.getJMSReplyTo()).send(reply);
+        var sent = cmq.call("SendMessage", PLAIN, "queueName=" + queue, "replyTo=replies");
+        var request = jms.session.createConsumer(jms.queue(queue)).receive(PATIENCE);
+        var reply = jms.session.createTextMessage("done");
+        reply.setJMSCorrelationID(request.getJMSMessageID());
+        jms.session.createProducer(request.getJMSReplyTo()).send(reply);
 
-            assertThat(cmq.take("replies").text("correlationId")).isEqualTo(sent.text("msgId"));
-        }
+        assertThat(cmq.take("replies").text("correlationId")).isEqualTo(sent.text("msgId"));
     }
 
     @ParameterizedTest

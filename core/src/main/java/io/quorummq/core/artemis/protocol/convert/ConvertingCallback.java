@@ -26,7 +26,6 @@ public final class ConvertingCallback implements SessionCallback {
     private final Predicate<ServerConsumer> kept;
     private final LargeConversionLimiter conversions;
     private final OpenWireDuplicateBypass duplicates;
-    private final RequestIdTranslator ids;
     private final DeliveryConverter form;
     private final BrowserEndMarkers browserEnds = new BrowserEndMarkers();
 
@@ -50,7 +49,6 @@ public final class ConvertingCallback implements SessionCallback {
         this.session = session;
         this.setAside = setAside;
         this.attempts = attempts;
-        this.ids = ids;
         this.form = session instanceof AMQPSessionCallback
                 ? new AmqpDeliveryConverter()
                 : new OpenWireDeliveryConverter(new CoreDeliveryConverter(ids), ids);
@@ -88,7 +86,6 @@ public final class ConvertingCallback implements SessionCallback {
     public int sendLargeMessage(MessageReference ref, ServerConsumer consumer, long bodySize, int deliveryCount) {
         // This path is used only for core messages to core consumers.
         var stored = (ICoreMessage) ref.getMessage();
-        ids.rememberLargeRequestId(stored);
         return session.sendLargeMessage(
                 convertedReference(ref, stored, DeliveryModes.head(stored)), consumer, bodySize, deliveryCount);
     }

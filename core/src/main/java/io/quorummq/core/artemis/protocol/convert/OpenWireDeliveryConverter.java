@@ -23,9 +23,6 @@ record OpenWireDeliveryConverter(DeliveryConverter form, RequestIdTranslator ids
             return shown;
         }
         ids.rememberOpenWireId(shown);
-        if (stored instanceof ICoreMessage) {
-            ids.rememberLargeRequestId(stored);
-        }
         for (var name : shown.getPropertyNames()) {
             if (name.startsWith(INTERNAL)) {
                 shown = mutableCopy(stored, shown);

@@ -6,7 +6,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.apache.activemq.artemis.api.core.FilterConstants;
 import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -71,23 +70,6 @@ public final class RequestIdTranslator implements ActiveMQServerMessagePlugin {
             var shown = NUMBERED + id / Integer.MAX_VALUE + ":" + id % Integer.MAX_VALUE;
             remember(shown, PREFIX + message.getUserID());
         }
-    }
-
-    /** Remembers the id of a request from an API caller that Artemis stored as a large core message with a new id. */
-    void rememberLargeRequestId(Message stored) {
-        var id = isRequest(stored) ? idOfLargeApiMessage(stored) : null;
-        if (id != null) {
-            remember(PREFIX + stored.getUserID(), id);
-        }
-    }
-
-    /** Returns the original id of an API caller's message that was too large to be stored as an AMQP message. */
-    public static @Nullable String idOfLargeApiMessage(Message stored) {
-        return stored.isLargeMessage()
-                        && stored.getObjectProperty(FilterConstants.NATIVE_MESSAGE_ID) instanceof SimpleString id
-                        && id.toString().startsWith(PREFIX + AMQPMessageIdHelper.AMQP_ULONG_PREFIX)
-                ? id.toString()
-                : null;
     }
 
     private void remember(String shown, String sent) {

@@ -4,7 +4,6 @@ package io.quorummq.core.artemis.storage.message;
 import io.quorummq.core.artemis.protocol.convert.ContentTypes;
 import io.quorummq.core.artemis.protocol.convert.CoreValueConverter;
 import io.quorummq.core.artemis.protocol.convert.MqttFields;
-import io.quorummq.core.artemis.protocol.convert.RequestIdTranslator;
 import io.quorummq.core.message.MessageMetadata;
 import io.quorummq.core.message.MessageSize;
 import io.quorummq.core.message.PropertyValue;
@@ -185,11 +184,9 @@ public final class MessageMetadataReader {
     }
 
     private static @Nullable String producerMessageId(Message message) {
-        if (message instanceof AMQPMessage) {
-            return AMQPMessageIdHelper.INSTANCE.toMessageIdString(message.getUserID());
-        }
-        var original = RequestIdTranslator.idOfLargeApiMessage(message);
-        return original != null ? original : MessageMapper.sentId(message);
+        return message instanceof AMQPMessage
+                ? AMQPMessageIdHelper.INSTANCE.toMessageIdString(message.getUserID())
+                : MessageMapper.sentId(message);
     }
 
     /** Returns a field as text, or null if it is missing, empty or too large. */

@@ -49,7 +49,8 @@ public final class DueMessages {
         var now = context.now();
         for (var ref : queue.table().due(now, MESSAGES_MAX)) {
             var due = ref.getScheduledDeliveryTime();
-            var isNew = due > 0 && due == MessageMapper.dueMillis(ref.getMessage());
+            // A leased message that was read from its page again still carries the time that its producer set.
+            var isNew = due > 0 && ref.getDeliveryCount() == 0 && due == MessageMapper.dueMillis(ref.getMessage());
             traceEndOfLease(ref);
             ref.setScheduledDeliveryTime(0);
             if (queue.evictor().tryEvict(ref) || (isNew && tryMoveBehindPagedBacklog(ref, due))) {

@@ -140,6 +140,13 @@ final class GroupedQueue {
         assertThat(now(engine.broker().deleteLeased(record(), handles))).isEmpty();
     }
 
+    void release(String body, Duration delay) {
+        assertThat(now(engine.broker()
+                        .leases(record())
+                        .release(List.of(delivery(body).handle()), delay)))
+                .isEmpty();
+    }
+
     /** Leases and deletes the messages one after another, and checks that each is the only one available. */
     void expectOneByOne(String... bodies) {
         for (var body : bodies) {

@@ -19,8 +19,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tests that the memory for ordered groups does not grow with the backlog. The properties {@code quorummq.test.groups}
@@ -28,7 +26,6 @@ import org.slf4j.LoggerFactory;
  */
 @Tag("slow")
 final class ManyGroupsTest {
-    private static final Logger LOG = LoggerFactory.getLogger(ManyGroupsTest.class);
     private static final int GROUPS = Integer.getInteger("quorummq.test.groups", 3000);
     private static final MemoryBudget BUDGET = new MemoryBudget(Long.getLong("quorummq.test.budget", 16) << 20);
     private static final int GROUPS_PER_TRANSACTION = 500;
@@ -45,7 +42,6 @@ final class ManyGroupsTest {
                         .toArray(String[]::new));
             }
 
-            var begun = System.nanoTime();
             var firstDeleted = new BitSet();
             var groupsMax = 0;
             for (var remaining = 2 * GROUPS; remaining > 0; ) {
@@ -62,8 +58,6 @@ final class ManyGroupsTest {
                 remaining -= deliveries.size();
             }
 
-            var elapsed = Duration.ofNanos(System.nanoTime() - begun);
-            LOG.warn("Consumed {} groups in {}. At most {} had state at a time.", GROUPS, elapsed, groupsMax);
             assertThat(groupsMax).isLessThan(GROUPS / 3);
             assertThat(queue.gate().groups().groupCount()).isZero();
         }

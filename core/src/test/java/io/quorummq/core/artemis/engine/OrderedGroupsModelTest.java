@@ -80,6 +80,7 @@ final class OrderedGroupsModelTest {
             case 3, 4, 5 -> jms.commit();
             case 6, 7, 8, 9, 10 -> jms.receive();
             case 11, 12, 13, 14 -> lease(Duration.ofMillis(2));
+            case 15 -> releaseOne();
             default -> deleteOne();
         }
     }
@@ -108,6 +109,14 @@ final class OrderedGroupsModelTest {
             var body = leased.remove(random.nextInt(leased.size()));
             queue.delete(body);
             consumed(body);
+        }
+    }
+
+    private void releaseOne() {
+        if (!leased.isEmpty()) {
+            var body = leased.remove(random.nextInt(leased.size()));
+            queue.release(body, Duration.ZERO);
+            held.remove(body);
         }
     }
 

@@ -74,6 +74,30 @@ final class OrderedGroupsTest {
         assertThat(queue.gate().groups().groupCount()).isZero();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void extendedOrReleasedMessageKeepsItsPlaceUntilItIsDeadLettered(boolean isPaged) throws Exception {
+        var queue = create(isPaged);
+        var leases = engine.broker().leases(queue.record());
+        var delay = Duration.ofHours(1);
+        queue.send("a1", "a2");
+        queue.expect("a1");
+
+        now(leases.extend(List.of(queue.delivery("a1").handle()), delay));
+        pass(queue, VISIBILITY);
+        queue.expect();
+        queue.release("a1", Duration.ZERO);
+        queue.expect("a1");
+        queue.release("a1", delay);
+        queue.expect();
+        pass(queue, delay);
+        queue.expect("a1");
+        assertThat(now(leases.deadLetter(queue.delivery("a1").handle(), "invalid")))
+                .isTrue();
+
+        queue.expect("a2");
+    }
+
     @Test
     void longGroupIdsThatDifferOnlyAtTheEndAreDifferentGroups() throws Exception {
         var queue = create(false);
@@ -246,13 +270,16 @@ final class OrderedGroupsTest {
     void leasesRedeliveryDelaysAndPreparedTransactionsBlockTheirGroupsAfterARestart() throws Exception {
         var delay = Duration.ofHours(2);
         var both = new GroupedQueue[] {create(false), create(true)};
+        CLOCK.advance(delay); // A message with a short delay is now due when it arrives.
         for (var queue : both) {
             engine.engine()
                     .server()
                     .getAddressSettingsRepository()
                     .addMatch(queue.name(), new AddressSettings().setRedeliveryDelay(delay.toMillis()));
-            queue.send("a1", "b1", "c1", "a2", "b2", "c2", "1");
-            assertThat(queue.receive(1, VISIBILITY)).containsExactly("a1");
+            queue.send(producer -> producer.setDeliveryDelay(1), "d1");
+            queue.send("a1");
+            queue.expect("d1", "a1");
+            queue.send("b1", "c1", "a2", "b2", "c2", "d2", "1");
             rollBack(queue, "b");
             prepare(queue, "c");
         }
@@ -268,6 +295,10 @@ final class OrderedGroupsTest {
             }
             queue.expectOneByOne("c1", "c2");
             queue.expect();
+        }
+        for (var queue : both) {
+            pass(queue, VISIBILITY);
+            queue.expectOneByOne("d1", "d2");
         }
         for (var queue : both) {
             pass(queue, delay);

@@ -2,6 +2,7 @@
 package io.quorummq.rest.http;
 
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.header.TraceHeaders;
 import io.quorummq.rest.request.ApiResponse;
 import io.quorummq.rest.request.AuthenticatedRequest;
 import io.quorummq.rest.request.RequestRouter;
@@ -64,7 +65,7 @@ public final class CmqResource {
         var http = (Request) context.getProperty(Request.class.getName());
         var written = V3RequestHandler.isV3Request(http)
                 ? v3.handle(http, body)
-                : new V2Call(CmqRequest.of(http)).process(body);
+                : new V2Call(http).process(body);
         written.whenComplete((json, bug) -> {
             if (bug == null) {
                 response.resume(json);
@@ -77,12 +78,14 @@ public final class CmqResource {
     /** The state of one API 2.0 request while it is being processed. */
     private final class V2Call {
         private final long id = requests.nextId();
+        private final Request http;
         private final CmqRequest request;
 
         private long clientRequestId;
 
-        V2Call(CmqRequest request) {
-            this.request = request;
+        V2Call(Request http) {
+            this.http = http;
+            this.request = CmqRequest.of(http);
         }
 
         CompletionStage<byte[]> process(byte[] body) {
@@ -99,7 +102,8 @@ public final class CmqResource {
             var params = new RequestParams(FormParser.parse(form, what));
             clientRequestId = params.unsignedLong("clientRequestId").orElse(0L);
             authentication.check(request, params);
-            return new AuthenticatedRequest(id, clientRequestId, params.required("Action"), params.all(), route());
+            var parameters = TraceHeaders.addTo(params.all(), http.getHeaders()::getValuesList);
+            return new AuthenticatedRequest(id, clientRequestId, params.required("Action"), parameters, route());
         }
 
         /** Returns the endpoint that route queries report, which the TCP SDK then connects to. */

@@ -10,6 +10,7 @@ import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.credential.RejectionLog;
 import io.quorummq.rest.action.RequestParams;
 import io.quorummq.rest.action.v3.V3ApiVersion;
+import io.quorummq.rest.header.TraceHeaders;
 import io.quorummq.rest.json.JsonValues;
 import io.quorummq.rest.request.AuthenticatedRequest;
 import io.quorummq.rest.request.RequestRouter;
@@ -102,7 +103,8 @@ final class V3RequestHandler {
             var parameters = new HashMap<String, String>();
             given.forEach((name, value) -> flatten(name, value, parameters));
             parameters.put("SecretId", secretId);
-            return new AuthenticatedRequest(id, 0, version.qualify(header(ACTION)), parameters, request.host());
+            var traced = TraceHeaders.addTo(parameters, http.getHeaders()::getValuesList);
+            return new AuthenticatedRequest(id, 0, version.qualify(header(ACTION)), traced, request.host());
         }
 
         private String authenticate() {

@@ -3,6 +3,7 @@ package io.quorummq.rest.http;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.Permission;
+import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.topic.FilterType;
@@ -33,6 +34,7 @@ final class InMemoryTopics implements TopicBroker {
     private final Map<String, Topic> topics = new HashMap<>();
     private final Map<String, Subscription> subscriptions = new HashMap<>();
     private final Map<String, List<PublishedMessage>> toPush = new HashMap<>();
+    private final Map<String, CompletionStage<List<MessageId>>> publishes = new HashMap<>();
     private long nextId = 5_000_000;
 
     InMemoryTopics(InMemoryBroker queues, InstantSource clock) {
@@ -171,6 +173,12 @@ final class InMemoryTopics implements TopicBroker {
                     .forEach(subscription -> deliver(subscription, message));
         }
         return CompletableFuture.completedStage(ids);
+    }
+
+    @Override
+    public synchronized CompletionStage<List<MessageId>> publishOnce(
+            Topic topic, List<PublishedMessage> messages, DeduplicationId id) {
+        return publishes.computeIfAbsent(topic.id() + " " + id, key -> publish(topic, messages));
     }
 
     private static boolean matches(Subscription subscription, PublishedMessage message) {

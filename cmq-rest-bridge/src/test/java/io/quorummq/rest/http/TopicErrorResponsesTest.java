@@ -76,7 +76,7 @@ final class TopicErrorResponsesTest {
             PublishMessage | topicName=news msgBody=x msgTag.1=a msgTag.2=b msgTag.3=c msgTag.4=d msgTag.5=e msgTag.6=f | 4000 (10720)msgTag format error
             PublishMessage | topicName=news msgBody=x msgTag.1=a msgTag.3=b | 4000 (10380)msgTag parameter is not consequent
             PublishMessage | topicName=news msgBody=x msgTag.x=a | 4000 (10310)error: parameter msgTag.x key format error
-            PublishMessage | topicName=news msgBody=x deduplicationId=a | 4000 (10320)no such parameter deduplicationId
+            PublishMessage | topicName=news msgBody=x deduplicationId=é | 4000 (10350)parameter deduplicationId value or length is out of range
             PublishMessage | topicName=news msgBody=x delaySeconds=5 | 4000 (10320)no such parameter delaySeconds
             PublishMessage | topicName=keys msgBody=x | 4000 (10700)parameters lack of routingKey
             PublishMessage | topicName=keys msgBody=x routingKey=DOTS | 4000 (10691)number of dots in the key is out of range

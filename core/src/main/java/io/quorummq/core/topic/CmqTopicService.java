@@ -6,6 +6,7 @@ import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.Limits;
 import io.quorummq.core.Page;
 import io.quorummq.core.Permission;
+import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NameRules;
 import java.util.List;
@@ -119,6 +120,17 @@ public final class CmqTopicService {
      * a routing key and the topic filters by routing keys (4000/10700), or if {@link TopicBroker#publish} fails.
      */
     public CompletionStage<List<MessageId>> publish(TopicName name, List<PublishedMessage> messages) {
+        return broker.publish(checkPublish(name, messages), messages);
+    }
+
+    /** Works like {@link #publish}, but stores the messages only once, however often it is called with the same id. */
+    public CompletionStage<List<MessageId>> publishOnce(
+            TopicName name, List<PublishedMessage> messages, DeduplicationId id) {
+        return broker.publishOnce(checkPublish(name, messages), messages, id);
+    }
+
+    /** Returns the topic, provided that the caller may publish the messages to it. */
+    private Topic checkPublish(TopicName name, List<PublishedMessage> messages) {
         var topic = findOrThrow(name);
         require(Permission.SEND, topic.name());
         if (messages.isEmpty() || messages.size() > limits.batchMessages()) {
@@ -134,7 +146,7 @@ public final class CmqTopicService {
         if (messages.size() > 1 && total > limits.batchBytes()) {
             throw CmqError.BATCH_TOO_LARGE.because("msgBody bytes", total, "at most " + limits.batchBytes());
         }
-        return broker.publish(topic, messages);
+        return topic;
     }
 
     private static int checkedSize(Topic topic, PublishedMessage message) {

@@ -2,6 +2,7 @@
 package io.quorummq.core.topic;
 
 import io.quorummq.core.Permission;
+import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.MessageId;
 import java.util.List;
 import java.util.Optional;
@@ -65,4 +66,10 @@ public interface TopicBroker {
      * the errors of {@link io.quorummq.core.queue.Broker#send} if a queue has no capacity.
      */
     CompletionStage<List<MessageId>> publish(Topic topic, List<PublishedMessage> messages);
+
+    /**
+     * Works like {@link #publish}, unless the topic has already seen the id. In that case it stores nothing and
+     * completes with the same message ids once the first publish is durable. A failed publish does not use up the id.
+     */
+    CompletionStage<List<MessageId>> publishOnce(Topic topic, List<PublishedMessage> messages, DeduplicationId id);
 }

@@ -24,7 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** Parses messages and receipt handles from request parameters, and formats them as response members. */
-final class MessageParams {
+public final class MessageParams {
     private static final int HANDLE_LENGTH_MAX = 256;
     private static final String DEDUPLICATION_ID = "deduplicationId";
 
@@ -59,7 +59,7 @@ final class MessageParams {
      * Returns the deduplication ID, which applies to the whole request. An ID that appears to be meant for one message
      * of a batch is rejected rather than ignored.
      */
-    private static Optional<DeduplicationId> deduplicationId(RequestParams params) {
+    public static Optional<DeduplicationId> deduplicationId(RequestParams params) {
         if (params.all().keySet().stream().anyMatch(name -> name.startsWith(DEDUPLICATION_ID + "."))) {
             throw CmqError.NOT_REPEATABLE.naming(DEDUPLICATION_ID);
         }

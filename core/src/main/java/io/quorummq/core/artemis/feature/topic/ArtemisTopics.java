@@ -6,6 +6,8 @@ import io.quorummq.core.artemis.extension.CmqResourceIds;
 import io.quorummq.core.artemis.feature.tenant.TenantEngine;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.security.CallerPermissions;
+import io.quorummq.core.artemis.storage.commit.DuplicateSendHandler;
+import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.thread.FutureExecutor;
 import io.quorummq.core.topic.FilterType;
@@ -47,6 +49,7 @@ public final class ArtemisTopics implements TopicBroker {
             TopicEngine engine,
             CallerPermissions permissions,
             SendPolicy policy,
+            DuplicateSendHandler repeatedSends,
             InstantSource clock,
             FutureExecutor control) {
         this.server = server;
@@ -54,7 +57,7 @@ public final class ArtemisTopics implements TopicBroker {
         this.tenants = engine.tenants();
         this.subscriptions = engine.subscriptions();
         this.permissions = permissions;
-        this.publisher = new CmqTopicPublisher(server, engine.subscribers(), policy, clock);
+        this.publisher = new CmqTopicPublisher(server, engine.subscribers(), policy, repeatedSends, clock);
         this.clock = clock;
         this.control = control;
     }
@@ -166,10 +169,21 @@ public final class ArtemisTopics implements TopicBroker {
 
     @Override
     public CompletionStage<List<MessageId>> publish(Topic topic, List<PublishedMessage> messages) {
+        countTowardRateLimit(topic, messages);
+        return publisher.publish(topic.name(), messages);
+    }
+
+    @Override
+    public CompletionStage<List<MessageId>> publishOnce(
+            Topic topic, List<PublishedMessage> messages, DeduplicationId id) {
+        countTowardRateLimit(topic, messages);
+        return publisher.publishOnce(topic, messages, id);
+    }
+
+    private void countTowardRateLimit(Topic topic, List<PublishedMessage> messages) {
         tenants.of(topic.name().tenant())
                 .rate()
                 .sent(() -> messages.stream().mapToLong(PublishedMessage::size).sum());
-        return publisher.publish(topic.name(), messages);
     }
 
     private void requireStorable(SubscriptionTarget target) {

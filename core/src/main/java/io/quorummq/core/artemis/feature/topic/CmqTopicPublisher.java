@@ -6,13 +6,18 @@ import io.quorummq.core.artemis.queue.send.ApiSend;
 import io.quorummq.core.artemis.queue.send.SendPath;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.storage.StorageOperation;
+import io.quorummq.core.artemis.storage.commit.DuplicateSendHandler;
+import io.quorummq.core.artemis.storage.commit.IdempotentSender;
 import io.quorummq.core.artemis.storage.message.ApiMessageEncoder;
+import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.topic.PublishedMessage;
+import io.quorummq.core.topic.Topic;
 import io.quorummq.core.topic.TopicName;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
@@ -20,6 +25,7 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.persistence.impl.journal.LargeServerMessageImpl;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
+import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 
 /**
@@ -30,26 +36,81 @@ final class CmqTopicPublisher {
     private final ActiveMQServer server;
     private final SubscriberValidator subscribers;
     private final SendPolicy policy;
+    private final IdempotentSender idempotent;
     private final InstantSource clock;
 
-    CmqTopicPublisher(ActiveMQServer server, SubscriberValidator subscribers, SendPolicy policy, InstantSource clock) {
+    CmqTopicPublisher(
+            ActiveMQServer server,
+            SubscriberValidator subscribers,
+            SendPolicy policy,
+            DuplicateSendHandler repeatedSends,
+            InstantSource clock) {
         this.server = server;
         this.subscribers = subscribers;
         this.policy = policy;
+        this.idempotent = new IdempotentSender(server, repeatedSends);
         this.clock = clock;
     }
 
     CompletableFuture<List<MessageId>> publish(TopicName topic, List<PublishedMessage> messages) {
         var address = TopicCatalog.addressOf(topic);
-        var made = messages.stream().map(message -> toMessage(message, address)).toList();
+        var ids = messages.stream().map(message -> newId()).toList();
+        var made = IntStream.range(0, messages.size())
+                .mapToObj(i -> toMessage(messages.get(i), ids.get(i), ids.get(i), address))
+                .toList();
+        try {
+            check(address, made);
+        } catch (RuntimeException e) {
+            throw e;
+        } catch (Exception e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        return store(topic, made, ids, new TransactionImpl(server.getStorageManager()));
+    }
+
+    /** Publishes the messages only once, however often the publish is retried with the same id. */
+    CompletableFuture<List<MessageId>> publishOnce(Topic topic, List<PublishedMessage> messages, DeduplicationId id) {
+        var address = TopicCatalog.addressOf(topic.name());
+        var key = IdempotentSender.Key.ofTopic(address, topic.id(), id);
+        var visibleIds = key.messageIds(messages.size());
+        var made = IntStream.range(0, messages.size())
+                .mapToObj(i -> toMessage(messages.get(i), newId(), visibleIds.get(i), address))
+                .toList();
+        return idempotent.send(key, messages.size(), new IdempotentSender.Send() {
+            @Override
+            public void check() throws Exception {
+                CmqTopicPublisher.this.check(address, made);
+            }
+
+            @Override
+            public CompletableFuture<List<MessageId>> store(List<MessageId> ids, Transaction tx) {
+                return CmqTopicPublisher.this.store(topic.name(), made, ids, tx);
+            }
+        });
+    }
+
+    private MessageId newId() {
+        return new MessageId(server.getStorageManager().generateID());
+    }
+
+    private Message toMessage(PublishedMessage message, MessageId id, MessageId visibleId, SimpleString address) {
+        return new ApiMessageEncoder(server, clock)
+                .forTopic(message, id.value(), visibleId, address, MessageLabels.properties(message));
+    }
+
+    private void check(SimpleString address, List<Message> messages) throws Exception {
+        subscribers.requireSubscribers(address, messages);
+        var pages = server.getPagingManager().getPageStore(address);
+        policy.check(SendPath.CMQ_PUBLISH, ApiSend.publish(address, pages, messages));
+        subscribers.requireCapacity(address, messages);
+    }
+
+    /** Routes the messages in the transaction, and commits or rolls it back. */
+    private CompletableFuture<List<MessageId>> store(
+            TopicName topic, List<Message> messages, List<MessageId> ids, Transaction tx) {
         try (var operation = new StorageOperation(server)) {
-            subscribers.requireSubscribers(address, made);
-            var pages = server.getPagingManager().getPageStore(address);
-            policy.check(SendPath.CMQ_PUBLISH, ApiSend.publish(address, pages, made));
-            subscribers.requireCapacity(address, made);
-            var tx = new TransactionImpl(server.getStorageManager());
             try {
-                for (var message : made) {
+                for (var message : messages) {
                     route(message, tx);
                 }
             } catch (Exception e) {
@@ -58,9 +119,7 @@ final class CmqTopicPublisher {
                 throw e;
             }
             tx.commit();
-            return operation.whenDurable(made.stream()
-                    .map(message -> new MessageId(message.getMessageID()))
-                    .toList());
+            return operation.whenDurable(ids);
         } catch (ActiveMQAddressFullException full) {
             throw CmqError.TOO_MANY_MESSAGES.because("topicName", topic);
         } catch (RuntimeException e) {
@@ -70,17 +129,11 @@ final class CmqTopicPublisher {
         }
     }
 
-    private Message toMessage(PublishedMessage message, SimpleString address) {
-        var id = server.getStorageManager().generateID();
-        return new ApiMessageEncoder(server, clock)
-                .forTopic(message, id, new MessageId(id), address, MessageLabels.properties(message));
-    }
-
     /**
      * Routes a message to the topic. The routing result is ignored, because Artemis reports a message as unrouted if
      * only forwarders accepted it.
      */
-    private void route(Message message, TransactionImpl tx) throws Exception {
+    private void route(Message message, Transaction tx) throws Exception {
         var stored = LargeServerMessageImpl.checkLargeMessage(message, server.getStorageManager());
         var toTopic = new RoutingContextImpl(tx).setRoutingType(RoutingType.MULTICAST);
         server.getPostOffice().route(stored, toTopic, false);

@@ -125,7 +125,7 @@ public final class ArtemisBroker implements Broker {
                 control,
                 context.clock());
         this.topics = new ArtemisTopics(
-                server, context.part(TopicEngine.class), permissions, policy, context.clock(), control);
+                server, context.part(TopicEngine.class), permissions, policy, repeatedSends, context.clock(), control);
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.quorummq.core.artemis.queue.send.SendPath;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.artemis.storage.commit.DuplicateSendHandler;
+import io.quorummq.core.artemis.storage.commit.IdempotentSender;
 import io.quorummq.core.artemis.storage.message.ApiMessageEncoder;
 import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.MessageId;
@@ -61,7 +62,8 @@ final class CmqSender {
     CompletableFuture<List<MessageId>> sendOnce(
             GateQueue queue, QueueRecord rules, List<NewMessage> messages, DeduplicationId id) {
         requireOpen(queue);
-        return sendsOnce.send(queue, id, messages.size(), new IdempotentSender.Send() {
+        var key = IdempotentSender.Key.ofQueue(queue.getAddress(), queue.getID(), id);
+        return sendsOnce.send(key, messages.size(), new IdempotentSender.Send() {
             @Override
             public void check() {
                 checkCapacity(queue, rules, messages);

@@ -1,9 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.core.artemis.protocol.cmq;
+package io.quorummq.core.artemis.storage.commit;
 
-import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.storage.StorageOperation;
-import io.quorummq.core.artemis.storage.commit.DuplicateSendHandler;
 import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.MessageId;
 import java.nio.ByteBuffer;
@@ -22,12 +20,11 @@ import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 
 /**
- * Stores a send only once, however often it is retried. The deduplication id is added to Artemis' duplicate ID cache in
- * the same transaction as the messages, so it shares a namespace with the ids of JMS producers ({@code _AMQ_DUPL_ID}).
- * The messages do not carry the id, because an application that forwards a received message must not have it rejected
- * as a duplicate.
+ * Stores a send or publish only once, however often it is retried. The deduplication id is added to Artemis' duplicate
+ * ID cache in the same transaction as the messages. The messages do not carry the id, because an application that
+ * forwards a received message must not have it rejected as a duplicate.
  */
-final class IdempotentSender {
+public final class IdempotentSender {
     private final ActiveMQServer server;
     private final DuplicateSendHandler repeated;
 
@@ -37,7 +34,7 @@ final class IdempotentSender {
      */
     private final Map<Key, CompletableFuture<List<MessageId>>> inFlight = new ConcurrentHashMap<>();
 
-    IdempotentSender(ActiveMQServer server, DuplicateSendHandler repeated) {
+    public IdempotentSender(ActiveMQServer server, DuplicateSendHandler repeated) {
         this.server = server;
         this.repeated = repeated;
     }
@@ -46,14 +43,13 @@ final class IdempotentSender {
      * Stores the messages, or returns the result of an earlier send with the same id. Concurrent sends with the same id
      * share one outcome.
      */
-    CompletableFuture<List<MessageId>> send(GateQueue queue, DeduplicationId id, int messages, Send send) {
-        var key = new Key(queue.getID(), id);
+    public CompletableFuture<List<MessageId>> send(Key key, int messages, Send send) {
         var mine = new CompletableFuture<List<MessageId>>();
         var other = inFlight.putIfAbsent(key, mine);
         if (other != null) {
             return other.copy();
         }
-        CompletionStage<List<MessageId>> attempt = attempt(queue, key, messages, send);
+        CompletionStage<List<MessageId>> attempt = attempt(key, messages, send);
         attempt.whenComplete((ids, failure) -> {
             inFlight.remove(key);
             if (failure == null) {
@@ -65,11 +61,11 @@ final class IdempotentSender {
         return mine;
     }
 
-    private CompletableFuture<List<MessageId>> attempt(GateQueue queue, Key key, int messages, Send send) {
-        var ids = IntStream.range(0, messages).mapToObj(key::messageId).toList();
-        var window = repeated.ids(queue.getAddress());
+    private CompletableFuture<List<MessageId>> attempt(Key key, int messages, Send send) {
+        var ids = key.messageIds(messages);
+        var window = repeated.ids(key.address);
         // These are the bytes that the same id has in a JMS string property.
-        var id = SimpleString.of(key.id.value()).getData();
+        var id = SimpleString.of(key.id).getData();
         try (var operation = new StorageOperation(server)) {
             if (!window.contains(id)) {
                 send.check();
@@ -79,7 +75,7 @@ final class IdempotentSender {
                 }
                 tx.rollback(); // A JMS producer stored the same id first.
             }
-            repeated.awaitFirst(queue.getAddress(), id);
+            repeated.awaitFirst(key.address, id);
             return operation.whenDurable(ids);
         } catch (Exception e) {
             return CompletableFuture.failedFuture(e);
@@ -87,27 +83,53 @@ final class IdempotentSender {
     }
 
     /** The steps that are specific to one send. */
-    interface Send {
-        /** Throws if there is no capacity for the messages. */
-        void check();
+    public interface Send {
+        /** Throws if the messages cannot be accepted. It is not called for a retry of a stored send. */
+        void check() throws Exception;
 
         /** Stores the messages under the ids that receivers will see, and commits or rolls back the transaction. */
         CompletableFuture<List<MessageId>> store(List<MessageId> ids, Transaction tx);
     }
 
-    private record Key(long queueId, DeduplicationId id) {
+    /**
+     * Identifies a send and its retries.
+     *
+     * @param queueId distinguishes the message ids of different queues
+     * @param id the entry in the duplicate ID cache of the address
+     */
+    public record Key(SimpleString address, long queueId, String id) {
+        private static final long NO_QUEUE = -1;
+
+        /** Returns the key of a send to a queue, whose id shares a namespace with {@code _AMQ_DUPL_ID}. */
+        public static Key ofQueue(SimpleString address, long queueId, DeduplicationId id) {
+            return new Key(address, queueId, id.value());
+        }
+
+        /**
+         * Returns the key of a publish. Its entry includes the topic's ID, because the cache of the address also serves
+         * a queue of the same name, and outlives a deleted topic as long as that queue exists.
+         */
+        public static Key ofTopic(SimpleString address, String topicId, DeduplicationId id) {
+            return new Key(address, NO_QUEUE, topicId + " " + id.value());
+        }
+
+        /** Returns the ids under which receivers see the messages, which are the same for every retry. */
+        public List<MessageId> messageIds(int count) {
+            return IntStream.range(0, count).mapToObj(this::messageId).toList();
+        }
+
         /**
          * Derives a message id from this key and the index. The id is in the upper half of the positive longs, which
          * the ids of stored messages never reach.
          */
-        MessageId messageId(int index) {
+        private MessageId messageId(int index) {
             try {
                 var digest = MessageDigest.getInstance("SHA-256");
                 digest.update(ByteBuffer.allocate(Long.BYTES + Integer.BYTES)
                         .putLong(queueId)
                         .putInt(index)
                         .flip());
-                var hash = ByteBuffer.wrap(digest.digest(id.value().getBytes(StandardCharsets.US_ASCII)));
+                var hash = ByteBuffer.wrap(digest.digest(id.getBytes(StandardCharsets.US_ASCII)));
                 return new MessageId(hash.getLong() >>> 2 | 1L << 62);
             } catch (NoSuchAlgorithmException impossible) {
                 throw new IllegalStateException("SHA-256 is required on every Java platform", impossible);

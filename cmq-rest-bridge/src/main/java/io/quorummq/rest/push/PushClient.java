@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.rest.action.subscription.PushUrl;
 import java.net.InetAddress;
 import java.net.URI;
 import java.time.Duration;

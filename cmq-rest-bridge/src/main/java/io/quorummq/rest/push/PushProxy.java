@@ -3,6 +3,7 @@ package io.quorummq.rest.push;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorummq.rest.action.subscription.PushUrl;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Base64;

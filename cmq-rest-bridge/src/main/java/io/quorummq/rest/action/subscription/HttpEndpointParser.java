@@ -2,7 +2,6 @@
 package io.quorummq.rest.action.subscription;
 
 import io.quorummq.core.CmqError;
-import io.quorummq.rest.push.PushUrl;
 import java.net.URI;
 import java.net.URISyntaxException;
 

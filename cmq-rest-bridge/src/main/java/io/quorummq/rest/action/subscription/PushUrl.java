@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.rest.push;
+package io.quorummq.rest.action.subscription;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -56,7 +56,7 @@ final class TraceTest {
         collector = new TestEndpoint(() -> 200);
         var plugin = """
     QueuePlugin"><property key="trace-otlp-endpoint" value="%s"/>
-    <property key="trace-otlp-headers" value="Authorization=Bearer abc"/></broker-plugin>
+    <property key="trace-otlp-headers" value="Authorization=Bearer%%20a+b%%2C%%24c%%"/></broker-plugin>
     """.formatted(collector.address());
         node = new TestNode(
                 directory,
@@ -212,6 +212,7 @@ final class TraceTest {
             var session = connection.createSession();
             var message = session.createTextMessage("x");
             message.setStringProperty("traceparent", "00-" + trace + "-" + sender + "-01");
+            message.setStringProperty("tracestate", "shop=1,bank=2");
             session.createProducer(session.createQueue("spans")).send(message);
         }
         take("spans");
@@ -225,7 +226,8 @@ final class TraceTest {
         assertThat(spans.subList(1, 4))
                 .extracting(Span::getParentSpanId)
                 .containsOnly(spans.get(0).getSpanId());
-        assertThat(collector.posts.get(0).header("Authorization")).isEqualTo("Bearer abc");
+        assertThat(collector.posts.get(0).header("Authorization")).isEqualTo("Bearer a+b,$c%");
+        assertThat(spans).extracting(Span::getTraceState).containsOnly("shop=1,bank=2");
     }
 
     @ParameterizedTest

@@ -147,7 +147,7 @@ public final class TraceBlock {
                         STAGES.get(in.readByte()),
                         new TraceDestination(in.readUTF(), in.readBoolean()),
                         in.readUTF(),
-                        new TracedMessage(in.readLong(), in.readUTF(), in.readLong(), ""),
+                        new TracedMessage(in.readLong(), in.readUTF(), in.readLong()),
                         in.readUTF(),
                         in.readUTF()));
             }

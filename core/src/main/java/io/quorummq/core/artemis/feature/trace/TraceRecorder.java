@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.feature.trace;
 
 import io.quorummq.core.artemis.storage.message.MessageMapper;
+import io.quorummq.core.message.MessageMetadata;
 import io.quorummq.core.trace.TraceEvent;
 import io.quorummq.core.trace.TraceStage;
 import io.quorummq.core.trace.TracedMessage;
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /** Creates trace events and records each one once the change that it describes is durable. */
 final class TraceRecorder {
 
-    private static final SimpleString TRACE_PARENT = SimpleString.of("traceparent");
+    private static final SimpleString TRACE_PARENT = SimpleString.of(MessageMetadata.TRACEPARENT);
+    private static final SimpleString TRACE_STATE = SimpleString.of(MessageMetadata.TRACESTATE);
 
     private final ActiveMQServer server;
     private final InstantSource clock;
@@ -55,9 +57,10 @@ final class TraceRecorder {
                     id,
                     MessageMapper.sentId(message),
                     MessageMapper.producedMillis(message),
-                    Objects.toString(message.getObjectProperty(TRACE_PARENT), ""));
+                    Objects.toString(message.getObjectProperty(TRACE_PARENT), ""),
+                    Objects.toString(message.getObjectProperty(TRACE_STATE), ""));
         } catch (RuntimeException unreadable) {
-            return new TracedMessage(id, "", 0, "");
+            return new TracedMessage(id, "", 0);
         }
     }
 

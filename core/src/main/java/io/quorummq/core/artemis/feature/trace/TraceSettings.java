@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -26,6 +27,7 @@ public record TraceSettings(Duration retention, long diskMax, Optional<URI> endp
     private static final String ENDPOINT = "trace-otlp-endpoint";
     private static final String HEADERS = "trace-otlp-headers";
     private static final Pattern HEADER = Pattern.compile("([\\w-]+) *= *([ -~]+)");
+    private static final Pattern PRINTABLE_ESCAPE = Pattern.compile("%([2-6]\\p{XDigit}|7[0-9a-eA-E])");
 
     /** Reads the trace settings from the plugin properties. */
     public static TraceSettings of(PluginProperties read) {
@@ -61,8 +63,16 @@ public record TraceSettings(Duration retention, long diskMax, Optional<URI> endp
                 throw new ConfigurationException(
                         read.invalidValueMessage(HEADERS, "…", "NAME=VALUE in ASCII, separated by commas"));
             }
-            headers.put(header.group(1), header.group(2));
+            headers.put(header.group(1), percentDecoded(header.group(2)));
         }
         return Map.copyOf(headers);
+    }
+
+    /** Decodes a value as OpenTelemetry does for its headers variable. Any other percent sign stands for itself. */
+    private static String percentDecoded(String value) {
+        return PRINTABLE_ESCAPE
+                .matcher(value)
+                .replaceAll(
+                        escape -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(escape.group(1), 16))));
     }
 }

@@ -20,6 +20,7 @@ import io.opentelemetry.sdk.resources.Resource;
 import io.opentelemetry.sdk.trace.IdGenerator;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.export.BatchSpanProcessor;
+import io.quorummq.core.message.MessageMetadata;
 import io.quorummq.core.trace.TraceBlock;
 import io.quorummq.core.trace.TraceEvent;
 import io.quorummq.core.trace.TraceStage;
@@ -69,7 +70,7 @@ final class TraceSpanExporter {
     void add(TraceEvent event) {
         var message = event.message();
         var ofSender =
-                W3CTraceContextPropagator.getInstance().extract(Context.root(), message, new TraceParentGetter());
+                W3CTraceContextPropagator.getInstance().extract(Context.root(), message, new TraceContextGetter());
         var production = productionOf(event, Span.fromContext(ofSender).getSpanContext());
         var isFirst = event.stage() == TraceStage.PRODUCED || event.stage() == TraceStage.REWOUND;
         ids.given = event.stage() == TraceStage.PRODUCED ? production : SpanContext.getInvalid();
@@ -110,7 +111,7 @@ final class TraceSpanExporter {
         var message = event.message();
         var span = SpanId.fromLong(hash(Long.toString(message.id())).getLeastSignificantBits());
         if (ofSender.isValid()) {
-            return SpanContext.create(ofSender.getTraceId(), span, ofSender.getTraceFlags(), TraceState.getDefault());
+            return SpanContext.create(ofSender.getTraceId(), span, ofSender.getTraceFlags(), ofSender.getTraceState());
         }
         var trace = hash(message.sentId().isEmpty() ? Long.toString(message.id()) : message.sentId());
         return SpanContext.create(
@@ -144,18 +145,23 @@ final class TraceSpanExporter {
         }
     }
 
-    private static final class TraceParentGetter implements TextMapGetter<TracedMessage> {
-        private static final String KEY = "traceparent";
-
+    private static final class TraceContextGetter implements TextMapGetter<TracedMessage> {
         @Override
         @SuppressWarnings("deprecation") // The interface still requires this method.
         public List<String> keys(TracedMessage message) {
-            return List.of(KEY);
+            return List.of(MessageMetadata.TRACEPARENT, MessageMetadata.TRACESTATE);
         }
 
         @Override
         public @Nullable String get(@Nullable TracedMessage message, String key) {
-            return message != null && KEY.equals(key) ? message.traceParent() : null;
+            if (message == null) {
+                return null;
+            }
+            return switch (key) {
+                case MessageMetadata.TRACEPARENT -> message.traceParent();
+                case MessageMetadata.TRACESTATE -> message.traceState();
+                default -> null;
+            };
         }
     }
 }

@@ -122,7 +122,7 @@ final class TraceLogTest {
         for (var id = first; id <= last; id++) {
             var sentId =
                     UUID.nameUUIDFromBytes(Integer.toString(id).getBytes(UTF_8)).toString();
-            log.add(new TraceEvent(now, TraceStage.STORED, ORDERS, "", new TracedMessage(id, sentId, now, ""), "", ""));
+            log.add(new TraceEvent(now, TraceStage.STORED, ORDERS, "", new TracedMessage(id, sentId, now), "", ""));
         }
     }
 

@@ -71,7 +71,6 @@ final class RawMessage {
         if (!headers.contains(REQUEST_HEADERS.get("contentType"))) {
             parameters.rename("contentType", MessageHeaders.CONTENT_TYPE);
         }
-        addTraceContext(headers, parameters);
 
         var type = parameters.values().getOrDefault("contentType", "").toLowerCase(Locale.ROOT);
         var text = isText(type) ? PercentEncoding.utf8(body) : Optional.<String>empty();
@@ -79,6 +78,7 @@ final class RawMessage {
         if (text.isEmpty()) {
             parameters.put("msgBodyEncoding", "base64");
         }
+        addTraceContext(headers, parameters);
     }
 
     /** Applies the W3C trace context of the request to its messages. */

@@ -41,9 +41,8 @@ public final class TraceHeaders {
     public static Map<String, String> addTo(Map<String, String> parameters, Function<String, List<String>> request) {
         var parents = request.apply(TRACEPARENT);
         if (parents.size() != 1
-                || !(hasPrefix(parameters, "msgBody") || parameters.containsKey("msgContent"))
-                || hasPrefix(parameters, TRACEPARENT)
-                || hasPrefix(parameters, TRACESTATE)) {
+                || parameters.keySet().stream().noneMatch(TraceHeaders::isBody)
+                || parameters.entrySet().stream().anyMatch(TraceHeaders::isTraceContext)) {
             return parameters;
         }
         var all = new HashMap<>(parameters);
@@ -58,10 +57,16 @@ public final class TraceHeaders {
                 : Map.of();
     }
 
-    private static boolean hasPrefix(Map<String, String> parameters, String prefix) {
-        return parameters.entrySet().stream()
-                .anyMatch(parameter -> parameter.getKey().startsWith(prefix)
-                        && !parameter.getValue().isEmpty());
+    private static boolean isBody(String parameter) {
+        return parameter.startsWith("msgBody") || parameter.equals("msgContent");
+    }
+
+    private static boolean isTraceContext(Map.Entry<String, String> parameter) {
+        var name = parameter.getKey();
+        return name.startsWith("properties")
+                ? parameter.getValue().contains('"' + TRACEPARENT + '"')
+                : (name.startsWith(TRACEPARENT) || name.startsWith(TRACESTATE))
+                        && !parameter.getValue().isEmpty();
     }
 
     private static Map<String, String> validated(String parent, String state) {

@@ -68,9 +68,11 @@ final class TraceHeadersTest {
     void otherActionsAndExplicitParametersAreLeftAlone() {
         var receive = Map.of("queueName", "orders");
         var explicit = Map.of("msgBody.1", "x", "traceparent.1", "own");
+        var asProperty = Map.of("msgBody", "x", "properties", "{\"traceparent\":\"own\"}");
 
         assertThat(add(receive, List.of(PARENT))).isEqualTo(receive);
         assertThat(add(explicit, List.of(PARENT), "a=1")).isEqualTo(explicit);
+        assertThat(add(asProperty, List.of(PARENT))).isEqualTo(asProperty);
     }
 
     private static Map<String, String> add(Map<String, String> parameters, List<String> parents, String... states) {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.quorummq.core.credential.HttpSignature;
+import io.quorummq.core.credential.SignatureMethod;
 import io.quorummq.core.credential.SignedRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,9 +16,11 @@ import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -92,6 +95,32 @@ final class CmqCaller {
                 .timeout(Duration.ofSeconds(60))
                 .POST(HttpRequest.BodyPublishers.ofString(form, UTF_8))
                 .build();
+    }
+
+    /** Returns the headers of an API 3.0 request with this body that was signed the given number of seconds ago. */
+    HttpRequest.Builder signedV3(String action, String version, int age, String body) throws Exception {
+        var time = Long.toString(CmqFixture.NOON.getEpochSecond() - age);
+        var scope = "2026-11-24/tdmq/tc3_request";
+        var canonical = "POST\n/\n\nhost:" + endpoint.getAuthority() + "\n\nhost\n" + sha256(body);
+        var mac = ("TC3" + CmqFixture.CREDENTIAL.secretKey()).getBytes(UTF_8);
+        for (var step : List.of(
+                "2026-11-24",
+                "tdmq",
+                "tc3_request",
+                String.join("\n", "TC3-HMAC-SHA256", time, scope, sha256(canonical)))) {
+            mac = SignatureMethod.HMAC_SHA256.mac(mac, step);
+        }
+        return HttpRequest.newBuilder(endpoint.resolve("/"))
+                .headers("X-TC-Action", action, "X-TC-Version", version, "X-TC-Timestamp", time)
+                .header(
+                        "Authorization",
+                        "TC3-HMAC-SHA256 Credential=" + CmqFixture.CREDENTIAL.secretId() + "/" + scope
+                                + ", SignedHeaders=host, Signature="
+                                + HexFormat.of().formatHex(mac));
+    }
+
+    private static String sha256(String text) throws Exception {
+        return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)));
     }
 
     Map<String, String> signed(String method, String path, String action, String... namesAndValues) {

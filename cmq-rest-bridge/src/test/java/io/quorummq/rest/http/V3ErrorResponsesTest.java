@@ -1,13 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.http;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorummq.core.credential.SignatureMethod;
 import java.net.http.HttpRequest;
-import java.security.MessageDigest;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
@@ -35,7 +31,7 @@ final class V3ErrorResponsesTest {
             })
     void respondsWithExpectedResultOrErrorCode(String action, String version, int age, String body, String word)
             throws Exception {
-        var request = signed(action, version, age, body);
+        var request = fixture.caller().signedV3(action, version, age, body);
 
         assertThat(post(request, body)).contains('"' + word + '"');
         assertThat(post(request, body + " ")).contains("AuthFailure");
@@ -57,7 +53,7 @@ final class V3ErrorResponsesTest {
         List.of("plain", "a.b", "a.B").forEach(name -> fixture.caller().call("CreateQueue", "queueName", name));
         List.of("plain", "a.b").forEach(name -> fixture.caller().call("CreateTopic", "topicName", name));
 
-        var response = post(signed(action, version, 0, body), body);
+        var response = post(fixture.caller().signedV3(action, version, 0, body), body);
 
         assertThat(response).contains("TotalCount");
         assertThat(Pattern.compile("\"(?:Queue|Topic)Name\":\"([^\"]*)")
@@ -71,31 +67,5 @@ final class V3ErrorResponsesTest {
         return fixture.caller()
                 .send(request.POST(HttpRequest.BodyPublishers.ofString(body)).build())
                 .body();
-    }
-
-    private HttpRequest.Builder signed(String action, String version, int age, String body) throws Exception {
-        var endpoint = fixture.server.endpoints().get(0);
-        var time = Long.toString(CmqFixture.NOON.getEpochSecond() - age);
-        var scope = "2026-11-24/tdmq/tc3_request";
-        var canonical = "POST\n/\n\nhost:" + endpoint.getAuthority() + "\n\nhost\n" + sha256(body);
-        var mac = ("TC3" + CmqFixture.CREDENTIAL.secretKey()).getBytes(UTF_8);
-        for (var step : List.of(
-                "2026-11-24",
-                "tdmq",
-                "tc3_request",
-                String.join("\n", "TC3-HMAC-SHA256", time, scope, sha256(canonical)))) {
-            mac = SignatureMethod.HMAC_SHA256.mac(mac, step);
-        }
-        return HttpRequest.newBuilder(endpoint.resolve("/"))
-                .headers("X-TC-Action", action, "X-TC-Version", version, "X-TC-Timestamp", time)
-                .header(
-                        "Authorization",
-                        "TC3-HMAC-SHA256 Credential=" + CmqFixture.CREDENTIAL.secretId() + "/" + scope
-                                + ", SignedHeaders=host, Signature="
-                                + HexFormat.of().formatHex(mac));
-    }
-
-    private static String sha256(String text) throws Exception {
-        return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)));
     }
 }

@@ -27,7 +27,7 @@ record Definition(DefinitionSection section, int line, Map<String, Object> membe
 
     private static final Set<String> LISTS = Set.of("filterTag", "bindingKey", "roles");
     private static final Set<String> FLAGS =
-            Set.of("nonDestructive", "exclusive", "trace", "orderedGroups", "ordered", "signed");
+            Set.of("nonDestructive", "exclusive", "trace", "orderedGroups", "ordered", "includeMetadata", "signed");
 
     Definition {
         var allowed = section.members();

@@ -16,7 +16,7 @@ enum DefinitionSection {
             "subscription",
             "topicName subscriptionName",
             "protocol endpoint filterTag bindingKey notifyStrategy notifyContentFormat deadLetterQueueName"
-                    + " ordered signed signatureKey"),
+                    + " ordered includeMetadata signed signatureKey"),
     USERS("user", "secretId", "roles secretKey olderKey");
 
     static final String POLICY = "deadLetterPolicy";

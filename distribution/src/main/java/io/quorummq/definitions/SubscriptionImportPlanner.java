@@ -82,7 +82,7 @@ record SubscriptionImportPlanner(ImportPlan plan) {
                             ? "a bindingKey is required because the topic has filterType 2"
                             : "a bindingKey requires a topic with filterType 2");
         }
-        var target = TargetParams.target(params);
+        var target = TargetParams.target(params, false);
         var queue = target instanceof SubscriptionTarget.HttpTarget http
                 ? http.deadLetterQueue().map(QueueName::value)
                 : Optional.of(target.endpoint());

@@ -193,8 +193,10 @@ final class DefinitionsExportImportTest {
     @Test
     void rejectsSignedSubscriptionWithoutSignatureKey() {
         shell.out("topic create hooks");
-        shell.out("subscription create hooks hook http://127.0.0.1:" + node.port(Port.ADMIN) + "/ signatureKey=k");
+        shell.out("subscription create hooks hook http://127.0.0.1:" + node.port(Port.ADMIN)
+                + "/ signatureKey=k includeMetadata=0");
         var export = shell.runExpecting(0, "definitions export");
+        assertThat(export.out()).contains("\"includeMetadata\": false");
         assertThat(export.err()).contains("hooks/hook");
         assertThat(shell.withInput(export.out()).out("definitions import -")).isEqualTo("nothing to change");
         shell.out("subscription delete hooks hook");

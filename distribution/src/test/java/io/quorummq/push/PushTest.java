@@ -6,33 +6,58 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.cmqclient.CmqClient;
+import io.quorummq.config.Port;
+import io.quorummq.core.topic.ContentFormat;
 import io.quorummq.queues.TestNode;
+import jakarta.jms.ConnectionFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
+import org.apache.qpid.jms.JmsConnectionFactory;
+import org.eclipse.paho.mqttv5.client.IMqttToken;
+import org.eclipse.paho.mqttv5.client.MqttCallback;
+import org.eclipse.paho.mqttv5.client.MqttClient;
+import org.eclipse.paho.mqttv5.client.MqttConnectionOptions;
+import org.eclipse.paho.mqttv5.client.MqttDisconnectResponse;
+import org.eclipse.paho.mqttv5.client.persist.MemoryPersistence;
+import org.eclipse.paho.mqttv5.common.MqttException;
+import org.eclipse.paho.mqttv5.common.MqttMessage;
+import org.eclipse.paho.mqttv5.common.packet.MqttProperties;
+import org.eclipse.paho.mqttv5.common.packet.UserProperty;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that a complete node delivers the messages published to a topic to the subscribed HTTP endpoints. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class PushTest {
+    private static final String TRACEPARENT = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
+
     private TestNode node;
     private CmqClient cmq;
 
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
-        node = new TestNode(directory, xml -> xml.replace("${quorummq.push.allowed.networks:}", "127.0.0.1"));
+        node = new TestNode(
+                directory,
+                xml -> xml.replace("${quorummq.push.allowed.networks:}", "127.0.0.1")
+                        .replace("protocols=CORE,AMQP;", "protocols=CORE,AMQP,MQTT;"));
         cmq = node.cmq();
     }
 
@@ -66,7 +91,7 @@ final class PushTest {
         var takes = new AtomicBoolean();
         try (var endpoint = new TestEndpoint(() -> takes.get() ? 200 : 500)) {
             subscribe("retried", "hook", endpoint, Map.of("notifyContentFormat", "SIMPLIFIED"));
-            var id = publish("retried", "again", Map.of());
+            var id = publish("retried", "again", Map.of("correlationId", "4711"));
 
             await().atMost(Duration.ofSeconds(20)).until(() -> endpoint.posts.size() == 3);
             assertThat(secondsBetween(endpoint, 0)).isBetween(1.0, 2.0);
@@ -77,6 +102,7 @@ final class PushTest {
             await().atMost(Duration.ofSeconds(20)).until(() -> waiting("retried", "hook") == 0);
             assertThat(endpoint.posts)
                     .hasSizeGreaterThan(3)
+                    .allMatch(post -> "4711".equals(post.header("QMQ-Correlation-Id")))
                     .extracting(post -> post.header("x-cmq-request-id"))
                     .containsExactlyElementsOf(IntStream.rangeClosed(1, endpoint.posts.size())
                             .mapToObj(attempt -> id + "-" + attempt)
@@ -128,6 +154,206 @@ final class PushTest {
             assertThat(living.bodies()).doesNotHaveDuplicates();
             assertThat(silent.posts).hasSizeLessThanOrEqualTo(5 * 8);
             over.countDown();
+        }
+    }
+
+    @Test
+    void repeatedPublishIsPushedOnceWithItsId() throws Exception {
+        try (var endpoint = new TestEndpoint(() -> 200)) {
+            subscribe("once", "hook", endpoint, Map.of("ordered", "1"));
+
+            var first = publish("once", "x", Map.of("deduplicationId", "id-1"));
+            var again = publish("once", "x", Map.of("deduplicationId", "id-1"));
+            var last = publish("once", "y", Map.of());
+
+            assertThat(again).isEqualTo(first);
+            await().until(() -> endpoint.posts.size() >= 2);
+            assertThat(endpoint.posts)
+                    .extracting(post -> post.header("x-cmq-message-id"))
+                    .containsExactly(first, last);
+        }
+    }
+
+    @Test
+    void everyFormatCarriesWholeMessage() throws Exception {
+        try (var endpoint = new TestEndpoint(() -> 200)) {
+            subscribeInEveryFormat("whole", endpoint, "1");
+            var fields = new HashMap<>(Map.of(
+                    "correlationId",
+                    "é 1",
+                    "replyTo",
+                    "replies",
+                    "msgType",
+                    "order",
+                    "priority",
+                    "7",
+                    "ttlSeconds",
+                    "600",
+                    "groupId",
+                    "g",
+                    "contentType",
+                    "image/png",
+                    "msgBodyEncoding",
+                    "base64",
+                    "properties",
+                    "{\"n\":1}",
+                    "propertyTypes",
+                    "{\"n\":\"long\"}"));
+            fields.putAll(Map.of("traceparent", TRACEPARENT, "tracestate", "a=1"));
+
+            publish("whole", "//4=", fields);
+
+            await().until(() -> endpoint.posts.size() == 4);
+            assertThat(endpoint.posts).allSatisfy(post -> {
+                assertThat(post.header("traceparent")).isEqualTo(TRACEPARENT);
+                assertThat(post.header("tracestate")).isEqualTo("a=1");
+            });
+            assertThat(endpoint.posts)
+                    .filteredOn(post -> post.bytes().length == 2)
+                    .hasSize(2)
+                    .allSatisfy(post -> {
+                        assertThat(post.headers().get("Content-Type")).containsExactly("image/png");
+                        assertThat(Stream.of(
+                                                "Correlation-Id",
+                                                "Reply-To",
+                                                "Type",
+                                                "Priority",
+                                                "Group-Id",
+                                                "Properties",
+                                                "Property-Types")
+                                        .map(name -> post.header("QMQ-" + name)))
+                                .containsExactly(
+                                        "%C3%A9%201", "replies", "order", "7", "g", "{\"n\":1}", "{\"n\":\"long\"}");
+                        assertThat(post.header("QMQ-Expire-Time")).matches("\\d{10}");
+                    })
+                    .anyMatch(post -> TRACEPARENT.equals(post.header("ce-traceparent")));
+            assertThat(endpoint.bodies())
+                    .anySatisfy(json -> assertThat(json)
+                            .contains(
+                                    "\"msgBody\":\"//4=\"",
+                                    "\"correlationId\":\"é 1\"",
+                                    "\"replyTo\":\"replies\"",
+                                    "\"properties\":{\"n\":1}",
+                                    "\"expireTime\":"))
+                    .anySatisfy(event -> assertThat(event)
+                            .contains(
+                                    "\"data_base64\":\"//4=\"",
+                                    "\"correlationid\":\"é 1\"",
+                                    "\"replyto\":\"replies\"",
+                                    "\"msgtype\":\"order\"",
+                                    "\"groupid\":\"g\"",
+                                    "\"tracestate\":\"a=1\""));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"core, 1", "amqp, 1", "core, 0"})
+    void valuesFromJmsProducersNeitherBreakNorOverflowHeaders(String protocol, String includeMetadata)
+            throws Exception {
+        var topic = "awkward-" + protocol + includeMetadata;
+        var place = "://127.0.0.1:" + node.port(Port.CORE);
+        ConnectionFactory factory = protocol.equals("core")
+                ? new ActiveMQConnectionFactory("tcp" + place)
+                : new JmsConnectionFactory("amqp" + place);
+        try (var endpoint = new TestEndpoint(() -> 200);
+                var jms = factory.createContext(TestNode.CREDENTIAL.secretId(), TestNode.CREDENTIAL.secretKey())) {
+            subscribeInEveryFormat(topic, endpoint, includeMetadata);
+
+            for (var value : List.of("é\u0000\r\nX-Added: 1", "蓝".repeat(3000))) {
+                jms.createProducer()
+                        .setJMSCorrelationID(value)
+                        .setJMSType(value)
+                        .setProperty("CMQ_TAGS", value)
+                        .setProperty("CMQ_ROUTING_KEY", value)
+                        .setProperty("traceparent", TRACEPARENT)
+                        .setProperty("tracestate", value)
+                        .setProperty("名前", value)
+                        .setProperty("small", true)
+                        .send(jms.createTopic(topic), "x");
+            }
+
+            await().until(() -> endpoint.posts.size() == 8);
+            for (var post : endpoint.posts) {
+                assertThat(post.header("X-Added")).isNull();
+                assertThat(post.header("tracestate")).isNull();
+                assertThat(post.headers().entrySet().toString())
+                        .hasSizeLessThan(6000)
+                        .doesNotContain("\u0000");
+                assertThat(post.header("traceparent")).isEqualTo(includeMetadata.equals("1") ? TRACEPARENT : null);
+            }
+            if (includeMetadata.equals("1")) {
+                assertThat(endpoint.posts)
+                        .filteredOn(post -> "{\"small\":true}".equals(post.header("QMQ-Properties")))
+                        .hasSize(2)
+                        .allMatch(post -> post.header("QMQ-Omitted").endsWith("correlationId,msgType,properties"));
+            }
+        }
+    }
+
+    @Test
+    void traceContextPassesFromAndToMqttUserProperties() throws Exception {
+        var context = List.of(new UserProperty("traceparent", TRACEPARENT), new UserProperty("tracestate", "a=1"));
+        var received = new CopyOnWriteArrayList<MqttMessage>();
+        try (var endpoint = new TestEndpoint(() -> 200)) {
+            subscribe("mqtt", "hook", endpoint, Map.of());
+            var mqtt = connectMqtt(received);
+            try {
+                var properties = new MqttProperties();
+                properties.setUserProperties(context);
+                mqtt.publish("mqtt", new MqttMessage("in".getBytes(UTF_8), 1, false, properties));
+                await().until(() -> endpoint.posts.size() == 1);
+                mqtt.subscribe("mqtt", 1);
+                publish("mqtt", "out", Map.of("traceparent", TRACEPARENT, "tracestate", "a=1"));
+                await().until(() -> received.size() == 1);
+            } finally {
+                mqtt.disconnect(0);
+                mqtt.close();
+            }
+
+            assertThat(endpoint.posts.get(0).header("traceparent")).isEqualTo(TRACEPARENT);
+            assertThat(endpoint.posts.get(0).header("tracestate")).isEqualTo("a=1");
+            assertThat(received.get(0).getProperties().getUserProperties()).containsAll(context);
+        }
+    }
+
+    private MqttClient connectMqtt(List<MqttMessage> received) throws MqttException {
+        var client = new MqttClient("tcp://127.0.0.1:" + node.port(Port.CORE), "tracer", new MemoryPersistence());
+        client.setTimeToWait(30_000);
+        client.setCallback(new MqttCallback() {
+            @Override
+            public void messageArrived(String topic, MqttMessage message) {
+                received.add(message);
+            }
+
+            @Override
+            public void disconnected(MqttDisconnectResponse response) {}
+
+            @Override
+            public void mqttErrorOccurred(MqttException exception) {}
+
+            @Override
+            public void deliveryComplete(IMqttToken token) {}
+
+            @Override
+            public void connectComplete(boolean reconnect, String url) {}
+
+            @Override
+            public void authPacketArrived(int reasonCode, MqttProperties properties) {}
+        });
+        var options = new MqttConnectionOptions();
+        options.setUserName(TestNode.CREDENTIAL.secretId());
+        options.setPassword(TestNode.CREDENTIAL.secretKey().getBytes(UTF_8));
+        client.connect(options);
+        return client;
+    }
+
+    private void subscribeInEveryFormat(String topic, TestEndpoint endpoint, String includeMetadata) {
+        for (var format : ContentFormat.values()) {
+            subscribe(
+                    topic,
+                    "hook-" + format.ordinal(),
+                    endpoint,
+                    Map.of("notifyContentFormat", format.name(), "includeMetadata", includeMetadata));
         }
     }
 

@@ -87,6 +87,7 @@ final class StoredLevel3DataTest extends StoredDataContract {
         mac.init(new SecretKeySpec("whsec_c3RvcmVkLWtleS1vZi10aGUtc3Vic2NyaXB0aW9u".getBytes(UTF_8), "HmacSHA256"));
         for (var post : cluster.posts()) {
             var headers = post.headers();
+            assertThat(headers.keySet()).noneMatch(name -> name.regionMatches(true, 0, "QMQ-", 0, 4));
             var signed =
                     headers.getFirst("webhook-id") + "." + headers.getFirst("webhook-timestamp") + "." + post.body();
             assertThat(headers.getFirst("webhook-signature").split(" "))

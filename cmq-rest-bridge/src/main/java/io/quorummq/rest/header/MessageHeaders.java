@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
@@ -94,7 +95,7 @@ public final class MessageHeaders {
         var parameters = new LinkedHashMap<String, String>();
         single(request, CONTENT_TYPE).ifPresent(type -> parameters.put(Field.CONTENT_TYPE.member, type));
         for (var field : Field.values()) {
-            if (field != Field.EXPIRE_TIME && field != Field.PRODUCER_MSG_ID) {
+            if (!Field.RECEIVED_ONLY.contains(field)) {
                 single(request, field.header).ifPresent(value -> parameters.put(field.member, decode(field, value)));
             }
         }
@@ -177,6 +178,7 @@ public final class MessageHeaders {
 
     /** The fields with percent-encoded values, in the order in which they claim space. */
     private enum Field {
+        OMITTED_FIELDS("omittedFields", "QMQ-Omitted-Fields"),
         PRIORITY("priority", "QMQ-Priority"),
         EXPIRE_TIME("expireTime", "QMQ-Expire-Time"),
         TTL_SECONDS("ttlSeconds", "QMQ-TTL-Seconds"),
@@ -189,6 +191,8 @@ public final class MessageHeaders {
 
         /** A content type that is not a valid media type, and which servers could reject in the standard header. */
         CONTENT_TYPE("contentType", "QMQ-Content-Type");
+
+        private static final Set<Field> RECEIVED_ONLY = Set.of(OMITTED_FIELDS, EXPIRE_TIME, PRODUCER_MSG_ID);
 
         private final String member;
         private final String header;

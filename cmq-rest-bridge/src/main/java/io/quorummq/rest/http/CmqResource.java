@@ -63,9 +63,7 @@ public final class CmqResource {
 
     private void handle(ContainerRequestContext context, byte[] body, AsyncResponse response) {
         var http = (Request) context.getProperty(Request.class.getName());
-        var written = V3RequestHandler.isV3Request(http)
-                ? v3.handle(http, body)
-                : new V2Call(http).process(body);
+        var written = V3RequestHandler.isV3Request(http) ? v3.handle(http, body) : new V2Call(http).process(body);
         written.whenComplete((json, bug) -> {
             if (bug == null) {
                 response.resume(json);

@@ -80,7 +80,7 @@ public final class JsonValues {
     }
 
     /** Returns the members as a JSON object that consists of printable ASCII characters only. */
-    public static String ascii(Map<String, ?> members) {
+    public static String ascii(Map<?, ?> members) {
         var text = new StringWriter();
         try (var json = JSON.createGenerator(text).setHighestNonEscapedChar('~')) {
             write(members, json);

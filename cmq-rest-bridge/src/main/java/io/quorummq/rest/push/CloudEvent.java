@@ -4,28 +4,58 @@ package io.quorummq.rest.push;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import io.quorummq.core.push.PushMessage;
 import io.quorummq.core.topic.Subscription;
+import io.quorummq.rest.header.MessageHeaders;
+import io.quorummq.rest.header.TraceHeaders;
+import io.quorummq.rest.json.JsonValues;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URLEncoder;
+import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * A message in the CloudEvents 1.0 format, which serverless platforms accept as a function invocation.
  *
  * @param attributes the context attributes by name, excluding the data content type
+ * @param metadata the header fields and properties of the message, as response members
  */
-record CloudEvent(PushMessage.Body body, Map<String, String> attributes, String dataType) {
+record CloudEvent(
+        PushMessage.Body body, Map<String, String> attributes, Map<String, Object> metadata, String dataType) {
     static final String MEDIA_TYPE = "application/cloudevents+json; charset=UTF-8";
 
-    private static final JsonFactory JSON = new JsonFactory();
-    private static final String DATA_IS_JSON = "application/json";
+    /** The attributes whose length the producer controls. */
+    static final Set<String> FROM_PRODUCER = Set.of("tags", "routingkey", "tracestate");
 
-    static CloudEvent of(PushMessage message, PushMessage.Body body, Subscription subscription) {
+    private static final JsonFactory JSON = new JsonFactory();
+    private static final Pattern JSON_TYPE = Pattern.compile("(?i)[^;]+[/+]json *(;.*)?");
+
+    /** The last second of the year 9999, which is the limit of an RFC 3339 timestamp. */
+    private static final long SECONDS_MAX = 253_402_300_799L;
+
+    /** The members that become extension attributes, whose names may contain only lowercase letters and digits. */
+    private static final List<String> EXTENSIONS = List.of(
+            "correlationId",
+            "replyTo",
+            "replyToType",
+            "msgType",
+            "priority",
+            "groupId",
+            "producerMsgId",
+            "properties",
+            "propertyTypes",
+            "omittedFields");
+
+    static CloudEvent of(
+            PushMessage message, PushMessage.Body body, Map<String, Object> metadata, Subscription subscription) {
         var attributes = new LinkedHashMap<String, String>();
         attributes.put("specversion", "1.0");
         attributes.put("id", message.id().toString());
@@ -41,7 +71,9 @@ record CloudEvent(PushMessage.Body body, Map<String, String> attributes, String 
             attributes.put("tags", String.join(",", message.tags()));
         }
         message.routingKey().ifPresent(key -> attributes.put("routingkey", key));
-        return new CloudEvent(body, attributes, dataType(body));
+        attributes.putAll(TraceHeaders.of(metadata));
+        var dataType = MessageHeaders.mediaType(metadata).orElseGet(() -> dataType(body));
+        return new CloudEvent(body, attributes, metadata, dataType);
     }
 
     /** Returns the data content type, which lets a function receive a parsed object instead of a string. */
@@ -49,19 +81,19 @@ record CloudEvent(PushMessage.Body body, Map<String, String> attributes, String 
         if (body.isBase64()) {
             return "application/octet-stream";
         }
-        return isJson(body.text()) ? DATA_IS_JSON : "text/plain; charset=UTF-8";
+        // A number or other scalar is treated as plain text.
+        var begin = body.text().stripLeading();
+        return (begin.startsWith("{") || begin.startsWith("[")) && isJson(body.text())
+                ? "application/json"
+                : "text/plain; charset=UTF-8";
     }
 
-    /**
-     * Returns whether the text is exactly one JSON object or array. A number or other scalar is treated as plain text.
-     */
+    /** Returns whether the text is exactly one JSON value. */
     private static boolean isJson(String text) {
-        var begin = text.stripLeading();
-        if (!begin.startsWith("{") && !begin.startsWith("[")) {
-            return false;
-        }
         try (var json = JSON.createParser(text)) {
-            json.nextToken();
+            if (json.nextToken() == null) {
+                return false;
+            }
             json.skipChildren();
             return json.nextToken() == null;
         } catch (IOException notJson) {
@@ -82,13 +114,9 @@ record CloudEvent(PushMessage.Body body, Map<String, String> attributes, String 
             for (var attribute : attributes.entrySet()) {
                 json.writeStringField(attribute.getKey(), attribute.getValue());
             }
+            JsonValues.writeMembers(extensions(), json);
             json.writeStringField("datacontenttype", dataType);
-            json.writeFieldName(body.isBase64() ? "data_base64" : "data");
-            if (dataType.equals(DATA_IS_JSON)) {
-                json.writeRawValue(text);
-            } else {
-                json.writeString(text);
-            }
+            writeData(text, json);
             json.writeEndObject();
             json.flush();
             return bytes.toByteArray();
@@ -100,19 +128,36 @@ record CloudEvent(PushMessage.Body body, Map<String, String> attributes, String 
         }
     }
 
-    /**
-     * Encodes an attribute as a header value according to the HTTP binding: characters other than visible ASCII are
-     * percent-encoded as UTF-8.
-     */
-    static String headerValue(String value) {
-        var encoded = new StringBuilder();
-        for (var octet : value.getBytes(UTF_8)) {
-            if (octet > ' ' && octet < 0x7f && octet != '"' && octet != '%') {
-                encoded.append((char) octet);
-            } else {
-                encoded.append(String.format(Locale.ROOT, "%%%02X", octet));
+    /** Returns the metadata as extension attributes. These cannot be objects, so the properties become JSON text. */
+    private Map<String, Object> extensions() {
+        var extensions = new LinkedHashMap<String, Object>();
+        for (var member : EXTENSIONS) {
+            var value = metadata.get(member);
+            if (value != null) {
+                extensions.put(
+                        member.toLowerCase(Locale.ROOT),
+                        value instanceof Map<?, ?> object ? JsonValues.ascii(object) : value);
             }
         }
-        return encoded.toString();
+        if (metadata.get("expireTime") instanceof Long seconds) {
+            extensions.put(
+                    "expirytime",
+                    Instant.ofEpochSecond(Math.min(seconds, SECONDS_MAX)).toString());
+        }
+        return extensions;
+    }
+
+    private void writeData(String text, JsonGenerator json) throws IOException {
+        if (body.isBase64()) {
+            json.writeStringField("data_base64", text);
+        } else if (!JSON_TYPE.matcher(dataType).matches()) {
+            json.writeStringField("data", text);
+        } else if (isJson(text)) {
+            json.writeFieldName("data");
+            json.writeRawValue(text);
+        } else {
+            // The producer declared the wrong type. As a string, the body would be mistaken for a JSON value.
+            json.writeBinaryField("data_base64", data());
+        }
     }
 }

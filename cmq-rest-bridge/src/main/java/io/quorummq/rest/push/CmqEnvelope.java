@@ -7,8 +7,10 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import io.quorummq.core.push.PushMessage;
 import io.quorummq.core.topic.Subscription;
+import io.quorummq.rest.json.JsonValues;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Map;
 
 /** Builds a push request body in CMQ's JSON format, which contains the message body and its origin. */
 final class CmqEnvelope {
@@ -16,7 +18,17 @@ final class CmqEnvelope {
 
     private CmqEnvelope() {}
 
-    static byte[] of(PushMessage message, PushMessage.Body body, Subscription subscription, String topicOwner) {
+    /**
+     * Returns the envelope of a message.
+     *
+     * @param metadata the members to append, which are the same as in the response to a receive
+     */
+    static byte[] of(
+            PushMessage message,
+            PushMessage.Body body,
+            Map<String, Object> metadata,
+            Subscription subscription,
+            String topicOwner) {
         try (var bytes = new ByteArrayBuilder(body.text().length() + 256);
                 var json = JSON.createGenerator(bytes)) {
             json.writeStartObject();
@@ -29,6 +41,7 @@ final class CmqEnvelope {
                 json.writeStringField("msgBodyEncoding", "base64");
             }
             json.writeNumberField("publishTime", message.published().getEpochSecond());
+            JsonValues.writeMembers(metadata, json);
             json.writeEndObject();
             json.flush();
             return bytes.toByteArray();

@@ -7,7 +7,9 @@ import io.quorummq.core.topic.SignatureKey;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -16,6 +18,10 @@ import javax.crypto.spec.SecretKeySpec;
  * recent. The headers follow the Standard Webhooks specification, which has libraries in most languages.
  */
 final class PushSignature {
+    /** The header that signs the metadata headers, because Standard Webhooks signs only the body. */
+    static final String OF_METADATA = "QMQ-Signature";
+
+    private static final String OF_BODY = "webhook-signature";
     private static final String ALGORITHM = "HmacSHA256";
 
     private PushSignature() {}
@@ -24,9 +30,30 @@ final class PushSignature {
     static Map<String, String> headers(SignatureKey key, String id, Instant now, byte[] body) {
         var seconds = Long.toString(now.getEpochSecond());
         return Map.of(
-                "webhook-id", id,
-                "webhook-timestamp", seconds,
-                "webhook-signature", "v1," + sign(key, id + "." + seconds + ".", body));
+                "webhook-id",
+                id,
+                "webhook-timestamp",
+                seconds,
+                OF_BODY,
+                "v1," + sign(key, id + "." + seconds + ".", body));
+    }
+
+    /**
+     * Returns the signature of the content type and the {@code QMQ-} headers. It also covers the signature of the body,
+     * so that the headers cannot be combined with another message.
+     */
+    static String ofMetadata(SignatureKey key, String contentType, Map<String, String> headers) {
+        var signed = new TreeMap<String, String>();
+        // Some servers normalize the letter case of this value.
+        signed.put("content-type", contentType.toLowerCase(Locale.ROOT));
+        headers.forEach((name, value) -> {
+            if (name.startsWith("QMQ-") || name.equals(OF_BODY)) {
+                signed.put(name.toLowerCase(Locale.ROOT), value);
+            }
+        });
+        var lines = new StringBuilder();
+        signed.forEach((name, value) -> lines.append(name + ":" + value + "\n"));
+        return "v1," + sign(key, lines.toString(), new byte[0]);
     }
 
     private static String sign(SignatureKey key, String head, byte[] body) {

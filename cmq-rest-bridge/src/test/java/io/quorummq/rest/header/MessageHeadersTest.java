@@ -19,11 +19,16 @@ final class MessageHeadersTest {
     @Test
     void anyTextBecomesPrintableAsciiAndIsRestored() {
         var members = Map.of(
-                "correlationId", AWKWARD,
-                "contentType", AWKWARD,
-                "priority", 7,
-                "properties", Map.of(AWKWARD, 1L),
-                "propertyTypes", Map.of(AWKWARD, "long"));
+                "correlationId",
+                AWKWARD,
+                "contentType",
+                AWKWARD,
+                "priority",
+                7,
+                "properties",
+                Map.of(AWKWARD, 1L),
+                "propertyTypes",
+                Map.of(AWKWARD, "long"));
 
         var headers = MessageHeaders.of(members, MessageHeaders.BYTES_DEFAULT);
 
@@ -34,11 +39,16 @@ final class MessageHeadersTest {
         var name = "{\" 50% \\\"\\u00E9\\\"+\\r\\nX: y\\u0000\\u007F\":";
         assertThat(parameters(headers))
                 .isEqualTo(Map.of(
-                        "correlationId", AWKWARD,
-                        "contentType", AWKWARD,
-                        "priority", "7",
-                        "properties", name + "1}",
-                        "propertyTypes", name + "\"long\"}"));
+                        "correlationId",
+                        AWKWARD,
+                        "contentType",
+                        AWKWARD,
+                        "priority",
+                        "7",
+                        "properties",
+                        name + "1}",
+                        "propertyTypes",
+                        name + "\"long\"}"));
     }
 
     @ParameterizedTest
@@ -53,10 +63,14 @@ final class MessageHeadersTest {
     @Test
     void valuesThatDoNotFitAreOmittedAndListed() {
         var members = Map.of(
-                "correlationId", "é".repeat(100),
-                "msgType", "order",
-                "properties", new TreeMap<>(Map.of("a", "AAAA".repeat(100), "b", 2)),
-                "propertyTypes", Map.of("a", "binary", "b", "byte"));
+                "correlationId",
+                "é".repeat(100),
+                "msgType",
+                "order",
+                "properties",
+                new TreeMap<>(Map.of("a", "AAAA".repeat(100), "b", 2)),
+                "propertyTypes",
+                Map.of("a", "binary", "b", "byte"));
 
         assertThat(MessageHeaders.of(members, 200))
                 .isEqualTo(Map.of(

@@ -155,6 +155,7 @@ final class TopicActionsTest {
                         ContentFormat.CLOUDEVENTS_BINARY,
                         Optional.of(fixture.broker.queues().get(0).name()),
                         Optional.of(SignatureKey.of("s3cret")),
+                        true,
                         true));
         assertThat(attributes("hook"))
                 .containsEntry("deadLetterQueueName", "dead")
@@ -220,6 +221,32 @@ final class TopicActionsTest {
 
         set("hook", "signatureKey", "whsec_not-base64!");
         assertThat(attributes("hook")).containsEntry("signed", 1L).doesNotContainKey("signatureKeyEncoding");
+    }
+
+    @Test
+    void onlySubscriptionsCreatedAfterUpgradeIncludeMetadataByDefault() {
+        cmq.call("CreateTopic", "topicName", "news");
+        fixture.broker.level = needed -> needed <= FeatureLevel.TOPICS;
+        subscribe("news", "old", HOOK);
+        assertThat(cmq.call(
+                        "SetSubscriptionAttributes",
+                        "topicName",
+                        "news",
+                        "subscriptionName",
+                        "old",
+                        "includeMetadata",
+                        "1"))
+                .containsEntry("code", 4000L);
+        fixture.broker.level = FeatureLevel.LATEST;
+        subscribe("news", "new", HOOK);
+        subscribe("news", "plain", HOOK, "includeMetadata", "0");
+        set("old", "ordered", "1");
+
+        assertThat(attributes("old")).containsEntry("includeMetadata", 0L);
+        assertThat(attributes("new")).containsEntry("includeMetadata", 1L);
+        assertThat(attributes("plain")).containsEntry("includeMetadata", 0L);
+        set("old", "includeMetadata", "1");
+        assertThat(attributes("old")).containsEntry("includeMetadata", 1L);
     }
 
     @Test

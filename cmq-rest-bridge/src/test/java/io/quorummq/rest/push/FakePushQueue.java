@@ -2,6 +2,7 @@
 package io.quorummq.rest.push;
 
 import io.quorummq.core.message.MessageId;
+import io.quorummq.core.message.MessageMetadata;
 import io.quorummq.core.message.ReceiptHandle;
 import io.quorummq.core.push.PushMessage;
 import io.quorummq.core.push.PushQueue;
@@ -92,6 +93,7 @@ final class FakePushQueue implements PushQueue {
                         new ReceiptHandle(id),
                         100,
                         () -> new PushMessage.Body("body", false),
+                        () -> MessageMetadata.NONE,
                         List.of(),
                         Optional.empty(),
                         Instant.EPOCH,

@@ -7,20 +7,38 @@ import static io.quorummq.rest.push.PushTestData.target;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.core.message.MessageMetadata;
+import io.quorummq.core.message.PropertyValue;
 import io.quorummq.core.push.PushMessage;
 import io.quorummq.core.topic.ContentFormat;
 import io.quorummq.core.topic.RetryPolicy;
+import io.quorummq.core.topic.SignatureKey;
 import io.quorummq.core.topic.Subscription;
+import io.quorummq.core.topic.SubscriptionTarget;
 import io.quorummq.core.topic.TopicName;
+import io.quorummq.rest.json.JsonValues;
+import java.net.URI;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 final class PushRequestTest {
     private static final Instant NOW = Instant.ofEpochSecond(1_800_000_000);
+    private static final MessageMetadata METADATA = MessageMetadata.builder()
+            .correlationId("4711")
+            .priority(7)
+            .expiration(Instant.ofEpochSecond(9_000_000_000_000L))
+            .contentType("application/ld+json")
+            .property("n", PropertyValue.of(1L))
+            .traceparent("00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01")
+            .build();
 
     @Test
     void jsonFormatWrapsBodyInCmqEnvelope() {
@@ -124,6 +142,83 @@ final class PushRequestTest {
                 .containsEntry("webhook-id", "77")
                 .containsEntry("webhook-timestamp", "1800000000")
                 .containsEntry("webhook-signature", "v1,1MoPUHMWs6+YabvzXM29+/JUJcCdH+hdL+ys9xMnLo8=");
+    }
+
+    @ParameterizedTest
+    @EnumSource(ContentFormat.class)
+    void metadataDoesNotChangeRequestsUnlessIncluded(ContentFormat format) {
+        var plain = request(format, message("x", false));
+
+        var request = request(format, message("x", false, METADATA));
+
+        assertThat(request.headers()).isEqualTo(plain.headers());
+        assertThat(request.contentType()).isEqualTo(plain.contentType());
+        assertThat(request.body()).isEqualTo(plain.body());
+    }
+
+    @Test
+    void structuredCloudEventHasMetadataAsExtensionAttributes() {
+        var event = JsonValues.parse(withMetadata(ContentFormat.CLOUDEVENTS_STRUCTURED, message("12", false, METADATA))
+                .body());
+
+        assertThat(event.keySet()).allMatch(name -> name.matches("[a-z]+"));
+        assertThat(event)
+                .containsEntry("correlationid", "4711")
+                .containsEntry("priority", 7)
+                .containsEntry("expirytime", "9999-12-31T23:59:59Z")
+                .containsEntry("properties", "{\"n\":1}")
+                .containsEntry("propertytypes", "{\"n\":\"long\"}")
+                .containsEntry("traceparent", METADATA.traceparent().orElseThrow())
+                .containsEntry("datacontenttype", "application/ld+json")
+                .containsEntry("data", 12);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+    1,"id":"x" | MSwiaWQiOiJ4Ig==
+    '  '       | ICA=
+    """)
+    void bodyThatIsWronglyDeclaredAsJsonIsBase64Encoded(String body, String base64) {
+        var event = JsonValues.parse(withMetadata(ContentFormat.CLOUDEVENTS_STRUCTURED, message(body, false, METADATA))
+                .body());
+
+        assertThat(event)
+                .containsEntry("id", "77")
+                .containsEntry("data_base64", base64)
+                .doesNotContainKey("data");
+    }
+
+    /** Verifies the signature as docs/features/http-push.md describes. */
+    @ParameterizedTest
+    @EnumSource(names = {"SIMPLIFIED", "CLOUDEVENTS_BINARY"})
+    void secondSignatureCoversMetadataHeaders(ContentFormat format) throws Exception {
+        var request = withMetadata(format, message("hello", false, METADATA));
+
+        var mac = Mac.getInstance("HmacSHA256");
+        mac.init(new SecretKeySpec("my-key".getBytes(UTF_8), "HmacSHA256"));
+        var expected = mac.doFinal("""
+        content-type:application/ld+json
+        qmq-correlation-id:4711
+        qmq-expire-time:9000000000000
+        qmq-priority:7
+        qmq-properties:{"n":1}
+        qmq-property-types:{"n":"long"}
+        webhook-signature:v1,1MoPUHMWs6+YabvzXM29+/JUJcCdH+hdL+ys9xMnLo8=
+        """.getBytes(UTF_8));
+        assertThat(request.headers())
+                .containsEntry("QMQ-Signature", "v1," + Base64.getEncoder().encodeToString(expected));
+    }
+
+    private static PushRequest withMetadata(ContentFormat format, PushMessage message) {
+        var target = new SubscriptionTarget.HttpTarget(
+                URI.create("http://127.0.0.1/"),
+                RetryPolicy.BACKOFF_RETRY,
+                format,
+                Optional.empty(),
+                Optional.of(SignatureKey.of("my-key")),
+                false,
+                true);
+        return PushRequest.of(message, subscription(target), target, "AKIDowner", NOW);
     }
 
     private static String text(PushRequest request) {

@@ -3,6 +3,7 @@ package io.quorummq.rest.push;
 
 import io.quorummq.core.PluginProperties;
 import io.quorummq.core.message.MessageId;
+import io.quorummq.core.message.MessageMetadata;
 import io.quorummq.core.message.ReceiptHandle;
 import io.quorummq.core.push.PushMessage;
 import io.quorummq.core.topic.ContentFormat;
@@ -47,11 +48,16 @@ final class PushTestData {
     }
 
     static PushMessage message(String body, boolean isBase64, String... tags) {
+        return message(body, isBase64, MessageMetadata.NONE, tags);
+    }
+
+    static PushMessage message(String body, boolean isBase64, MessageMetadata metadata, String... tags) {
         return new PushMessage(
                 new MessageId(77),
                 new ReceiptHandle(1),
                 body.length(),
                 () -> new PushMessage.Body(body, isBase64),
+                () -> metadata,
                 List.of(tags),
                 Optional.of("a.b"),
                 PUBLISHED,

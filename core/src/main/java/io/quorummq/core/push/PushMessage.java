@@ -2,6 +2,7 @@
 package io.quorummq.core.push;
 
 import io.quorummq.core.message.MessageId;
+import io.quorummq.core.message.MessageMetadata;
 import io.quorummq.core.message.ReceiptHandle;
 import java.time.Instant;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.function.Supplier;
  * @param handle the receipt handle, which owns the message until {@code leasedUntil}
  * @param bytes the approximate memory needed to read the body
  * @param body reads the body; valid only while the message is leased
+ * @param metadata reads the header fields and properties; valid only while the message is leased
  * @param attempt how often the message has been taken for posting, including this time; starts at 1
  */
 public record PushMessage(
@@ -21,6 +23,7 @@ public record PushMessage(
         ReceiptHandle handle,
         long bytes,
         Supplier<Body> body,
+        Supplier<MessageMetadata> metadata,
         List<String> tags,
         Optional<String> routingKey,
         Instant published,

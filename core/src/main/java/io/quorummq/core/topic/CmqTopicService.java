@@ -160,6 +160,11 @@ public final class CmqTopicService {
         return size;
     }
 
+    /** Returns whether every node that can become the leader includes the metadata of messages in push requests. */
+    public boolean canPushMetadata() {
+        return level.allows(FeatureLevel.OWNERSHIP);
+    }
+
     /**
      * Subscribes to a topic. Fails if the name exists in any letter case (4490/10470), if there would be too many
      * subscriptions (4500/10480), if the filter type differs from the topic's, or if the target queue does not exist.
@@ -294,13 +299,17 @@ public final class CmqTopicService {
                     http.uri(),
                     "a host name of ASCII letters, digits and hyphens until every node is upgraded");
         }
+        if (http.includeMetadata() && !canPushMetadata()) {
+            throw CmqError.PARAMETERS_ERROR.because("includeMetadata", 1, "0 until every node is upgraded");
+        }
         return new SubscriptionTarget.HttpTarget(
                 http.uri(),
                 http.retries(),
                 http.format(),
                 http.deadLetterQueue().map(account::target),
                 http.signatureKey().map(key -> isUpgraded ? key : new SignatureKey(key.text(), false)),
-                http.ordered());
+                http.ordered(),
+                http.includeMetadata());
     }
 
     private static void requireType(Topic topic, SubscriptionFilter filter) {

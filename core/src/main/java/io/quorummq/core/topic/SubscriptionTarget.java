@@ -41,6 +41,7 @@ public sealed interface SubscriptionTarget {
      * @param deadLetterQueue the queue for messages that the endpoint has not accepted after the last retry
      * @param signatureKey the key with which each request is signed; requests are unsigned without one
      * @param ordered whether each message waits until the previous one was accepted, dead-lettered or discarded
+     * @param includeMetadata whether requests also carry the header fields and properties of the message
      */
     record HttpTarget(
             URI uri,
@@ -48,16 +49,17 @@ public sealed interface SubscriptionTarget {
             ContentFormat format,
             Optional<QueueName> deadLetterQueue,
             Optional<SignatureKey> signatureKey,
-            boolean ordered)
+            boolean ordered,
+            boolean includeMetadata)
             implements SubscriptionTarget {
-        /** Creates a target that receives messages in any order, as fast as it accepts them. */
+        /** Creates a target that receives messages in any order and without their metadata. */
         public HttpTarget(
                 URI uri,
                 RetryPolicy retries,
                 ContentFormat format,
                 Optional<QueueName> deadLetterQueue,
                 Optional<SignatureKey> signatureKey) {
-            this(uri, retries, format, deadLetterQueue, signatureKey, false);
+            this(uri, retries, format, deadLetterQueue, signatureKey, false, false);
         }
 
         @Override

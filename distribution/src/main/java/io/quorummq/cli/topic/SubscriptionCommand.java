@@ -33,8 +33,13 @@ import picocli.CommandLine.Spec;
 public final class SubscriptionCommand implements Runnable {
 
     private static final List<String> LISTS = List.of("filterTag", "bindingKey");
-    private static final List<String> OF_ENDPOINTS =
-            List.of("notifyStrategy", "notifyContentFormat", "deadLetterQueueName", "signatureKey", "ordered");
+    private static final List<String> OF_ENDPOINTS = List.of(
+            "notifyStrategy",
+            "notifyContentFormat",
+            "deadLetterQueueName",
+            "signatureKey",
+            "ordered",
+            "includeMetadata");
     private static final AttributeParser NEW = new AttributeParser("a subscription", OF_ENDPOINTS, LISTS);
     private static final AttributeParser CHANGED = new AttributeParser(
             "a subscription",
@@ -44,8 +49,8 @@ public final class SubscriptionCommand implements Runnable {
             "Message filter: filterTag or bindingKey, up to five times. For an HTTP endpoint also:"
                     + " notifyStrategy (EXPONENTIAL_DECAY_RETRY, BACKOFF_RETRY), notifyContentFormat (JSON,"
                     + " SIMPLIFIED, CLOUDEVENTS_BINARY, CLOUDEVENTS_STRUCTURED), deadLetterQueueName and"
-                    + " signatureKey (none removes either), and ordered (1 makes each message wait for the"
-                    + " previous one)";
+                    + " signatureKey (none removes either), ordered (1 makes each message wait for the"
+                    + " previous one), and includeMetadata (0 leaves out message properties and header fields)";
 
     @Mixin
     private CmqCommandSupport commands;

@@ -21,6 +21,7 @@ import java.util.Optional;
 public final class TargetParams {
     private static final String HTTP = "http";
     private static final String QUEUE = "queue";
+    private static final String INCLUDE_METADATA = "includeMetadata";
 
     /**
      * The value that clears a QuorumMQ-specific attribute. CMQ lacks these attributes and therefore has no syntax for
@@ -32,8 +33,12 @@ public final class TargetParams {
 
     private TargetParams() {}
 
-    /** Returns the target of a new subscription, using CMQ's defaults for omitted parameters. */
-    public static SubscriptionTarget target(RequestParams params) {
+    /**
+     * Returns the target of a new subscription, using CMQ's defaults for omitted parameters.
+     *
+     * @param includeMetadata the default of that attribute
+     */
+    public static SubscriptionTarget target(RequestParams params, boolean includeMetadata) {
         var protocol = params.required("protocol");
         var endpoint = params.required("endpoint");
         return switch (protocol.toLowerCase(Locale.ROOT)) {
@@ -44,7 +49,9 @@ public final class TargetParams {
                                 RetryPolicy.EXPONENTIAL_DECAY_RETRY,
                                 ContentFormat.JSON,
                                 Optional.empty(),
-                                Optional.empty()),
+                                Optional.empty(),
+                                false,
+                                includeMetadata),
                         params);
             case QUEUE -> withChanges(new SubscriptionTarget.QueueTarget(queue(endpoint)), params);
             default -> throw CmqError.PROTOCOL.because("protocol", protocol, "http or queue");
@@ -90,7 +97,8 @@ public final class TargetParams {
                 params.integer("ordered").stream()
                         .mapToObj(TargetParams::isOrdered)
                         .findFirst()
-                        .orElse(http.ordered()));
+                        .orElse(http.ordered()),
+                params.flag(INCLUDE_METADATA).orElse(http.includeMetadata() ? 1 : 0) == 1);
     }
 
     private static boolean isOrdered(int given) {
@@ -113,7 +121,7 @@ public final class TargetParams {
                 .isPresent()) {
             throw CmqError.QUEUE_TAKES_SIMPLIFIED.because("notifyContentFormat", format.get(), "SIMPLIFIED");
         }
-        for (var name : List.of("deadLetterQueueName", "signatureKey", "ordered")) {
+        for (var name : List.of("deadLetterQueueName", "signatureKey", "ordered", INCLUDE_METADATA)) {
             if (params.text(name).isPresent() && !isNone(params, name)) {
                 throw CmqError.PARAMETERS_ERROR.because("protocol", QUEUE, "http, because " + name + " is set");
             }
@@ -144,6 +152,7 @@ public final class TargetParams {
                 members.put("signatureKeyEncoding", "base64");
             }
             members.put("ordered", http.ordered() ? 1 : 0);
+            members.put(INCLUDE_METADATA, http.includeMetadata() ? 1 : 0);
         } else {
             members.put("notifyContentFormat", ContentFormat.SIMPLIFIED.name());
         }

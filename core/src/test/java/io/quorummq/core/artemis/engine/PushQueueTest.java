@@ -300,7 +300,8 @@ class PushQueueTest {
                 ContentFormat.SIMPLIFIED,
                 deadLetters,
                 Optional.empty(),
-                ordered);
+                ordered,
+                false);
         return opened.of(topics.subscribe(topic, "hook", target, SubscriptionFilter.ALL));
     }
 

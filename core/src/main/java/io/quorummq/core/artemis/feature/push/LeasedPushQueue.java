@@ -11,6 +11,7 @@ import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.artemis.storage.message.BodySizeLimit;
 import io.quorummq.core.artemis.storage.message.MessageBody;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
+import io.quorummq.core.artemis.storage.message.MessageMetadataReader;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.message.ReceiptHandle;
 import io.quorummq.core.push.PushListener;
@@ -208,6 +209,7 @@ final class LeasedPushQueue implements PushQueue {
                     var body = MessageBody.of(message);
                     return new PushMessage.Body(body.text(), body.isBase64());
                 },
+                () -> MessageMetadataReader.read(message),
                 labels.tags(),
                 labels.routingKey(),
                 Instant.ofEpochMilli(published > 0 ? published : lease.firstReceived()),

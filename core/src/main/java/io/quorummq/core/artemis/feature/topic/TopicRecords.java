@@ -138,6 +138,9 @@ final class TopicRecords {
             if (http.ordered()) {
                 fields.put("ordered", "true");
             }
+            if (http.includeMetadata()) {
+                fields.put("includeMetadata", "true");
+            }
         }
     }
 
@@ -169,7 +172,8 @@ final class TopicRecords {
                 fields.find("signatureKey")
                         .map(key ->
                                 new SignatureKey(key, fields.find(KEY_ENCODED).isPresent())),
-                fields.find("ordered").isPresent());
+                fields.find("ordered").isPresent(),
+                fields.find("includeMetadata").isPresent());
     }
 
     private static SubscriptionFilter filter(RecordFields fields) {

@@ -8,6 +8,7 @@ import io.quorummq.core.management.QueueManagement;
 import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.message.MessageId;
+import io.quorummq.core.message.MessageMetadata;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.message.ReceiptHandle;
@@ -263,7 +264,9 @@ final class InMemoryBroker implements Broker {
             var now = clock.instant();
             for (var message : messages) {
                 var id = new MessageId(nextId++);
-                stored.messages.add(new StoredMessage(id, message.body(), now, now.plus(message.delay())));
+                var added = new StoredMessage(id, message.body(), now, now.plus(message.delay()));
+                added.metadata = message.metadata();
+                stored.messages.add(added);
                 ids.add(id);
             }
             durable = sendsWaitFor;
@@ -439,6 +442,7 @@ final class InMemoryBroker implements Broker {
         private final MessageId id;
         private final String body;
         private final Instant enqueued;
+        private MessageMetadata metadata = MessageMetadata.NONE;
         private Instant visibleAt;
         private @Nullable ReceiptHandle handle;
         private @Nullable Instant firstReceived;
@@ -455,7 +459,8 @@ final class InMemoryBroker implements Broker {
             if (handle == null || firstReceived == null) {
                 throw new IllegalStateException("message " + id + " is not leased");
             }
-            return new Delivery(id, handle, body, false, enqueued, firstReceived, visibleAt, count);
+            return new Delivery(
+                    id, handle, body, false, enqueued, firstReceived, visibleAt, count, Optional.empty(), metadata);
         }
     }
 

@@ -19,7 +19,7 @@ final class ActionErrors {
     private static final String ALLOWED = ", allowed: ";
     private static final String UNKNOWN_OUTCOME = " The request may or may not have taken effect.";
     private static final Pattern MODULE_CODE = Pattern.compile("^\\(\\d+\\)");
-    private static final Pattern LEADING_NAME = Pattern.compile("^[\\w.]+(?==|$)");
+    private static final Pattern LEADING_NAME = Pattern.compile("^[\\w.]+(?=[=\\[]|$)");
 
     /** Matches only names with a capital letter, which cannot be mistaken for words of the explanation. */
     private static final Pattern CAMEL_CASE_NAME = Pattern.compile("\\b[A-Za-z][a-z]+([A-Z][a-z]*)+\\b");
@@ -64,7 +64,8 @@ final class ActionErrors {
             case INTERNAL_ERROR -> "The node failed to process the request";
             case OUTCOME_UNKNOWN -> "The request was interrupted";
             case UNAVAILABLE -> "The request cannot be served at the moment";
-            case STORAGE_FULL -> "There is no room for more messages";
+            case STORAGE_FULL ->
+                error == CmqError.DEAD_LETTER_REJECTED ? summaryOf(error, names) : "There is no room for more messages";
             default -> summaryOf(error, names);
         };
         var detail = explanation.isEmpty() ? summary : summary + " (" + renamed(explanation, names) + ")";
@@ -80,7 +81,8 @@ final class ActionErrors {
             case SUBSCRIPTION_NOT_FOUND -> ProblemType.SUBSCRIPTION_NOT_FOUND;
             case SUBSCRIPTION_EXISTS -> ProblemType.ALREADY_EXISTS;
             case DEAD_LETTER_TOO_MANY_SOURCES -> ProblemType.LIMIT_REACHED;
-            case TOPIC_HAS_SUBSCRIPTIONS, DEAD_LETTER_NESTED, DEAD_LETTER_TARGET_IN_USE -> ProblemType.CONFLICT;
+            case TOPIC_HAS_SUBSCRIPTIONS, DEAD_LETTER_NESTED, DEAD_LETTER_TARGET_IN_USE, NO_DEAD_LETTER_QUEUE ->
+                ProblemType.CONFLICT;
             // A leader that does not know the action runs an older release.
             case UNKNOWN_ACTION -> ProblemType.UNAVAILABLE;
             default -> typeOfCode(error.code(), explanation);

@@ -6,6 +6,7 @@ import static io.quorummq.rest.api.Field.integer;
 import static io.quorummq.rest.api.Field.object;
 import static io.quorummq.rest.api.Field.objects;
 import static io.quorummq.rest.api.Field.text;
+import static io.quorummq.rest.api.Field.texts;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.rest.json.JsonValues;
@@ -66,7 +67,7 @@ public final class QueueResource {
             integer("messages").as("msgCount").required(),
             integer("firstMessageTime").as("firstMsgTime").required(),
             integer("lastMessageTime").as("lastMsgTime").required(),
-            integer("consumers").required());
+            texts("consumers").required());
 
     @GET
     @Path("queues")

@@ -81,7 +81,7 @@ final class RawMessage {
         addTraceContext(headers, parameters);
     }
 
-    /** Applies the W3C trace context of the request to its messages. */
+    /** Applies the W3C trace context of the request to the messages among the parameters. */
     static void addTraceContext(HttpFields headers, ActionParameters parameters) {
         if (headers.contains("traceparent")) {
             parameters.values().putAll(TraceHeaders.addTo(Map.copyOf(parameters.values()), headers::getValuesList));

@@ -2,6 +2,7 @@
 package io.quorummq.rest.request;
 
 import io.quorummq.rest.action.MetadataParams;
+import io.quorummq.rest.action.Pagination;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -26,6 +27,10 @@ final class RequestVersion {
 
     /** Returns the lowest version whose leaders understand all parameters, except possibly the trace context. */
     static byte of(String action, Map<String, String> parameters) {
+        // Even an empty key selects the order that the following pages rely on.
+        if (parameters.containsKey(Pagination.AFTER)) {
+            return LATEST;
+        }
         for (var parameter : parameters.entrySet()) {
             if (!parameter.getValue().isEmpty() && needsLatest(action, parameter.getKey(), parameter.getValue())) {
                 return LATEST;

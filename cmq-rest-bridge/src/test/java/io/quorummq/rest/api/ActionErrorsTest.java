@@ -63,6 +63,8 @@ final class ActionErrorsTest {
 
         assertThat(problem(error).detail())
                 .isEqualTo("A value is invalid (queue=queueName, allowed: anything but queue)");
+        assertThat(problem(CmqError.WRONG_TYPE.because("queueName[a]", 1)).detail())
+                .endsWith("(queue[a]=1)");
     }
 
     @Test

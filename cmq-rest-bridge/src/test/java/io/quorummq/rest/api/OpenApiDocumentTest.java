@@ -145,7 +145,7 @@ final class OpenApiDocumentTest {
         for (var operation : operations()) {
             var schema = at(operation.description(), "requestBody", "content", "application/json", "schema");
             if (!schema.isEmpty()) {
-                assertThat(detail(operation, "", json(example(schema)))).contains("cannot be served at the moment");
+                assertThat(detail(operation, "", json(example(schema)))).contains("no leader");
                 checkRequestObject(operation, schema, object -> object);
             }
         }

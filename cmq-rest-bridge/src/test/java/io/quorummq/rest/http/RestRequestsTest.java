@@ -76,6 +76,9 @@ final class RestRequestsTest {
             POST /queues/orders/batch-send | {"messages": [{"body": "a", "ttl": 1}]}     | Unknown member messages[0].ttl
             POST /queues/orders/batch-send | {"messages": [{"body": "a", "priority": 1.5}]}        | allowed: a whole number
             POST /queues/orders/batch-send | {"messages": [{"body": "a", "properties": {"p": []}}]} | messages[0].properties.p
+            POST /queues/orders/batch-send | {"messages": [{"body": "a"}, {"body": "b", "type": "a\\r\\nX: y"}]} | (messages[1].type=a??X
+            POST /queues/orders/batch-send | {"messages": [{"body": "a", "properties": {"_AMQ_x": 1}}]} | (messages[0].properties
+            POST /queues/orders/batch-send | {"messages": [{"body": "!", "bodyEncoding": "base64"}]} | because bodyEncoding is base64
             POST /queues/orders/discard    | {"messageIds": []}                          | at least one element
             POST /queues/orders/discard    | {"reason": ""}                              | not empty
             PATCH /queues/orders           | {"maxMessageBytes": 1}                      | (maxMessageBytes=1
@@ -92,6 +95,10 @@ final class RestRequestsTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             messages   | QMQ-Corelation-Id  | 1      | Unknown header QMQ-Corelation-Id
             messages   | QMQ-Correlation-Id | 100%   | (QMQ-Correlation-Id=100%, allowed: percent-encoded
+            messages   | QMQ-Type           | a%0D%0AX:y | (QMQ-Type=a??X
+            messages   | QMQ-Priority       | high   | (QMQ-Priority=high
+            messages   | QMQ-Properties     | {"JMSType":"a"} | (QMQ-Properties
+            messages   | QMQ-Properties     | [1]    | (QMQ-Properties
             batch-send | QMQ-Group-Id       | a      | Unknown header QMQ-Group-Id
             """)
     void invalidHeaderIsExplainedAndStoresNothing(String operation, String header, String value, String detail) {

@@ -64,6 +64,7 @@ final class AuthenticatedRequestTest {
             CreateQueue,         orderedGroups,     1,      3
             CreateQueue,         orderedGroups,     0,      1
             ListQueue,           allNames,          true,   3
+            ListSubscriptionByTopic, afterKey,      '',     3
             Subscribe,           includeMetadata,   1,      3
             """)
     void parametersThatOlderLeadersWouldIgnoreUseVersion3(String action, String name, String value, byte version) {

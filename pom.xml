@@ -20,6 +20,7 @@
     <module>jms-adapter</module>
     <module>distribution/src/test/clients/cmq-sdk</module>
     <module>distribution/src/test/clients/javax-jms</module>
+    <module>distribution/src/test/clients/openapi</module>
     <module>distribution/src/test/clients/spring-boot</module>
     <module>distribution/node</module>
     <module>distribution/tools</module>

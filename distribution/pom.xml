@@ -171,6 +171,19 @@
     </dependency>
     <dependency>
       <groupId>io.quorummq.clients</groupId>
+      <artifactId>openapi</artifactId>
+      <version>1</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.quorummq.clients</groupId>
       <artifactId>spring-boot</artifactId>
       <version>1</version>
       <type>pom</type>

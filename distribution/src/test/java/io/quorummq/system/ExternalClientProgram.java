@@ -29,17 +29,29 @@ final class ExternalClientProgram {
 
     /** Compiles the directory's sources against its JAR files and the additional ones given. */
     static ExternalClientProgram compiled(String directory, Path scratch, Path... furtherJars) throws IOException {
+        return compiled(directory, scratch, List.of(), furtherJars);
+    }
+
+    /** Compiles the directory's sources together with the given generated ones. */
+    static ExternalClientProgram compiled(String directory, Path scratch, List<Path> generated, Path... furtherJars)
+            throws IOException {
         var jars = new ArrayList<>(List.of(furtherJars));
-        jars.addAll(files(Path.of("src", "test", "clients", directory, "target", "class-path"), ".jar"));
+        jars.addAll(jars(directory));
         var classPath = joined(jars);
         var classes = Files.createDirectories(scratch.resolve(directory));
         var words = new ArrayList<String>(
                 List.of("-parameters", "-proc:none", "-nowarn", "-classpath", classPath, "-d", classes.toString()));
         files(Path.of("src", "test", "clients", directory), ".java").forEach(source -> words.add(source.toString()));
+        generated.forEach(source -> words.add(source.toString()));
         if (ToolProvider.getSystemJavaCompiler().run(null, null, null, words.toArray(String[]::new)) != 0) {
             throw new AssertionError("the sources of " + directory + " do not compile, see the output");
         }
         return new ExternalClientProgram(scratch, classes + File.pathSeparator + classPath);
+    }
+
+    /** Returns a program that consists only of the directory's JAR files. */
+    static ExternalClientProgram ofJars(String directory, Path scratch) throws IOException {
+        return new ExternalClientProgram(scratch, joined(jars(directory)));
     }
 
     /** Runs a main class and waits for it to exit. */
@@ -52,6 +64,10 @@ final class ExternalClientProgram {
         words.addAll(List.of("-cp", classPath, mainClass));
         words.addAll(List.of(arguments));
         return DistributionLauncher.run(new ProcessBuilder(words).directory(scratch.toFile()), scratch, TIME_MAX);
+    }
+
+    private static List<Path> jars(String directory) throws IOException {
+        return files(Path.of("src", "test", "clients", directory, "target", "class-path"), ".jar");
     }
 
     private static List<Path> files(Path directory, String ending) throws IOException {

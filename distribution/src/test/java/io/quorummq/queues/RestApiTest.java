@@ -1,0 +1,419 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.queues;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorummq.cluster.ClusterRequest;
+import io.quorummq.cluster.PeerConnector;
+import io.quorummq.config.Port;
+import io.quorummq.core.credential.Credential;
+import io.quorummq.rest.json.JsonValues;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Calls every operation of the REST API on a complete node. Each successful response must have the status and the
+ * required members that the OpenAPI document promises.
+ */
+@Tag("slow")
+final class RestApiTest {
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Set<Object> CALLED = new HashSet<>();
+
+    private static final String SETTINGS = """
+        <security-settings>
+          <security-setting match="guarded"><permission type="send" roles="producer"/></security-setting>
+        </security-settings>
+        <address-settings>""";
+
+    private static TestNode node;
+    private static Map<String, Object> document;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        node = new TestNode(directory, xml -> xml.replace("<address-settings>", SETTINGS));
+        document = JsonValues.parse(send("GET /openapi.json", new byte[0]).body());
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    @Test
+    void everyOperationWorksAsDocumented() throws Exception {
+        call("GET /openapi.json");
+        manageQueue();
+        controlLeases();
+        redriveAndDiscard();
+        rewindAndTrace();
+        publishToSubscription();
+
+        assertThat(at(document, "paths").values().stream()
+                        .flatMap(path -> ((Map<?, ?>) path).values().stream())
+                        .filter(Map.class::isInstance)
+                        .map(operation -> (Object) ((Map<?, ?>) operation).get("operationId")))
+                .containsExactlyInAnyOrderElementsOf(CALLED);
+    }
+
+    private static void manageQueue() throws Exception {
+        call("PUT /queues/dead");
+        call(
+                "PUT /queues/managed",
+                "{'maxRequestsPerSecond': 900, 'deadLetterPolicy': {'queue': 'dead', 'maxAgeSeconds': 600}}");
+        assertThat(call("GET /queues/managed"))
+                .containsEntry("maxRequestsPerSecond", 900)
+                .containsEntry("deadLetterPolicy", Map.of("queue", "dead", "maxAgeSeconds", 600));
+        assertThat(status("DELETE /queues/dead")).isEqualTo(409);
+
+        call(
+                "PATCH /queues/managed",
+                "{'maxRequestsPerSecond': null, 'maxMessages': null, 'deadLetterPolicy': null, 'orderedGroups': true}");
+        call("POST /queues/managed/messages?delaySeconds=600", "later");
+        assertThat(call("GET /queues/managed"))
+                .containsEntry("orderedGroups", true)
+                .containsEntry("delayedMessages", 1)
+                .doesNotContainKeys("maxRequestsPerSecond", "maxMessages", "deadLetterPolicy");
+        call("POST /queues/managed/purge");
+        assertThat(call("GET /queues/managed")).containsEntry("delayedMessages", 0);
+        call("DELETE /queues/managed");
+        assertThat(members(call("GET /queues"), "queues", "name"))
+                .contains("dead")
+                .doesNotContain("managed");
+    }
+
+    private static void controlLeases() throws Exception {
+        call("PUT /queues/jobs", "{'deadLetterPolicy': {'queue': 'dead', 'maxReceiveCount': 9}}");
+        call(
+                "POST /queues/jobs/batch-send",
+                "{'messages': [{'body': 'a'}, {'body': 'b'}, {'body': 'c'}, {'body': 'd'}]}");
+        var handles = receive("jobs", 4);
+        var soon = node.instant().getEpochSecond() + 3000;
+
+        var extended = call("POST /queues/jobs/leases/" + handles.get(0) + "/extend?visibilityTimeout=3600");
+        var partly =
+                call("POST /queues/jobs/batch-extend", "{'receiptHandles': ['1', '%s']}".formatted(handles.get(1)));
+        call("POST /queues/jobs/leases/" + handles.get(0) + "/release");
+        call("POST /queues/jobs/batch-release", "{'receiptHandles': ['%s']}".formatted(handles.get(1)));
+        call("DELETE /queues/jobs/leases/" + handles.get(2));
+        var deleted = call("POST /queues/jobs/batch-delete", "{'receiptHandles': ['%s']}".formatted(handles.get(3)));
+
+        assertThat(((Number) extended.get("leaseExpireTime")).longValue()).isGreaterThan(soon);
+        assertThat(members(partly, "failed", "receiptHandle")).containsExactly("1");
+        assertThat(members(deleted, "failed", "receiptHandle")).isEmpty();
+        assertThat(status("POST /queues/jobs/leases/" + handles.get(2) + "/extend"))
+                .isEqualTo(410);
+        var again = receive("jobs", 2);
+        call("POST /queues/jobs/leases/" + again.get(0) + "/dead-letter?reason=too+old");
+        call("POST /queues/jobs/leases/" + again.get(1) + "/dead-letter?reason=invalid");
+    }
+
+    private static void redriveAndDiscard() throws Exception {
+        await().atMost(PATIENCE)
+                .until(() ->
+                        members(call("GET /dead-letters"), "groups", "reason").size() == 2);
+        var first = call("GET /dead-letters?limit=1");
+        var second = call("GET /dead-letters?limit=1&cursor=" + first.get("nextCursor"));
+        assertThat(members(first, "groups", "reason")).containsExactly("invalid");
+        assertThat(members(second, "groups", "reason")).containsExactly("too old");
+        assertThat(second).doesNotContainKey("nextCursor");
+        var invalid = members(call("GET /queues/dead/messages?reason=invalid"), "messages", "id");
+
+        var redrive = call("POST /queues/dead/redrive", "{'reason': 'too old'}");
+        var discard = call("POST /queues/dead/discard", "{'messageIds': ['%s']}".formatted(invalid.get(0)));
+
+        for (var move : List.of(redrive, discard)) {
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(call("GET /moves/" + move.get("id")))
+                            .containsEntry("state", "done")
+                            .containsEntry("moved", 1));
+        }
+        call("DELETE /moves/" + discard.get("id"));
+        assertThat(status("GET /moves/unknown")).isEqualTo(404);
+        assertThat(status("DELETE /moves/unknown")).isEqualTo(404);
+        assertThat(members(call("GET /queues/dead/messages"), "messages", "id")).isEmpty();
+        receive("jobs", 1);
+    }
+
+    private static void rewindAndTrace() throws Exception {
+        call("PUT /queues/kept", "{'rewindSeconds': 3600, 'trace': true}");
+        var since = "?startTime=" + (node.instant().getEpochSecond() - 60);
+        var id = call("POST /queues/kept/messages", "again").get("id");
+        call("DELETE /queues/kept/leases/" + receive("kept", 1).get(0));
+
+        await().atMost(PATIENCE)
+                .untilAsserted(() ->
+                        assertThat(call("GET /queues/kept/rewind" + since)).containsEntry("messages", 1));
+        assertThat(status("POST /queues/kept/rewind?startTime=" + Long.MAX_VALUE))
+                .isEqualTo(400);
+        call("POST /queues/kept/rewind" + since);
+
+        assertThat(checked("POST /queues/kept/receive-raw?waitSeconds=20", new byte[0])
+                        .body())
+                .asString(UTF_8)
+                .isEqualTo("again");
+        await().atMost(PATIENCE)
+                .untilAsserted(
+                        () -> assertThat(members(call("GET /queues/kept/trace?messageId=" + id), "events", "stage"))
+                                .contains("deleted"));
+    }
+
+    private static void publishToSubscription() throws Exception {
+        var subscription = "/topics/acme.news/subscriptions/reader";
+        call("PUT /queues/inbox");
+        call("PUT /topics/acme.news", "{'filterType': 'tags'}");
+        call("PATCH /topics/acme.news", "{'trace': true}");
+        call("PUT " + subscription, "{'protocol': 'queue', 'endpoint': 'inbox', 'filterTags': []}");
+        call("PATCH " + subscription, "{'filterTags': ['eu']}");
+        assertThat(call("GET " + subscription)).containsEntry("filterTags", List.of("eu"));
+        assertThat(status("DELETE /topics/acme.news")).isEqualTo(409);
+
+        call("POST /topics/acme.news/messages?tag=us&tag=eu", "one");
+        call("DELETE " + subscription + "/filter-tags");
+        call("POST /topics/acme.news/batch-publish", "{'messages': [{'body': 'two'}], 'tags': ['us']}");
+
+        receive("inbox", 2);
+        assertThat(call("GET /topics/acme.news"))
+                .containsEntry("filterType", "tags")
+                .containsEntry("trace", true);
+        assertThat(members(call("GET /topics"), "topics", "name")).contains("acme.news");
+        assertThat(members(call("GET /topics/acme.news/subscriptions"), "subscriptions", "name"))
+                .containsExactly("reader");
+        await().atMost(PATIENCE)
+                .until(() -> !members(call("GET /topics/acme.news/trace"), "events", "stage")
+                        .isEmpty());
+        call("DELETE " + subscription);
+        call("DELETE /topics/acme.news");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "com.acme.orders",
+                "eu/orders",
+                "a/../b",
+                "100%",
+                "%2F",
+                "a;b=c",
+                "a+b c?",
+                "a\\b",
+                "订单",
+                ".",
+                ".."
+            })
+    void nameIsDecodedExactlyOnce(String name) throws Exception {
+        var path =
+                "/queues/" + URLEncoder.encode(name, UTF_8).replace("+", "%20").replace(".", "%2E");
+
+        call("PUT " + path);
+        call("POST " + path + "/messages", name);
+
+        assertThat(call("GET " + path)).containsEntry("name", name);
+        assertThat(members(call("POST " + path + "/receive?waitSeconds=20"), "messages", "body"))
+                .containsExactly(name);
+    }
+
+    @Test
+    void rawMessageKeepsItsBytesAndHeaders() throws Exception {
+        var bytes = new byte[] {0, -1, 10, 13};
+        var headers = Map.of(
+                "Content-Type", "text/html; charset=iso-8859-1",
+                "QMQ-Correlation-Id", "gr%C3%BC%C3%9Fe%20100%25",
+                "QMQ-Properties", "{\"ratio\":0.5,\"count\":3}",
+                "QMQ-Property-Types", "{\"count\":\"long\"}",
+                "traceparent", "00-" + "a".repeat(32) + "-" + "b".repeat(16) + "-01");
+        call("PUT /queues/bytes");
+
+        checked(
+                "POST /queues/bytes/messages",
+                bytes,
+                headers.entrySet().stream()
+                        .flatMap(header -> Stream.of(header.getKey(), header.getValue()))
+                        .toArray(String[]::new));
+        var received = checked("POST /queues/bytes/receive-raw?waitSeconds=20", new byte[0]);
+
+        assertThat(received.body()).isEqualTo(bytes);
+        headers.forEach((name, value) -> {
+            var actual = received.headers().firstValue(name).orElseThrow();
+            if (value.startsWith("{")) {
+                assertThat(JsonValues.parse(actual.getBytes(UTF_8))).isEqualTo(JsonValues.parse(value.getBytes(UTF_8)));
+            } else {
+                assertThat(actual).isEqualTo(value);
+            }
+        });
+    }
+
+    @Test
+    void tenantsAndRateLimitsApply() throws Exception {
+        try (var cmq = node.cmq()) {
+            await().atMost(PATIENCE)
+                    .ignoreExceptions()
+                    .until(() -> cmq.callAndWait("CreateTenant", Map.of("tenantName", "shop")) != null);
+        }
+        call("PUT /queues/limited?tenant=shop", "{'maxRequestsPerSecond': 1}");
+        assertThat(status("GET /queues/limited")).isEqualTo(404);
+
+        var throttled = await().atMost(PATIENCE)
+                .pollInterval(Duration.ofMillis(1))
+                .until(
+                        () -> send("POST /queues/limited/messages?tenant=shop", new byte[] {'x'}),
+                        response -> response.statusCode() != 201);
+
+        assertThat(throttled.statusCode()).isEqualTo(429);
+        assertThat(throttled.headers().firstValue("Retry-After")).contains("1");
+    }
+
+    @Test
+    void permissionsOfTheCredentialApply() throws Exception {
+        var producer = new Credential("producer", "key");
+        try (var session = new PeerConnector().open(node.home())) {
+            var add = ClusterRequest.of(ClusterRequest.CREDENTIAL_ADD)
+                    .with(ClusterRequest.SECRET_ID, producer.secretId())
+                    .with(ClusterRequest.SECRET_KEY, producer.secretKey())
+                    .with(ClusterRequest.ROLES, "producer");
+            session.client().call(add, PATIENCE, response -> response);
+        }
+        call("PUT /queues/guarded");
+
+        var sent = send(producer, "POST /queues/guarded/messages", new byte[] {'x'});
+        var received = send(producer, "POST /queues/guarded/receive", new byte[0]);
+
+        assertThat(sent.statusCode()).isEqualTo(201);
+        assertThat(received.statusCode()).isEqualTo(403);
+        assertThat(received.body()).asString(UTF_8).contains("permission-denied", "queue=guarded", "consume");
+    }
+
+    /** Receives the given number of messages and returns their receipt handles. */
+    private static List<Object> receive(String queue, int count) throws Exception {
+        var handles = new ArrayList<Object>();
+        while (handles.size() < count) {
+            var received =
+                    call("POST /queues/" + queue + "/receive?maxMessages=16&waitSeconds=20&visibilityTimeout=600");
+            assertThat(members(received, "messages", "id")).isNotEmpty();
+            handles.addAll(members(received, "messages", "receiptHandle"));
+        }
+        assertThat(handles).hasSize(count);
+        return handles;
+    }
+
+    private static List<Object> members(Map<String, Object> response, String list, String member) {
+        return JsonValues.objects(response, list).stream()
+                .map(item -> item.get(member))
+                .toList();
+    }
+
+    private static Map<String, Object> call(String request) throws Exception {
+        return call(request, "");
+    }
+
+    /** Performs a request that must succeed. Apostrophes in the body stand for quotation marks. */
+    private static Map<String, Object> call(String request, String body) throws Exception {
+        var response = checked(request, body.replace('\'', '"').getBytes(UTF_8)).body();
+        return response.length == 0 ? Map.of() : JsonValues.parse(response);
+    }
+
+    private static HttpResponse<byte[]> checked(String request, byte[] body, String... headers) throws Exception {
+        var response = send(request, body, headers);
+        var parts = request.split("[ ?]");
+        var path = at(document, "paths").keySet().stream()
+                .filter(template -> parts[1].matches(template.replaceAll("\\{\\w+}", "[^/]+")))
+                .findFirst()
+                .orElseThrow();
+        var operation = at(document, "paths", path, parts[0].toLowerCase(Locale.ROOT));
+        var documented = at(operation, "responses", Integer.toString(response.statusCode()));
+        assertThat(documented)
+                .as("%s: %s", request, new String(response.body(), UTF_8))
+                .isNotEmpty();
+        assertThat(response.body().length > 0).isEqualTo(documented.containsKey("content"));
+        var schema = at(documented, "content", "application/json", "schema");
+        if (schema.containsKey("properties")) {
+            assertMatches(JsonValues.parse(response.body()), schema);
+        }
+        CALLED.add(operation.get("operationId"));
+        return response;
+    }
+
+    private static void assertMatches(Object value, Map<String, Object> schema) {
+        var type = Map.of(
+                "string",
+                String.class,
+                "integer",
+                Number.class,
+                "boolean",
+                Boolean.class,
+                "array",
+                List.class,
+                "object",
+                Map.class);
+        assertThat(value).isInstanceOf(type.get((String) schema.get("type")));
+        if (schema.get("enum") instanceof List<?> allowed) {
+            assertThat(value).isIn(allowed);
+        } else if (value instanceof List<?> elements) {
+            elements.forEach(element -> assertMatches(element, at(schema, "items")));
+        } else if (value instanceof Map<?, ?> members && schema.containsKey("properties")) {
+            assertThat(Set.<Object>copyOf(members.keySet())).containsAll((List<?>) schema.get("required"));
+            members.forEach((name, member) -> assertMatches(member, at(schema, "properties", (String) name)));
+        }
+    }
+
+    /** Returns the object at a path of member names, following references. A missing object is empty. */
+    @SuppressWarnings("unchecked")
+    private static Map<String, Object> at(Map<String, Object> start, String... names) {
+        var object = start;
+        for (var name : names) {
+            object = (Map<String, Object>) object.getOrDefault(name, Map.of());
+            if (object.get("$ref") instanceof String reference) {
+                object = at(document, reference.substring(2).split("/"));
+            }
+        }
+        return object;
+    }
+
+    private static int status(String request) throws Exception {
+        return send(request, new byte[0]).statusCode();
+    }
+
+    private static HttpResponse<byte[]> send(String request, byte[] body, String... headers) throws Exception {
+        return send(TestNode.CREDENTIAL, request, body, headers);
+    }
+
+    private static HttpResponse<byte[]> send(Credential user, String request, byte[] body, String... headers)
+            throws Exception {
+        var parts = request.split(" ");
+        var login = user.secretId() + ":" + user.secretKey();
+        var builder = HttpRequest.newBuilder(
+                        URI.create("http://127.0.0.1:" + node.port(Port.CMQ) + "/api/v1" + parts[1]))
+                .method(parts[0], BodyPublishers.ofByteArray(body))
+                .header("Authorization", "Basic " + Base64.getEncoder().encodeToString(login.getBytes(UTF_8)));
+        if (headers.length > 0) {
+            builder.headers(headers);
+        }
+        return HTTP.send(builder.build(), BodyHandlers.ofByteArray());
+    }
+}

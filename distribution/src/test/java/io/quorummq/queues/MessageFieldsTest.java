@@ -190,9 +190,13 @@ final class MessageFieldsTest extends SharedNodeTestBase {
 
         var received = cmq.take(queue);
         var replyTo = received.text("replyTo");
-        cmq.send(replyTo, Map.of("msgBody", "answer", "correlationId", received.text("producerMsgId")));
+        cmq.send(
+                replyTo,
+                Map.of("msgBody", "answer", "correlationId", received.text("producerMsgId"), "replyTo", "replies"));
 
-        assertThat(replies.receive(PATIENCE).getJMSCorrelationID()).isEqualTo(request.getJMSMessageID());
+        assertThat(jms.fields(replies.receive(PATIENCE)))
+                .containsEntry("correlationId", request.getJMSMessageID())
+                .containsEntry("replyTo", "replies");
         assertThat(shared.tenant("").outcome("SendMessage msgBody=x queueName=" + replyTo))
                 .startsWith("4440");
 

@@ -104,11 +104,6 @@ public interface Broker {
         return Optional.empty();
     }
 
-    /** Returns whether a temporary queue of a JMS or AMQP client has exactly this name. */
-    default boolean isTemporaryQueue(String name) {
-        return false;
-    }
-
     /**
      * Whether this queue may be changed, cleared and deleted by its name in another letter case: CreateQueue created it, and no other
      * queue has had a name that differs only in case while it existed.

@@ -9,6 +9,7 @@ import io.quorummq.core.message.Delivery;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.message.ReceiptHandle;
+import io.quorummq.core.tenant.TenantName;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -38,6 +39,11 @@ public final class CmqQueue {
     /** Returns the queue's record as of the start of this call. */
     public QueueRecord queue() {
         return queue;
+    }
+
+    /** Returns the caller's tenant, which the name of a temporary queue does not reveal. */
+    public TenantName tenant() {
+        return queues.tenant();
     }
 
     /** Returns the limits that apply to all queues. */

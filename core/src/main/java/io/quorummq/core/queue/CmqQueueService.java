@@ -210,11 +210,6 @@ public final class CmqQueueService {
                 : management().remove(name);
     }
 
-    /** Returns whether a temporary queue of any tenant has this name. Only {@link #management} can send to it. */
-    public boolean isTemporaryQueue(String name) {
-        return broker().isTemporaryQueue(name);
-    }
-
     /** Returns the limits that apply to all queues. */
     public Limits limits() {
         return limits;

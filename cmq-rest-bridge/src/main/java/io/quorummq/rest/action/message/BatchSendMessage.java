@@ -17,14 +17,9 @@ public final class BatchSendMessage implements QueueAction {
     @Override
     public CompletionStage<Reply> perform(CmqQueue queue, RequestParams params, Caller caller) {
         var delay = MessageParams.delay(params);
-        var messages =
-                MessageContent.batch(
-                                params,
-                                queue.limits().batchMessages(),
-                                queue.queue().name().tenant())
-                        .stream()
-                        .map(content -> content.withDelay(delay))
-                        .toList();
+        var messages = MessageContent.batch(params, queue.limits().batchMessages(), queue.tenant()).stream()
+                .map(content -> content.withDelay(delay))
+                .toList();
         return MessageParams.send(queue, messages, params, caller)
                 .thenApply(ids -> Reply.of(
                         "msgList",

@@ -64,7 +64,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
@@ -214,11 +213,6 @@ public final class ArtemisBroker implements Broker {
                     created,
                     created);
         });
-    }
-
-    @Override
-    public boolean isTemporaryQueue(String name) {
-        return lookup.isTemporaryQueue(SimpleString.of(name));
     }
 
     @Override

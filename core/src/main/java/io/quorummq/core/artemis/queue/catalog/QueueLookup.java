@@ -130,13 +130,6 @@ public final class QueueLookup {
                 .toList();
     }
 
-    /** Returns whether a temporary queue has this name. The subscription of a topic consumer does not count. */
-    public boolean isTemporaryQueue(SimpleString name) {
-        return queueNamed(name)
-                .filter(queue -> queue.isTemporary() && isQueueOfItsAddress(queue))
-                .isPresent();
-    }
-
     private static String kind(Queue queue) {
         if (queue.getRoutingType() == RoutingType.MULTICAST) {
             return "a subscription of topic " + queue.getAddress();

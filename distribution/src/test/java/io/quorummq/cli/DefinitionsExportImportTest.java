@@ -79,6 +79,10 @@ final class DefinitionsExportImportTest {
                     .containsPattern("visibilityTimeout +7")
                     .containsPattern("maxMsgSize +none")
                     .contains("\"maxReceiveCount\":3");
+            assertThat(to.out("queue show parked"))
+                    .containsPattern("orderedGroups +1")
+                    .containsPattern("heldBackMsgNum +0")
+                    .containsPattern("readAheadBlocked +0");
             assertThat(to.out("subscription show routed all")).contains("eu.#");
             assertThat(to.out("subscription show eu/news.été all")).contains("com.acme.news");
             assertThat(to.out("queue show com.acme.news")).containsPattern("visibilityTimeout +9");
@@ -108,7 +112,7 @@ final class DefinitionsExportImportTest {
 
     private static void setUp(CliRunner shell) {
         """
-        queue create parked
+        queue create parked orderedGroups=1
         queue create orders visibilityTimeout=7 maxMsgSize=none deadLetterQueueName=parked policy=0 maxReceiveCount=3
         send orders hello
         topic create news maxMsgSize=2048

@@ -124,6 +124,7 @@ final class DelayTest {
             clock.advance(Duration.ofHours(7));
             List<String> came = new ArrayList<>(receive(engine, dueWithin(expected, Duration.ofHours(7))));
             engine.restart();
+            await().atMost(PATIENCE).until(() -> engine.counts(ORDERS).delayed(), left -> left == 120 - came.size());
             clock.advance(Duration.ofHours(20));
             came.addAll(receive(engine, 120 - came.size()));
 

@@ -4,6 +4,9 @@
 const QUESTION_MILLIS_MAX = 15_000;
 const CHANGE_MILLIS_MAX = 300_000;
 
+/** The node closes the connection for a larger request, which the browser may report as a network failure. */
+const REQUEST_BYTES_MAX = 2 ** 20;
+
 /** A call that was rejected or got no response. Without a response, the status is 0. */
 class CallError extends Error {
   constructor(message, status, code = 0) {
@@ -30,7 +33,11 @@ export function actFor(name) {
  * omitted.
  */
 export async function call(action, parameters = {}) {
-  const [status, text] = await post(action, formOf({ tenant, ...parameters }));
+  const form = formOf({ tenant, ...parameters });
+  if (String(form).length > REQUEST_BYTES_MAX) {
+    throw new CallError("The request is too large. The console sends at most 1 MiB after encoding.", 413);
+  }
+  const [status, text] = await post(action, form);
   if (status === 401 && action !== "LogIn") {
     dispatchEvent(new CustomEvent("sessionend", { detail: text }));
   }

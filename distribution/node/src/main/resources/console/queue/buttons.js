@@ -5,17 +5,9 @@ import { count, time } from "../format.js";
 import { html } from "../lib/preact.js";
 import { openDialog } from "../parts/dialog.js";
 import { Field } from "../parts/form.js";
+import { askToSend } from "../parts/send.js";
 import { useQuery } from "../query.js";
 import { link } from "../route.js";
-
-function askToSend({ queueName }) {
-  openDialog({
-    title: `Send to ${queueName}`,
-    submit: "Send",
-    body: html`<${Field} label="Body" name="msgBody" as="textarea" rows="8" required />`,
-    perform: ({ msgBody }) => call("PutMessage", { queueName, msgBody }).then(({ msgId }) => `Sent message ${msgId}.`),
-  });
-}
 
 function askToPurge({ queueName, messages }) {
   openDialog({
@@ -72,5 +64,5 @@ export function QueueButtons({ queue, timeMillis }) {
     ${queue.queueId && html`<${RewindButton} queueName=${queue.queueName} timeMillis=${timeMillis} />`}
     <button class="danger" onClick=${() => askToPurge(queue)}>Purge…</button>
     <button class="danger" onClick=${() => askToDelete(queue)}>Delete…</button>
-    <button class="primary" onClick=${() => askToSend(queue)}>Send…</button>`;
+    <button class="primary" onClick=${() => askToSend(queue.queueName)}>Send…</button>`;
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
-import { bytes, hexDump, indentedJson, time } from "../format.js";
+import { bytes, hexDump, indentedJson, NONE, time } from "../format.js";
 import { html, useState } from "../lib/preact.js";
-import { Facts } from "../parts/blocks.js";
+import { badge, Facts } from "../parts/blocks.js";
 import { openDialog } from "../parts/dialog.js";
 import { MoveButtons } from "../parts/moves.js";
 import { Problem } from "../parts/notices.js";
@@ -10,6 +10,9 @@ import { figures, Table } from "../parts/table.js";
 import { useQuery } from "../query.js";
 
 const BODY_LENGTH_MAX = 65_536;
+
+/** The members that have the same form for every protocol. They replace stored headers of the same name. */
+const FIELDS = ["correlationId", "replyTo", "replyToType", "msgType", "groupId", "contentType"];
 const HISTORY = [
   { title: "Source queue", cell: (row) => row.queueName, look: "name" },
   { title: "Reason", cell: (row) => row.reason, look: "text" },
@@ -42,6 +45,13 @@ function Body({ message: { body, bodyEncoding, bodyCut } }) {
     <pre tabindex="0" class=${view === "Hex" ? "" : "wrap"}>${views[view]}</pre>`;
 }
 
+/** The response lists the type of each property that is not a string. */
+function typedProperties({ properties, propertyTypes = {} }) {
+  const type = (name) => Object.hasOwn(propertyTypes, name) && badge(propertyTypes[name]);
+  const shown = ([name, value]) => [name, html`<bdi>${value || NONE}</bdi> ${type(name)}`];
+  return Object.fromEntries(Object.entries(properties).map(shown));
+}
+
 function Message({ place, listed }) {
   const selection = { queueName: place.queueName, msgId: [listed.msgId] };
   const { data, error } = useQuery(
@@ -56,6 +66,7 @@ function Message({ place, listed }) {
     Attempts: attemptsOf(message),
     Size: bytes(message.size),
     ...message.headers,
+    ...Object.fromEntries(FIELDS.filter((name) => name in message).map((name) => [name, message[name]])),
   };
   const buttons = html`<${MoveButtons} what="message ${listed.msgId}" selection=${selection}
     areDead=${Boolean(message.sourceQueue)} />`;
@@ -65,7 +76,7 @@ function Message({ place, listed }) {
     <${Body} message=${message} />
     <div class="columns">
       <section><h3>Headers</h3><${Facts} of=${headers} /></section>
-      <section><h3>Properties</h3><${Facts} of=${message.properties} /></section>
+      <section><h3>Properties</h3><${Facts} of=${typedProperties(message)} /></section>
     </div>
     ${message.history?.length > 0 && html`<h3>History</h3><${Table} columns=${HISTORY} rows=${message.history} />`}
     ${place.state === "visible" && buttons}`;

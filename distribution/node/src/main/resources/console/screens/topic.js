@@ -3,6 +3,7 @@
 import { html, useState } from "../lib/preact.js";
 import { Answered, badge, Card, Heading, queueLink } from "../parts/blocks.js";
 import { Pager, page } from "../parts/list.js";
+import { askToPublish } from "../parts/send.js";
 import { Table } from "../parts/table.js";
 import { useQuery } from "../query.js";
 import { QueueList } from "./queues.js";
@@ -30,7 +31,9 @@ export function Topic({ parameters: { name } }) {
   const { data } = useQuery("DescribeTopics", { searchWord: name, limit: 1000 }, { live: false });
   const isKnownToCmq = data?.topicList.some((topic) => topic.topicName === name && topic.topicId);
   return html`
-    <${Heading} title=${name} about="topic" />
+    <${Heading} title=${name} about="topic">
+      <button class="primary" onClick=${() => askToPublish(name)}>Publish…</button>
+    <//>
     <${QueueList} title="Subscriber queues" topicName=${name} empty="No subscriber queues." />
     ${isKnownToCmq && html`<${CmqSubscriptions} topicName=${name} />`}`;
 }

@@ -36,6 +36,7 @@ public final class Browser implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Browser.class);
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Path SCREENSHOTS = Path.of(System.getProperty("quorummq.screenshots", "target/screenshots"));
+    private static final String ACTIVE_ROOT = "(document.querySelector('dialog[open]') ?? document.body)";
 
     private final ChromeDriver driver;
 
@@ -58,10 +59,16 @@ public final class Browser implements AutoCloseable {
                         "--disable-lcd-text",
                         "--hide-scrollbars",
                         "--no-proxy-server",
+                        // Even a headless browser draws its toolbar and prepares processes for later pages, which
+                        // takes about a third of its CPU time.
+                        "--kiosk",
+                        "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,BackForwardCache,RenderDocument,"
+                                + "ProactivelySwapBrowsingInstance,SpareRendererForSitePerProcess",
                         // The test may be assigned this port, which browsers block by default because it belongs to
                         // another protocol.
                         "--explicitly-allowed-ports=10080",
                         "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1");
+        options.setExperimentalOption("prefs", Map.of("credentials_enable_service", false));
         if ("root".equals(System.getProperty("user.name"))) {
             options.addArguments("--no-sandbox");
         }
@@ -88,7 +95,6 @@ public final class Browser implements AutoCloseable {
 
     /** Clears all cookies and opens the URL. */
     public Browser open(String url) {
-        driver.get("about:blank");
         driver.executeCdpCommand("Network.clearBrowserCookies", Map.of());
         driver.get(url);
         return resize(1280, 800);
@@ -128,7 +134,8 @@ public final class Browser implements AutoCloseable {
     }
 
     private static String control(String name) {
-        return "//*[self::a or self::button][normalize-space() = '" + name + "' or @aria-label = '" + name + "']";
+        return "//*[self::a or self::button or self::summary][normalize-space() = '" + name + "' or @aria-label = '"
+                + name + "']";
     }
 
     /** Replaces the contents of the named field. */
@@ -136,6 +143,11 @@ public final class Browser implements AutoCloseable {
         return eventually(() -> activeElementRoot()
                 .findElement(By.name(name))
                 .sendKeys(Keys.chord(Keys.CONTROL, "a"), Keys.DELETE, text));
+    }
+
+    /** Chooses a file in the named file input. */
+    public Browser upload(String name, Path file) {
+        return eventually(() -> activeElementRoot().findElement(By.name(name)).sendKeys(file.toString()));
     }
 
     /** Selects an option in a drop-down list. */
@@ -174,11 +186,12 @@ public final class Browser implements AutoCloseable {
 
     /** Returns the text of the open dialog, or of the page if no dialog is open. */
     public String text() {
-        return activeElementRoot().getDomProperty("innerText").replaceAll("\\s+", " ");
+        return String.valueOf(driver.executeScript("return " + ACTIVE_ROOT + ".innerText"))
+                .replaceAll("\\s+", " ");
     }
 
     private WebElement activeElementRoot() {
-        return (WebElement) driver.executeScript("return document.querySelector('dialog[open]') ?? document.body");
+        return (WebElement) driver.executeScript("return " + ACTIVE_ROOT);
     }
 
     private Browser eventually(ThrowingRunnable step) {

@@ -131,13 +131,15 @@ final class ConsoleIT {
     private static Browser watchCharts() {
         var wanted = System.getProperty("quorummq.screenshots") == null ? 2 : 12;
         var seen = new HashSet<String>();
-        await().atMost(TestCluster.PATIENCE).pollInterval(Duration.ofSeconds(1)).until(() -> {
-            Pattern.compile("In [1-9]\\S* Out \\S+")
-                    .matcher(browser.text())
-                    .results()
-                    .forEach(rates -> seen.add(rates.group()));
-            return seen.size() >= wanted;
-        });
+        await().atMost(TestCluster.PATIENCE)
+                .pollInterval(Duration.ofMillis(250))
+                .until(() -> {
+                    Pattern.compile("In [1-9]\\S* Out \\S+")
+                            .matcher(browser.text())
+                            .results()
+                            .forEach(rates -> seen.add(rates.group()));
+                    return seen.size() >= wanted;
+                });
         return browser;
     }
 
@@ -171,6 +173,39 @@ final class ConsoleIT {
                 .awaitText("No results found.");
 
         assertThat(logs()).containsPattern("audit.*operator.*PurgeQueue.*org.scratch");
+    }
+
+    @Test
+    void publishedFileAndFieldsAreShownWithTheirTypes(@TempDir Path directory) throws Exception {
+        var file = Files.write(directory.resolve("photo"), new byte[] {0, (byte) 0xff, 'A'});
+        shop.cmq().createQueue("album", Map.of()).join();
+        shop.call("CreateTopic", Map.of("topicName", "camera"));
+        shop.call(
+                "Subscribe",
+                Map.of("topicName", "camera", "subscriptionName", "all", "protocol", "queue", "endpoint", "album"));
+        logIn(follower(), OPERATOR).click("Topics").click("camera").click("Publish…");
+        browser.resize(1280, 1160)
+                .click("More options")
+                .upload("file", file)
+                .fill("replyTo", "prices")
+                .choose("topic")
+                .fill("priority", "7")
+                .click("Add property")
+                .fill("propertyName.1", "id")
+                .fill("propertyValue.1", "9007199254740993")
+                .choose("long")
+                .screenshot("publish");
+        browser.choose("int").click("Publish").awaitText("Property id has the value", "to 2147483647");
+        browser.choose("long").fill("msgType", "<b>photo").click("Publish").awaitText("Published message");
+
+        browser.click("album").awaitText("Depth").click("Messages").clickFirst("binary", "button");
+        browser.awaitText(
+                "00 ff 41",
+                "priority 7",
+                "replyTo prices",
+                "replyToType topic",
+                "msgType <b>photo",
+                "id 9007199254740993 long");
     }
 
     @Test

@@ -38,6 +38,7 @@ public final class ConsoleActionHandler {
             "CancelMove",
             "PurgeQueue",
             "PutMessage",
+            "PublishMessage",
             "DeclareQueue",
             "DeclareTopic",
             "RemoveQueue",

@@ -20,6 +20,7 @@ import io.quorummq.cli.instance.ImportCommand;
 import io.quorummq.cli.instance.RestoreCommand;
 import io.quorummq.cli.instance.RunCommand;
 import io.quorummq.cli.logging.LoggingSetup;
+import io.quorummq.cli.queue.MessageCommand;
 import io.quorummq.cli.queue.QueueCommand;
 import io.quorummq.cli.queue.ReceiveCommand;
 import io.quorummq.cli.queue.SendCommand;
@@ -74,7 +75,8 @@ public final class Main {
         all.put("demo", () -> new DemoCommand(CLOCK, RANDOM));
         all.put("queue", () -> new QueueCommand(cmq()));
         all.put("send", () -> new SendCommand(cmq(), System.in));
-        all.put("receive", () -> new ReceiveCommand(cmq()));
+        all.put("receive", () -> new ReceiveCommand(cmq(), System.out));
+        all.put("message", () -> new MessageCommand(cmq()));
         all.put("topic", () -> new TopicCommand(cmq()));
         all.put("tenant", () -> new TenantCommand(cmq()));
         all.put("subscription", () -> new SubscriptionCommand(cmq()));

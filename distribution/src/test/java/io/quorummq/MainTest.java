@@ -44,6 +44,7 @@ final class MainTest {
                         "queue",
                         "send",
                         "receive",
+                        "message",
                         "topic",
                         "subscription",
                         "publish",

@@ -10,8 +10,11 @@ import io.quorummq.cli.admin.DefinitionsCommand;
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.output.ConfirmationPrompt;
 import io.quorummq.cli.output.Terminal;
+import io.quorummq.cli.queue.MessageCommand;
 import io.quorummq.cli.queue.QueueCommand;
+import io.quorummq.cli.queue.ReceiveCommand;
 import io.quorummq.cli.queue.SendCommand;
+import io.quorummq.cli.topic.PublishCommand;
 import io.quorummq.cli.topic.SubscriptionCommand;
 import io.quorummq.cli.topic.TopicCommand;
 import io.quorummq.cluster.Json;
@@ -23,6 +26,8 @@ import io.quorummq.queues.TestNode;
 import io.quorummq.replication.identity.RetrySleeper;
 import jakarta.jms.JMSContext;
 import java.io.ByteArrayInputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.security.SecureRandom;
@@ -34,10 +39,10 @@ import java.util.stream.Stream;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 
 /** Runs CLI commands against a node in this process. */
-record CliRunner(TestNode node, Terminal terminal, ConfirmationPrompt consent, String input) {
+record CliRunner(TestNode node, Terminal terminal, ConfirmationPrompt consent, byte[] input) {
     /** Creates a runner that behaves like a script: output is piped, and prompts are not answered. */
     CliRunner(TestNode node) {
-        this(node, new Terminal(false, RetrySleeper.real()), question -> Optional.empty(), "");
+        this(node, new Terminal(false, RetrySleeper.real()), question -> Optional.empty(), new byte[0]);
     }
 
     CliRunner atTerminal(boolean answer) {
@@ -57,7 +62,11 @@ record CliRunner(TestNode node, Terminal terminal, ConfirmationPrompt consent, S
     }
 
     CliRunner withInput(String text) {
-        return new CliRunner(node, terminal, consent, text);
+        return withInput(text.getBytes(UTF_8));
+    }
+
+    CliRunner withInput(byte[] bytes) {
+        return new CliRunner(node, terminal, consent, bytes);
     }
 
     /**
@@ -66,10 +75,15 @@ record CliRunner(TestNode node, Terminal terminal, ConfirmationPrompt consent, S
      * @param quoted additional arguments, which may contain spaces
      */
     NodeCommandResult run(String words, String... quoted) {
+        return run(OutputStream.nullOutputStream(), words, quoted);
+    }
+
+    /** Runs a command line that may write bytes to standard output. */
+    NodeCommandResult run(OutputStream bytes, String words, String... quoted) {
         var out = new StringWriter();
         var err = new StringWriter();
         var random = new SecureRandom();
-        var in = new ByteArrayInputStream(input.getBytes(UTF_8));
+        var in = new ByteArrayInputStream(input);
         var home = node.home().directory();
         var commands = new CmqCommandSupport(Map.of(), home, node, random, terminal);
         var all = Stream.of(words.split(" "), quoted, new String[] {"--home=" + home})
@@ -82,6 +96,12 @@ record CliRunner(TestNode node, Terminal terminal, ConfirmationPrompt consent, S
                         () -> new QueueCommand(commands, consent),
                         "send",
                         () -> new SendCommand(commands, in),
+                        "receive",
+                        () -> new ReceiveCommand(commands, new PrintStream(bytes)),
+                        "message",
+                        () -> new MessageCommand(commands),
+                        "publish",
+                        () -> new PublishCommand(commands, in),
                         "topic",
                         () -> new TopicCommand(commands),
                         "subscription",

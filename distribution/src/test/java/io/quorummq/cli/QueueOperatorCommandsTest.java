@@ -1,15 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.cli.output.Terminal;
+import io.quorummq.cluster.Json;
+import io.quorummq.cmqclient.ResponseRow;
 import io.quorummq.queues.TestNode;
 import jakarta.jms.JMSContext;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -23,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class QueueOperatorCommandsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final String TRACEPARENT = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
 
     private TestNode node;
     private CliRunner shell;
@@ -147,6 +154,102 @@ final class QueueOperatorCommandsTest {
                                 + shell.out("queue browse", name))
                         .contains("title")
                         .doesNotContain("\033", "\007"));
+    }
+
+    @Test
+    void sentFieldsAreBrowsedAndReceivedWithTheirTypes() {
+        shell.out("queue create fields");
+        var send = "send fields hello --correlation-id c7 --reply-to answers --reply-to-type topic --type order"
+                + " --priority 7 --ttl 3600 --group g1 --content-type text/plain --tracestate a=b --traceparent "
+                + TRACEPARENT + " --property url=a:b=c --property a:b:string=1 --property z:boolean=true"
+                + " --property b:byte=-128 --property s:short=2 --property i:int=3 --property f:float=0.1"
+                + " --property l:long=9007199254740993 --property d:double=2 --property raw:binary=AP8=";
+        shell.out(send);
+        shell.out(send);
+        var shown = List.of(
+                "correlationId=c7",
+                "replyToType=topic",
+                "msgType=order",
+                "priority=7",
+                "groupId=g1",
+                "contentType=text/plain",
+                "traceparent=" + TRACEPARENT,
+                "tracestate=a=b",
+                "url=a:b=c\n",
+                "a:b=1\n",
+                "z=true (boolean)",
+                "b=-128 (byte)",
+                "s=2 (short)",
+                "i=3 (int)",
+                "f=0.1 (float)",
+                "l=9007199254740993 (long)",
+                "d=2.0 (double)");
+
+        awaitBodies("fields", "hello", "hello");
+        assertThat(shell.out("queue browse fields")).contains(shown).contains("answers", "raw=00ff (binary)");
+        assertThat(shell.out("receive fields --details"))
+                .contains(shown)
+                .contains("replyTo=answers", "raw=AP8= (binary)", "expires");
+        assertThat(shell.out("receive fields --json"))
+                .startsWith("{\"msgId\":")
+                .contains("\"correlationId\":\"c7\"", "\"l\":9007199254740993", "\"s\":\"short\"", "\"expireTime\":");
+    }
+
+    @Test
+    void binaryBodyIsPublishedOnceAndWrittenUnchanged(@TempDir Path directory) throws IOException {
+        var bytes = new byte[] {0, (byte) 0xff, '\r', '\n'};
+        var source = Files.write(directory.resolve("source"), bytes);
+        var copy = directory.resolve("copy");
+        shell.out("queue create photos");
+        shell.out("topic create camera");
+        shell.out("subscription create camera all photos");
+        var publish = "publish camera --deduplication-id p1 --type photo --binary " + source;
+        shell.out(publish);
+        shell.out(publish);
+        shell.withInput(bytes).out("send photos --binary -");
+
+        assertThat(shell.runExpecting(1, "receive photos --delete --visibility-timeout 1 --output " + directory)
+                        .err())
+                .contains(directory.toString());
+        var piped = new ByteArrayOutputStream();
+        shell.run(piped, "receive photos --wait 20 --delete --output -");
+        shell.out("receive photos --wait 20 --delete --output " + copy);
+
+        assertThat(piped.toByteArray()).isEqualTo(bytes);
+        assertThat(copy).hasBinaryContent(bytes);
+        assertThat(shell.runExpecting(1, "receive photos --output " + copy).err())
+                .contains("no message");
+    }
+
+    @Test
+    void leasedMessageIsExtendedReleasedDeadLetteredAndDeleted() {
+        shell.out("queue create failed-jobs");
+        shell.out("queue create jobs deadLetterQueueName=failed-jobs policy=0 maxReceiveCount=9");
+        shell.out("send jobs work");
+
+        var first = receive("jobs --visibility-timeout 600");
+        var handle = first.text("receiptHandle");
+        assertThat(first.number("nextVisibleTime") - first.number("firstDequeueTime"))
+                .isBetween(599L, 601L);
+        assertThat(Instant.parse(shell.out("message extend jobs " + handle + " --visibility-timeout 3600")))
+                .isAfter(node.instant().plusSeconds(3000));
+        shell.out("message release jobs " + handle);
+        shell.runExpecting(1, "message delete jobs " + handle);
+        shell.out("message dead-letter jobs " + receive("jobs").text("receiptHandle") + " --reason", "no stock");
+
+        var dead = receive("failed-jobs");
+        assertThat(dead.text("deadLetterReason")).contains("no stock");
+        shell.out("message delete failed-jobs " + dead.text("receiptHandle"));
+        shell.runExpecting(1, "message release failed-jobs " + dead.text("receiptHandle"));
+
+        shell.out("send jobs later");
+        shell.out("message release jobs " + receive("jobs").text("receiptHandle") + " --delay 600");
+        assertThat(shell.out("receive jobs")).isEmpty();
+    }
+
+    private ResponseRow receive(String arguments) {
+        return new ResponseRow(
+                Json.parse(shell.out("receive --json --wait 20 " + arguments).getBytes(UTF_8)));
     }
 
     @Test

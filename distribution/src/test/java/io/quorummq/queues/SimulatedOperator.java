@@ -11,6 +11,7 @@ import io.quorummq.cli.admin.TenantCommand;
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.cluster.ClusterCommand;
 import io.quorummq.cli.instance.BackupCommand;
+import io.quorummq.cli.queue.MessageCommand;
 import io.quorummq.cli.queue.QueueCommand;
 import io.quorummq.cli.queue.ReceiveCommand;
 import io.quorummq.cli.queue.SendCommand;
@@ -24,6 +25,8 @@ import io.quorummq.cmqclient.CmqErrorResponseException;
 import io.quorummq.queues.MatrixAction.ExpectedOutcome;
 import io.quorummq.replication.identity.RetrySleeper;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.security.SecureRandom;
@@ -55,7 +58,8 @@ final class SimulatedOperator {
         this.line = RootCommand.commandLine(
                         new QueueCommand(commands()),
                         new SendCommand(commands(), InputStream.nullInputStream()),
-                        new ReceiveCommand(commands()),
+                        new ReceiveCommand(commands(), new PrintStream(OutputStream.nullOutputStream())),
+                        new MessageCommand(commands()),
                         new TopicCommand(commands()),
                         new TraceCommand(commands()),
                         new TenantCommand(commands()),

@@ -23,6 +23,7 @@ final class CommandReference {
             new OptionGroup("Instance options", Set.of("HomeOption")),
             new OptionGroup("Port options", Set.of("PortOptions")),
             new OptionGroup("Connection options", Set.of("CmqCommandSupport", "LoginOptions")),
+            new OptionGroup("Message options", Set.of("MessageOptions")),
             new OptionGroup("List options", Set.of("ListOptions")),
             new OptionGroup("Selection options", Set.of("SelectionOptions")),
             new OptionGroup("Move options", Set.of("MoveOptions")));

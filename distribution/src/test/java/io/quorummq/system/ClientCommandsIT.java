@@ -19,8 +19,9 @@ final class ClientCommandsIT {
         tenant list
         subscription create t s q
         publish t one
-        send q two
-        receive q --delete
+        send q two --property n:int=2
+        receive q --delete --details
+        message release --help
         trace q --from=-1m
         queue rewind q --to=-1s --dry-run
         queue move q DLQ

@@ -170,7 +170,7 @@ public final class CmqCommandSupport {
     }
 
     private static int failed(CommandSpec command, String failure) {
-        command.commandLine().getErr().println(failure);
+        command.commandLine().getErr().println(Terminal.printable(failure));
         command.commandLine().getErr().flush();
         return FAILED;
     }

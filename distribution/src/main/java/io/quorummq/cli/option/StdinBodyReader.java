@@ -33,9 +33,7 @@ public record StdinBodyReader(InputStream input) {
                     : LAST_LINE_END.matcher(TextFile.decode(bytes)).replaceFirst("");
         } catch (CharacterCodingException e) {
             throw new ParameterException(
-                    command.commandLine(),
-                    "standard input is not UTF-8 text, which the CMQ API requires for messages",
-                    e);
+                    command.commandLine(), "standard input is not UTF-8 text; use --binary - to send it as bytes", e);
         }
     }
 }

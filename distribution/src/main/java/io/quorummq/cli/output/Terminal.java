@@ -4,6 +4,8 @@ package io.quorummq.cli.output;
 import io.quorummq.replication.identity.RetrySleeper;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The terminal that a command writes to, together with the means to pause between updates.
@@ -13,6 +15,9 @@ import java.util.HexFormat;
 public record Terminal(boolean isPresent, RetrySleeper pause) {
     public static final String CLEAR_SCREEN = "\033[H\033[2J";
     public static final String CLEAR_LINE = "\r\033[K";
+
+    /** A carriage return without a line feed is included, because it lets text overwrite its own line. */
+    private static final Pattern CONTROL = Pattern.compile("(?!\\t|\\r?\\n)\\p{Cc}");
 
     // The launcher selects the console implementation that is null when there is no terminal.
     @SuppressWarnings("SystemConsoleNull")
@@ -38,6 +43,16 @@ public record Terminal(boolean isPresent, RetrySleeper pause) {
             }
         }
         return shown.toString();
+    }
+
+    /**
+     * Returns text of any number of lines for standard output. A pipe or a file gets it unchanged. On a terminal,
+     * control characters other than tabs and line breaks are escaped.
+     */
+    public String safe(String text) {
+        return isPresent
+                ? CONTROL.matcher(text).replaceAll(found -> Matcher.quoteReplacement(printable(found.group())))
+                : text;
     }
 
     public void await(Duration time) {

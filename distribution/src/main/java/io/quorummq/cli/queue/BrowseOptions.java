@@ -53,7 +53,7 @@ final class BrowseOptions {
                     command.getOut(),
                     messages.stream().map(ResponseRow::members).toList());
         } else {
-            messages.forEach(message -> MessagePrinter.print(command.getOut(), message));
+            messages.forEach(message -> MessagePrinter.printBrowsed(command.getOut(), message));
         }
         var next = offset + messages.size();
         if (hasMore) {

@@ -9,6 +9,7 @@ import io.quorummq.cmqclient.ResponseRow;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.message.NameRules;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -55,16 +56,24 @@ record NamedQueueClient(CmqClient client, String name) {
                 () -> client.callAndWait("RemoveQueue", nameParameter()));
     }
 
-    /** Sends a message and returns its ID. */
-    String send(String body, Duration delay) {
-        return withFallback(() -> client.sendMessage(name, body, delay).join(), () -> {
-            if (!delay.isZero()) {
-                throw new IllegalStateException(
-                        "--delay is supported only for queues that are visible to the CMQ API, and " + name
-                                + " is not");
+    /**
+     * Sends a message and returns its ID.
+     *
+     * @param fields further parameters of the message, such as its properties
+     */
+    String send(String body, Duration delay, Map<String, String> fields) {
+        var parameters = new HashMap<>(fields);
+        parameters.put("queueName", name);
+        parameters.put("msgBody", body);
+        if (!delay.isZero()) {
+            parameters.put("delaySeconds", Long.toString(delay.toSeconds()));
+        }
+        return withFallback(() -> client.callAndWait("SendMessage", parameters).text("msgId"), () -> {
+            if (!delay.isZero() || fields.containsKey("deduplicationId")) {
+                throw new IllegalStateException((delay.isZero() ? "--deduplication-id" : "--delay")
+                        + " is supported only for queues that are visible to the CMQ API, and " + name + " is not");
             }
-            return client.callAndWait("PutMessage", Map.of("queueName", name, "msgBody", body))
-                    .text("msgId");
+            return client.callAndWait("PutMessage", parameters).text("msgId");
         });
     }
 

@@ -2,15 +2,20 @@
 package io.quorummq.cli.queue;
 
 import io.quorummq.cli.client.CmqCommandSupport;
-import io.quorummq.cli.output.JsonPrinter;
+import io.quorummq.cli.client.NodeVersionCheck;
 import io.quorummq.cmqclient.CmqClient;
-import io.quorummq.cmqclient.ReceivedMessage;
+import io.quorummq.cmqclient.CmqErrorResponseException;
+import io.quorummq.cmqclient.ResponseRow;
+import io.quorummq.core.CmqError;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.io.PrintWriter;
-import java.time.Duration;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -20,15 +25,15 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * The {@code receive} command, which receives messages from a queue of a running node and prints one body or one JSON
- * object per line.
+ * The {@code receive} command, which receives messages from a queue of a running node and prints them.
  */
 @Command(
         name = "receive",
         mixinStandardHelpOptions = true,
         description = {
             "Receive messages from a queue of a running node and print their bodies.",
-            "A message that is not deleted can be received again after the queue's visibility timeout" + " expires."
+            "Without --delete, a message stays leased until its visibility timeout expires, and can then be received"
+                    + " again. The 'message' commands extend or end the lease."
         })
 public final class ReceiveCommand implements Callable<Integer> {
     private static final int BATCH = 16;
@@ -63,33 +68,46 @@ public final class ReceiveCommand implements Callable<Integer> {
     private boolean delete;
 
     @Option(
-            names = "--json",
-            description = "Print each message as a JSON object on one line, with its ID, receipt handle and timestamps")
-    private boolean json;
+            names = "--visibility-timeout",
+            paramLabel = "SECONDS",
+            description = "Seconds for which the messages stay leased (default: the queue's visibilityTimeout)")
+    private @Nullable Long visibilitySeconds;
+
+    @Mixin
+    private ReceiveOutput output;
 
     /** Creates the command with the options shared by all commands that call the CMQ API. */
-    public ReceiveCommand(CmqCommandSupport commands) {
+    public ReceiveCommand(CmqCommandSupport commands, PrintStream standardOutput) {
         this.commands = commands;
+        this.output = new ReceiveOutput(standardOutput);
     }
 
     @Override
     public Integer call() {
         requireInRange("--max", max, 1, MESSAGES_MAX);
         requireInRange("--wait", waitSeconds, 0, WAIT_SECONDS_MAX);
+        output.validate(spec.commandLine(), max, commands.terminal());
         return commands.run(spec, this::receive);
     }
 
     private void receive(CmqClient client, PrintWriter out) throws IOException {
-        var wait = Duration.ofSeconds(waitSeconds);
+        var parameters = new HashMap<String, String>();
+        if (visibilitySeconds != null) {
+            parameters.put("visibilityTimeout", visibilitySeconds.toString());
+        }
+        new NodeVersionCheck(client).requireSupportFor(parameters.keySet());
+        parameters.put("queueName", queue);
         int left = max;
         while (left > 0) {
-            var messages = client.batchReceiveMessage(queue, Math.min(left, BATCH), wait)
-                    .join();
+            parameters.put("numOfMsg", Integer.toString(Math.min(left, BATCH)));
+            parameters.put("pollingWaitSeconds", Integer.toString(left == max ? waitSeconds : 0));
+            var messages = nextBatch(client, parameters);
             if (messages.isEmpty()) {
+                output.noMessage();
                 return;
             }
             for (var message : messages) {
-                print(message, out);
+                output.write(message, spec.commandLine(), commands.terminal());
             }
             // Messages that were not printed must not be deleted.
             if (out.checkError()) {
@@ -100,44 +118,28 @@ public final class ReceiveCommand implements Callable<Integer> {
                 deleteMessages(client, messages);
             }
             left -= messages.size();
-            wait = Duration.ZERO;
         }
     }
 
-    private void deleteMessages(CmqClient client, List<ReceivedMessage> messages) throws IOException {
-        var failures = client.batchDeleteMessage(
-                        queue,
-                        messages.stream().map(ReceivedMessage::receiptHandle).toList())
-                .join();
+    private static List<ResponseRow> nextBatch(CmqClient client, Map<String, String> parameters) {
+        try {
+            return client.callAndWait("BatchReceiveMessage", parameters).rows("msgInfoList");
+        } catch (CompletionException e) {
+            if (CmqErrorResponseException.is(e, CmqError.NO_MESSAGE)) {
+                return List.of();
+            }
+            throw e;
+        }
+    }
+
+    private void deleteMessages(CmqClient client, List<ResponseRow> messages) throws IOException {
+        var handles =
+                messages.stream().map(message -> message.text("receiptHandle")).toList();
+        var failures = client.batchDeleteMessage(queue, handles).join();
         if (!failures.isEmpty()) {
             throw new IOException("failed to delete " + failures.size() + " of " + messages.size()
                     + " messages; first error: " + failures.get(0).message());
         }
-    }
-
-    private void print(ReceivedMessage message, PrintWriter out) throws IOException {
-        if (!json) {
-            out.println(message.body());
-            if (!message.deadLetterSource().isEmpty()) {
-                // Print this on stderr, because a script may be reading the bodies from stdout.
-                var reason = message.deadLetterReason().isEmpty() ? "" : ": " + message.deadLetterReason();
-                spec.commandLine().getErr().println("dead letter from queue " + message.deadLetterSource() + reason);
-            }
-            return;
-        }
-        var members = new LinkedHashMap<String, Object>();
-        members.put("msgId", message.msgId());
-        members.put("receiptHandle", message.receiptHandle());
-        members.put("msgBody", message.body());
-        members.put("enqueueTime", message.enqueued().getEpochSecond());
-        members.put("firstDequeueTime", message.firstDequeued().getEpochSecond());
-        members.put("nextVisibleTime", message.nextVisible().getEpochSecond());
-        members.put("dequeueCount", message.dequeueCount());
-        if (!message.deadLetterSource().isEmpty()) {
-            members.put("deadLetterSourceQueue", message.deadLetterSource());
-            members.put("deadLetterReason", message.deadLetterReason());
-        }
-        JsonPrinter.print(out, members);
     }
 
     private void requireInRange(String option, int value, int least, int most) {

@@ -2,10 +2,13 @@
 package io.quorummq.cli.queue;
 
 import io.quorummq.cli.client.CmqCommandSupport;
+import io.quorummq.cli.client.MessageOptions;
+import io.quorummq.cli.client.NodeVersionCheck;
 import io.quorummq.cli.option.StdinBodyReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -50,6 +53,9 @@ public final class SendCommand implements Callable<Integer> {
     @Option(names = "--exact", description = "Send standard input unchanged, including its trailing newline")
     private boolean exact;
 
+    @Mixin
+    private MessageOptions message = new MessageOptions();
+
     /** Creates the command, which reads the body from the input if none is given as an argument. */
     public SendCommand(CmqCommandSupport commands, InputStream input) {
         this.commands = commands;
@@ -58,10 +64,19 @@ public final class SendCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        var text = StdinBodyReader.NAME.equals(body) ? piped.read(spec, exact) : body;
-        return commands.run(
-                spec,
-                (client, out) ->
-                        out.println(new NamedQueueClient(client, queue).send(text, Duration.ofSeconds(delaySeconds))));
+        var fields = message.parameters(spec.commandLine());
+        var content = readBody();
+        return commands.run(spec, (client, out) -> {
+            new NodeVersionCheck(client).requireSupportFor(fields.keySet());
+            out.println(new NamedQueueClient(client, queue).send(content, Duration.ofSeconds(delaySeconds), fields));
+        });
+    }
+
+    private String readBody() throws IOException {
+        var binary = message.binaryBody(spec.commandLine(), List.of(body), piped.input());
+        if (binary.isPresent()) {
+            return binary.get();
+        }
+        return StdinBodyReader.NAME.equals(body) ? piped.read(spec, exact) : body;
     }
 }

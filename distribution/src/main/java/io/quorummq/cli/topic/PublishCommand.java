@@ -2,9 +2,12 @@
 package io.quorummq.cli.topic;
 
 import io.quorummq.cli.client.CmqCommandSupport;
+import io.quorummq.cli.client.MessageOptions;
+import io.quorummq.cli.client.NodeVersionCheck;
 import io.quorummq.cli.option.StdinBodyReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -61,6 +64,9 @@ public final class PublishCommand implements Callable<Integer> {
     @Option(names = "--exact", description = "Publish standard input unchanged, including its trailing newline")
     private boolean exact;
 
+    @Mixin
+    private MessageOptions message = new MessageOptions();
+
     /** Creates the command, which reads a body from the input if none is given as an argument. */
     public PublishCommand(CmqCommandSupport commands, InputStream input) {
         this.commands = commands;
@@ -69,7 +75,8 @@ public final class PublishCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        var parameters = new HashMap<String, String>();
+        var fields = message.parameters(spec.commandLine());
+        var parameters = new HashMap<>(fields);
         parameters.put("topicName", topic);
         if (routingKey != null) {
             parameters.put("routingKey", routingKey);
@@ -77,15 +84,27 @@ public final class PublishCommand implements Callable<Integer> {
         for (var i = 0; i < tags.size(); i++) {
             parameters.put("msgTag." + (i + 1), tags.get(i));
         }
-        for (var i = 0; i < bodies.size(); i++) {
-            var body = bodies.get(i);
-            parameters.put("msgBody." + (i + 1), StdinBodyReader.NAME.equals(body) ? piped.read(spec, exact) : body);
+        var contents = readBodies();
+        for (var i = 0; i < contents.size(); i++) {
+            parameters.put("msgBody." + (i + 1), contents.get(i));
         }
-        return commands.run(
-                spec,
-                (client, out) -> client.call("BatchPublishMessage", parameters)
-                        .join()
-                        .objects("msgList")
-                        .forEach(message -> out.println(message.get("msgId"))));
+        return commands.run(spec, (client, out) -> {
+            new NodeVersionCheck(client).requireSupportFor(fields.keySet());
+            client.callAndWait("BatchPublishMessage", parameters)
+                    .rows("msgList")
+                    .forEach(published -> out.println(published.text("msgId")));
+        });
+    }
+
+    private List<String> readBodies() throws IOException {
+        var binary = message.binaryBody(spec.commandLine(), bodies, piped.input());
+        if (binary.isPresent()) {
+            return List.of(binary.get());
+        }
+        var texts = new ArrayList<String>();
+        for (var body : bodies) {
+            texts.add(StdinBodyReader.NAME.equals(body) ? piped.read(spec, exact) : body);
+        }
+        return texts;
     }
 }

@@ -5,14 +5,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.cli.RootCommand;
+import io.quorummq.cli.output.Terminal;
 import io.quorummq.cli.queue.QueueCommand;
 import io.quorummq.cli.queue.ReceiveCommand;
 import io.quorummq.cli.queue.SendCommand;
 import io.quorummq.cmqclient.FakeCmqServer;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialFile;
+import io.quorummq.replication.identity.RetrySleeper;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -45,6 +49,8 @@ class CmqCommandSupportTest {
     private final List<String> asked = new ArrayList<>();
     /** The answer to confirmation prompts. Empty means that there is no interactive user, as in a script. */
     private Optional<Boolean> consent = Optional.empty();
+
+    private boolean isTerminal;
 
     @TempDir
     private Path directory = Path.of("");
@@ -314,6 +320,73 @@ class CmqCommandSupportTest {
     }
 
     @Test
+    void receivedTextCannotControlTerminalButReachesPipeUnchanged() {
+        var answer = OK + """
+            ,"msgInfoList":[{"msgBody":"a\\tb\\nX\\r","msgType":"X","properties":{"X":"X"},
+              "deadLetterSourceQueue":"X","deadLetterReason":"X"}]}""".replace("X", "\\u001b[2J\\u009b");
+        try (var server = FakeCmqServer.answering(answer)) {
+            run(server, ENVIRONMENT, "", "receive", "q");
+            assertThat(out.toString()).isEqualTo("a\tb\n\033[2J\u009b\r\n");
+
+            out.getBuffer().setLength(0);
+            isTerminal = true;
+            run(server, ENVIRONMENT, "", "receive", "q");
+            run(server, ENVIRONMENT, "", "receive", "q", "--details");
+            run(server, ENVIRONMENT, "", "receive", "q", "--json");
+
+            assertThat(run(server, ENVIRONMENT, "", "receive", "q", "--output", "-"))
+                    .isEqualTo(2);
+            assertThat(out + "" + err)
+                    .startsWith("a\tb\n\\u001b[2J\\u009b\\u000d\n")
+                    .contains("msgType=\\u001b", "\"msgType\":")
+                    .doesNotContain("\033", "\u009b", "\r");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        send q a --property n                   | expected NAME=VALUE
+        send q a --property :int=1              | expected NAME=VALUE
+        send q a --property n:date=1            | unknown type 'date'
+        send q a --property n:byte=128          | from -128 to 127
+        send q a --property n:int=1.5           | a whole number
+        send q a --property n:float=1e39        | a decimal number
+        send q a --property n:double=1d         | a decimal number
+        send q a --property n:boolean=yes       | true or false
+        send q a --property n:binary=%          | Base64
+        send q a --property n=1 --property n=2  | given twice
+        send q a --binary -                     | cannot be combined with a BODY
+        send q --binary -                       | the body is empty
+        receive q --json --details              | cannot be combined
+        receive q --output - --json             | cannot be combined
+        receive q --output f --max 2            | writes one message
+        """)
+    void invalidMessageOptionIsRejectedBeforeAnyCall(String words, String problem) {
+        assertThat(run("http://127.0.0.1:1", ENVIRONMENT, "", words.split(" "))).isEqualTo(2);
+        assertThat(err.toString()).contains(problem);
+    }
+
+    @Test
+    void optionsThatAnOlderNodeWouldIgnoreAreRejected() {
+        try (var server = new FakeCmqServer(call -> "ExtendLease".equals(call.get("Action"))
+                ? "{\"code\":4000,\"message\":\"(10430)action name is not existed\"}"
+                : OK + ",\"msgId\":\"9\"}")) {
+            assertThat(run(server, ENVIRONMENT, "", "send", "q", "a", "--group", "g"))
+                    .isEqualTo(1);
+            assertThat(run(server, ENVIRONMENT, "bytes", "send", "q", "--binary", "-"))
+                    .isEqualTo(1);
+            assertThat(run(server, ENVIRONMENT, "", "receive", "q", "--visibility-timeout", "5"))
+                    .isEqualTo(1);
+            assertThat(run(server, ENVIRONMENT, "", "send", "q", "plain")).isZero();
+
+            assertThat(err.toString()).contains("older than this command and may ignore groupId");
+            assertThat(server.calls())
+                    .extracting(call -> call.get("Action"))
+                    .containsExactly("ExtendLease", "ExtendLease", "ExtendLease", "SendMessage");
+        }
+    }
+
+    @Test
     void errorResponsePrintsOneLineOnStderrAndExitsWithOne() {
         try (var server = FakeCmqServer.answering(
                 "{\"code\":4440,\"message\":\"(10100)queue is not existed, or deleted\",\"requestId\":\"5\"}")) {
@@ -408,7 +481,12 @@ class CmqCommandSupportTest {
     }
 
     private Object command(String name, Map<String, String> environment, String input) {
-        var commands = new CmqCommandSupport(environment, directory, InstantSource.fixed(NOON), new Random(1));
+        var commands = new CmqCommandSupport(
+                environment,
+                directory,
+                InstantSource.fixed(NOON),
+                new Random(1),
+                new Terminal(isTerminal, RetrySleeper.real()));
         return switch (name) {
             case "queue" ->
                 new QueueCommand(commands, question -> {
@@ -416,7 +494,7 @@ class CmqCommandSupportTest {
                     return consent;
                 });
             case "send" -> new SendCommand(commands, new ByteArrayInputStream(input.getBytes(UTF_8)));
-            default -> new ReceiveCommand(commands);
+            default -> new ReceiveCommand(commands, new PrintStream(OutputStream.nullOutputStream()));
         };
     }
 }

@@ -21,6 +21,12 @@ public record ResponseRow(Map<String, Object> members) {
         return number(name) == 1;
     }
 
+    /** Returns the members of an object field, or an empty map if it is missing. */
+    @SuppressWarnings("unchecked") // The parser only creates maps with string keys.
+    public Map<String, Object> object(String name) {
+        return members.get(name) instanceof Map<?, ?> object ? (Map<String, Object>) object : Map.of();
+    }
+
     /** Returns the objects in a list field, or an empty list if it is missing. */
     public List<ResponseRow> rows(String name) {
         return CmqReply.objects(members, name).stream().map(ResponseRow::new).toList();

@@ -1,0 +1,119 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.queue;
+
+import io.quorummq.cli.client.CmqCommandSupport;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The {@code message} commands, which act on a received message while its lease lasts. */
+@Command(
+        name = "message",
+        addMethodSubcommands = false,
+        mixinStandardHelpOptions = true,
+        description = "Extend the lease of a received message, or release, dead-letter or delete it.")
+public final class MessageCommand implements Runnable {
+    @Mixin
+    private CmqCommandSupport commands;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // Injected by picocli before any command runs.
+    private CommandSpec spec;
+
+    /** Creates the command with the options that all its subcommands share. */
+    public MessageCommand(CmqCommandSupport commands) {
+        this.commands = commands;
+    }
+
+    @Override
+    public void run() {
+        throw new ParameterException(
+                spec.commandLine(), "missing subcommand for message: extend, release, dead-letter or delete");
+    }
+
+    @Command(
+            name = "extend",
+            mixinStandardHelpOptions = true,
+            description = "Extend the lease of a message and print when it now ends. The receipt handle stays valid.")
+    int extend(
+            @Mixin LeasedMessage message,
+            @Option(
+                            names = "--visibility-timeout",
+                            required = true,
+                            paramLabel = "SECONDS",
+                            description = "Seconds from now until the lease ends")
+                    long seconds) {
+        return commands.run(spec, (client, out) -> {
+            var lease = client.callAndWait("ExtendLease", message.with("visibilityTimeout", seconds));
+            out.println(Instant.ofEpochSecond(lease.number("nextVisibleTime")));
+        });
+    }
+
+    @Command(
+            name = "release",
+            mixinStandardHelpOptions = true,
+            description = "End the lease of a message, so that it can be received again.")
+    int release(
+            @Mixin LeasedMessage message,
+            @Option(
+                            names = "--delay",
+                            paramLabel = "SECONDS",
+                            description = "Seconds until the message can be received again (default: 0)")
+                    @Nullable
+                    Long seconds) {
+        return call("ReleaseMessage", message.with("delaySeconds", seconds));
+    }
+
+    @Command(
+            name = "dead-letter",
+            mixinStandardHelpOptions = true,
+            description = "Move a message to its queue's dead-letter queue.")
+    int deadLetter(
+            @Mixin LeasedMessage message,
+            @Option(names = "--reason", paramLabel = "TEXT", description = "Reason to record with the dead letter")
+                    @Nullable
+                    String reason) {
+        return call("DeadLetterMessage", message.with("reason", reason));
+    }
+
+    @Command(name = "delete", mixinStandardHelpOptions = true, description = "Delete a message that was processed.")
+    int delete(@Mixin LeasedMessage message) {
+        return call("DeleteMessage", message.parameters());
+    }
+
+    private int call(String action, Map<String, String> parameters) {
+        return commands.run(spec, (client, out) -> client.callAndWait(action, parameters));
+    }
+
+    /** The arguments that identify a leased message. */
+    static final class LeasedMessage {
+        @Parameters(index = "0", paramLabel = "QUEUE", description = "Queue name")
+        private String queue = "";
+
+        @Parameters(
+                index = "1",
+                paramLabel = "HANDLE",
+                description = "Receipt handle, as printed by 'receive --details' or 'receive --json'")
+        private String handle = "";
+
+        Map<String, String> parameters() {
+            return Map.of("queueName", queue, "receiptHandle", handle);
+        }
+
+        Map<String, String> with(String name, @Nullable Object value) {
+            var parameters = new HashMap<>(parameters());
+            if (value != null) {
+                parameters.put(name, value.toString());
+            }
+            return parameters;
+        }
+    }
+}

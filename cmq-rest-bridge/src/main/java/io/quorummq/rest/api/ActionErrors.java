@@ -155,6 +155,7 @@ final class ActionErrors {
             case RECEIPT_HANDLE_INVALID -> "The receipt handle identifies no current lease of this queue";
             case NO_SUBSCRIPTION -> "The topic has no subscriptions";
             case NOBODY_MATCHES -> "No subscription matches the tags or the routing key";
+            case REWIND_OVER_RETENTION -> "The value of rewindSeconds exceeds retentionSeconds";
             case REWIND_OFF -> "The queue cannot be rewound, because its rewindSeconds is 0";
             default -> {
                 var text = String.valueOf(error.exception().getMessage()).replace("%s ", "");

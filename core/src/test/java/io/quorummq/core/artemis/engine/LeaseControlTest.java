@@ -12,6 +12,7 @@ import io.quorummq.core.Limits;
 import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.message.DeadLetter;
 import io.quorummq.core.message.Delivery;
+import io.quorummq.core.message.MessageMetadata;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.message.ReceiptHandle;
@@ -130,7 +131,7 @@ class LeaseControlTest {
     void releaseKeepsThePositionAndCountsTowardTheMaximum() {
         start("", Map.of());
         now(engine.broker().create(DEAD, QueueAttributes.DEFAULT));
-        engine.create(traced(visibility(600, new DeadLetterPolicy.ByReceiveCount(DEAD, 2))));
+        engine.create(enabled(QueueAttribute.TRACE, visibility(600, new DeadLetterPolicy.ByReceiveCount(DEAD, 2))));
         var waiting = engine.broker().receive(engine.orders(), 1, WAIT, HOUR);
         engine.send("first", "second", "third");
         var first = now(waiting);
@@ -166,6 +167,26 @@ class LeaseControlTest {
         now(engine.broker().clear(engine.orders()));
         assertThat(now(leases().release(handles(cleared, 0), Duration.ZERO))).hasSize(1);
         assertThat(now(leases().deadLetter(cleared.get(0).handle(), "late"))).isFalse();
+    }
+
+    @Test
+    void orderedGroupWaitsForAReleasedMessageAndContinuesAfterADeadLetter() {
+        start("", Map.of());
+        engine.create(enabled(QueueAttribute.ORDERED_GROUPS, visibility(600)));
+        var group = MessageMetadata.builder().groupId("a").build();
+        for (var body : List.of("first", "second")) {
+            now(engine.broker().send(engine.orders(), List.of(new NewMessage(body, false, Duration.ZERO, group))));
+        }
+
+        now(leases().release(handles(receive(1), 0), HOUR));
+        engine.restart();
+        assertThat(engine.receive(1)).isEmpty();
+        advance(HOUR);
+        var again = receive(1).get(0);
+        now(leases().deadLetter(again.handle(), "bad"));
+
+        assertThat(again.body()).isEqualTo("first");
+        assertThat(receive(1)).extracting(Delivery::body).containsExactly("second");
     }
 
     @Test
@@ -284,8 +305,8 @@ class LeaseControlTest {
         assertThat(receive(2)).extracting(Delivery::receiveCount).containsOnly(2);
     }
 
-    private static QueueAttributes traced(QueueAttributes attributes) {
-        return AttributeChanges.none().with(QueueAttribute.TRACE, 1).applyTo(attributes, Limits.DEFAULT);
+    private static QueueAttributes enabled(QueueAttribute flag, QueueAttributes attributes) {
+        return AttributeChanges.none().with(flag, 1).applyTo(attributes, Limits.DEFAULT);
     }
 
     private LeaseControl leases() {

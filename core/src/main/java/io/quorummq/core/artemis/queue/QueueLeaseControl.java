@@ -18,7 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
-import org.bouncycastle.asn1.x509.Extension;
 
 /**
  * Extends, releases and dead-letters the leased messages of one queue. All changes run on the queue's own thread, which

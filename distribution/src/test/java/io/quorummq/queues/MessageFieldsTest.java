@@ -199,6 +199,14 @@ final class MessageFieldsTest extends SharedNodeTestBase {
                 .containsEntry("replyTo", "replies");
         assertThat(shared.tenant("").outcome("SendMessage msgBody=x queueName=" + replyTo))
                 .startsWith("4440");
+        try (var ofDefaultTenant = shared.node.cmq()) {
+            var outsider = new CmqMessageClient(ofDefaultTenant);
+            outsider.call("CreateQueue", NOTHING, "queueName=" + queue);
+            outsider.send(queue, Map.of("msgBody", "x", "replyTo", "answers." + replyTo));
+            assertThat(outsider.take(queue).text("replyTo"))
+                    .as("a name that only ends like a temporary queue")
+                    .isEqualTo("answers." + replyTo);
+        }
 
         // The service can also pass the request on to a JMS service.
         for (var other : Jms.values()) {
@@ -375,6 +383,16 @@ final class MessageFieldsTest extends SharedNodeTestBase {
 
             assertThat(stomp.receive().getHeaders()).containsEntry("kept", "b").doesNotContainKeys("forged", "note");
         }
+    }
+
+    @Test
+    void stompContentTypeThatIsNotAsciiDoesNotCorruptTheMessageForAmqpConsumers() throws Exception {
+        createQueues("stomp-type");
+        try (var stomp = new StompMessageClient(user, shared.node.port(Port.CORE))) {
+            stomp.send("stomp-type", Map.of("msgBody", "x", "contentType", "text/plain;name=😀", "groupId", "g"));
+        }
+
+        assertThat(new JmsMessageClient(user, Jms.AMQP).receive("stomp-type")).containsEntry("groupId", "g");
     }
 
     @Test

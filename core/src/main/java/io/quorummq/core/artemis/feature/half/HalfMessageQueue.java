@@ -100,8 +100,8 @@ final class HalfMessageQueue implements HalfMessages {
         for (var message : messages) {
             var id = server.getStorageManager().generateID();
             var undelayed = new NewMessage(message.body(), message.isBase64(), Duration.ZERO, message.metadata());
-            var stored =
-                    new ApiMessageEncoder(server, clock).forQueue(undelayed, id, new MessageId(id), queue.getAddress());
+            var stored = new ApiMessageEncoder(server, clock, policy::ownerOf)
+                    .forQueue(undelayed, id, new MessageId(id), queue.getAddress());
             halfMessages.add(new HalfMessage(
                     id,
                     queue.getID(),

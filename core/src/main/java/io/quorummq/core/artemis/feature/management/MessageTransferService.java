@@ -40,7 +40,8 @@ record MessageTransferService(ActiveMQServer server, SendPolicy policy, InstantS
     /** Stores a new message in the queue. The result completes when the message is durable. */
     CompletionStage<MessageId> put(Queue target, NewMessage original) throws Exception {
         var id = new MessageId(server.getStorageManager().generateID());
-        var message = new ApiMessageEncoder(server, clock).forQueue(original, id.value(), id, target.getAddress());
+        var message = new ApiMessageEncoder(server, clock, policy::ownerOf)
+                .forQueue(original, id.value(), id, target.getAddress());
         // A last-value queue has no CMQ attributes or rate limits, so only its capacity is checked, as for a move.
         var path = target instanceof GateQueue ? SendPath.MANAGEMENT_PUT : SendPath.MANAGEMENT_MOVE;
         policy.check(path, ApiSend.put(target, original, message));

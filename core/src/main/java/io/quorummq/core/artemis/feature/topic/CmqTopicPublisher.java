@@ -94,7 +94,7 @@ final class CmqTopicPublisher {
     }
 
     private Message toMessage(PublishedMessage message, MessageId id, MessageId visibleId, SimpleString address) {
-        return new ApiMessageEncoder(server, clock)
+        return new ApiMessageEncoder(server, clock, policy::ownerOf)
                 .forTopic(message, id.value(), visibleId, address, MessageLabels.properties(message));
     }
 

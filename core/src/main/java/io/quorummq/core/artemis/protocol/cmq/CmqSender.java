@@ -45,7 +45,7 @@ final class CmqSender {
     CmqSender(ActiveMQServer server, DuplicateSendHandler repeatedSends, SendPolicy policy, InstantSource clock) {
         this.server = server;
         this.policy = policy;
-        this.encoder = new ApiMessageEncoder(server, clock);
+        this.encoder = new ApiMessageEncoder(server, clock, policy::ownerOf);
         this.sendsOnce = new IdempotentSender(server, repeatedSends);
     }
 

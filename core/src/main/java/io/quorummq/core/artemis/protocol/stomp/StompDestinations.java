@@ -61,8 +61,9 @@ final class StompDestinations {
             }
         }
         var contentType = headers.get(Stomp.Headers.CONTENT_TYPE);
-        if (contentType != null) {
+        if (contentType != null && contentType.chars().allMatch(c -> c < 0x80)) {
             // Artemis stores the header in a property that AMQP and OpenWire consumers do not get as the content type.
+            // AMQP allows only ASCII there.
             headers.put(AMQPMessageSupport.JMS_AMQP_CONTENT_TYPE, contentType);
         }
         if (options.hasPrefixes()) {

@@ -11,6 +11,7 @@ import io.quorummq.core.artemis.queue.catalog.QueueLookup;
 import io.quorummq.core.artemis.storage.DiskLimit;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
 import io.quorummq.core.tenant.Quota;
+import io.quorummq.core.tenant.TenantName;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -61,6 +62,11 @@ public final class SendPolicy {
         } catch (CmqException rejection) {
             throw send.error(rejection);
         }
+    }
+
+    /** Returns the tenant that owns an address. */
+    public TenantName ownerOf(String address) {
+        return context.part(TenantEngine.class).owners().of(address);
     }
 
     /** Returns the tenant whose limits apply to an address, which may be that of a queue. */

@@ -16,6 +16,7 @@ import java.util.Date;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Function;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -38,9 +39,10 @@ import org.apache.qpid.proton.amqp.messaging.Properties;
  * send it, because AMQP text is half the size of core text and every other protocol has a conversion from AMQP.
  *
  * @param clock the cluster clock
+ * @param owners returns the tenant that owns an address
  */
 @SuppressWarnings("JavaUtilDate") // proton-j requires java.util.Date.
-public record ApiMessageEncoder(ActiveMQServer server, InstantSource clock) {
+public record ApiMessageEncoder(ActiveMQServer server, InstantSource clock, Function<String, TenantName> owners) {
     /** Encodes a message for the queue at this address. Receivers see it under the id {@code shown}. */
     public Message forQueue(NewMessage message, long id, MessageId shown, SimpleString address) {
         return encode(message, id, shown, Map.of()).setAddress(address).setRoutingType(RoutingType.ANYCAST);
@@ -131,8 +133,10 @@ public record ApiMessageEncoder(ActiveMQServer server, InstantSource clock) {
      * unless the destination is marked as temporary.
      */
     private void setReplyTo(ReplyTo replyTo, Properties head, Map<Symbol, Object> annotations) {
-        var name = TenantName.namedBy(replyTo.address()).nameOf(replyTo.address());
-        var temporary = isTemporary(replyTo.address()) ? replyTo.address() : isTemporary(name) ? name : null;
+        var owner = owners.apply(replyTo.address());
+        var name = owner.nameOf(replyTo.address());
+        var isOwnTemporary = isTemporary(name) && owners.apply(name).equals(owner);
+        var temporary = isTemporary(replyTo.address()) ? replyTo.address() : isOwnTemporary ? name : null;
         byte kind;
         if (temporary == null) {
             kind = replyTo.isTopic() ? AMQPMessageSupport.TOPIC_TYPE : AMQPMessageSupport.QUEUE_TYPE;

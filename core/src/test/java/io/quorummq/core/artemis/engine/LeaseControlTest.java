@@ -116,6 +116,24 @@ class LeaseControlTest {
                 .containsExactly("dead", Optional.of(new DeadLetter("orders", "no such customer")));
     }
 
+    @Test
+    void queueWithAnApostropheInItsNameGetsItsOwnDeadLetterQueue() {
+        start("""
+                </address-setting>
+                <address-setting match="o'brien">
+                  <dead-letter-address>per-queue</dead-letter-address>
+                  <auto-create-dead-letter-resources>true</auto-create-dead-letter-resources>
+                """, Map.of());
+        var queue = now(engine.broker().create(new QueueName("o'brien"), QueueAttributes.DEFAULT));
+        now(engine.broker().send(queue, List.of(new NewMessage("dead", Duration.ZERO))));
+        var held = now(engine.broker().receive(queue, 1, WAIT)).get(0);
+
+        assertThat(now(engine.broker().leases(queue).deadLetter(held.handle(), "invalid")))
+                .isTrue();
+
+        await().until(() -> engine.engine().server().locateQueue("DLQ.o'brien").getMessageCount() == 1);
+    }
+
     /** Asserts that this message, and no other, is visible for its second receive, and deletes it. */
     private void assertNextIs(Delivery first) {
         var again = engine.receive(16, WAIT);

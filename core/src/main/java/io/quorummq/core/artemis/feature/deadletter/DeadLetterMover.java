@@ -78,11 +78,12 @@ public final class DeadLetterMover {
         if (server.locateQueue(name) != null) {
             return;
         }
+        var literal = "'" + address.toString().replace("'", "''") + "'";
         try {
             server.createQueue(
                     QueueConfiguration.of(name)
                             .setAddress(settings.getDeadLetterAddress())
-                            .setFilterString(Message.HDR_ORIGINAL_ADDRESS + " = '" + address + "'")
+                            .setFilterString(Message.HDR_ORIGINAL_ADDRESS + " = " + literal)
                             .setAutoCreated(true)
                             .setAutoCreateAddress(true),
                     true);

@@ -30,7 +30,12 @@ record SubscriptionImportPlanner(ImportPlan plan) {
                             + " set \"signed\": false");
         }
         if (present.isEmpty()) {
-            plan.call(ImportPhase.SUBSCRIPTIONS, "create " + subscription, "Subscribe", subscription.parameters());
+            var parameters = subscription.parameters();
+            if (subscription.text("protocol").equalsIgnoreCase("http")) {
+                // A file without this member describes an endpoint that does not expect metadata.
+                parameters.putIfAbsent("includeMetadata", "0");
+            }
+            plan.call(ImportPhase.SUBSCRIPTIONS, "create " + subscription, "Subscribe", parameters);
         } else {
             change(subscription, present.get());
         }

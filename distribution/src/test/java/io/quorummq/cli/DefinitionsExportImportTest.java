@@ -195,6 +195,21 @@ final class DefinitionsExportImportTest {
     }
 
     @Test
+    void pushSubscriptionFromAnEarlierReleaseIsImportedWithoutMetadata() {
+        shell.out("topic create earlier");
+        shell.out("subscription create earlier hook http://127.0.0.1:" + node.port(Port.ADMIN) + "/");
+        var export = shell.runExpecting(0, "definitions export").out();
+        var earlier = export.replaceAll(",\\s*\"includeMetadata\": true", "");
+        assertThat(earlier).isNotEqualTo(export);
+        shell.out("subscription delete earlier hook");
+
+        shell.withInput(earlier).out("definitions import -");
+
+        assertThat(shell.out("subscription show earlier hook")).containsPattern("includeMetadata +0");
+        shell.out("subscription delete earlier hook");
+    }
+
+    @Test
     void rejectsSignedSubscriptionWithoutSignatureKey() {
         shell.out("topic create hooks");
         shell.out("subscription create hooks hook http://127.0.0.1:" + node.port(Port.ADMIN)

@@ -171,6 +171,10 @@ final class PushTest {
             assertThat(endpoint.posts)
                     .extracting(post -> post.header("x-cmq-message-id"))
                     .containsExactly(first, last);
+            for (var none : List.of("0", "")) {
+                assertThat(publish("once", "z", Map.of("deduplicationId", none)))
+                        .isNotEqualTo(publish("once", "z", Map.of("deduplicationId", none)));
+            }
         }
     }
 

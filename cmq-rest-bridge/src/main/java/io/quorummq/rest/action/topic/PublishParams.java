@@ -2,6 +2,7 @@
 package io.quorummq.rest.action.topic;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.topic.PublishedMessage;
@@ -11,6 +12,7 @@ import io.quorummq.rest.action.MessageContent;
 import io.quorummq.rest.action.RequestParams;
 import io.quorummq.rest.action.message.MessageParams;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Reads the request parameters that the publish actions share, and publishes the messages. */
@@ -30,7 +32,10 @@ final class PublishParams {
                 .map(content ->
                         new PublishedMessage(content.body(), content.isBase64(), tags, routingKey, content.metadata()))
                 .toList();
-        var id = MessageParams.deduplicationId(params);
+        // Clients may pass an empty value or 0 for "none", which publishes have always accepted.
+        var isNone =
+                params.isEmpty("deduplicationId") || "0".equals(params.all().get("deduplicationId"));
+        var id = isNone ? Optional.<DeduplicationId>empty() : MessageParams.deduplicationId(params);
         return id.isPresent()
                 ? queues.topics().publishOnce(params.topicName(), messages, id.get())
                 : queues.topics().publish(params.topicName(), messages);

@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * first.
  */
 final class CoreDeliveryConverter implements DeliveryConverter {
+    private static final Symbol OCTET_STREAM = Symbol.valueOf("application/octet-stream");
+
     /** The annotations that Artemis casts to numbers without checking. */
     private static final Set<String> TIMES =
             Set.of("x-opt-delivery-time", "x-opt-delivery-delay", AMQPMessageSupport.X_OPT_INGRESS_TIME);
@@ -68,7 +70,7 @@ final class CoreDeliveryConverter implements DeliveryConverter {
         var bytesType = head != null && isBytesMessage(message) ? head.getContentType() : null;
         if (bytesType != null) {
             head = new Properties(head);
-            head.setContentType(null);
+            head.setContentType(OCTET_STREAM);
         }
         var converted = AmqpCoreConverter.toCore(
                 message,

@@ -194,7 +194,12 @@ final class LeaderDispatcher {
         }
 
         private CmqException noLeader() {
-            return CmqError.INTERNAL_ERROR.naming("there is no leader at the moment, nothing was done");
+            var mayBeTooOld = timesNotTaken > 0
+                    && RequestVersion.of(request.action(), request.parameters()) == RequestVersion.LATEST;
+            return CmqError.INTERNAL_ERROR.naming(
+                    mayBeTooOld
+                            ? "there is no leader, or its version is too old for this request, nothing was done"
+                            : "there is no leader at the moment, nothing was done");
         }
 
         private void reject(CmqException refusal) {

@@ -115,7 +115,8 @@ public final class GateQueue extends QueueImpl implements TraceableQueue, DeadLe
         rules.record(record);
         var isOrdered = QueueAttribute.ORDERED_GROUPS.of(record.attributes()) == 1 && !isNonDestructive();
         if (isOrdered != groups.isOn()) {
-            DepageLock.runWithLock(this, isOrdered ? () -> groups.switchOn(purger::heldByClients) : groups::switchOff);
+            DepageLock.runWithLock(
+                    this, isOrdered ? () -> groups.switchOn(purger::heldAndNotCleared) : groups::switchOff);
         }
     }
 

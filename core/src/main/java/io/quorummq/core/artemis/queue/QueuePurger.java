@@ -275,11 +275,18 @@ final class QueuePurger {
         }
     }
 
+    /** Returns the messages that consumers and open transactions hold, except those that have been cleared. */
+    List<MessageReference> heldAndNotCleared() {
+        return heldByClients().stream()
+                .filter(ref -> !isCleared(ref) && !wasClearedBeforeStart(ref))
+                .toList();
+    }
+
     /**
      * Returns the messages that consumers and open transactions hold. Consumers are checked first, because messages
      * move from consumers to transactions and could otherwise be missed.
      */
-    List<MessageReference> heldByClients() {
+    private List<MessageReference> heldByClients() {
         var received = new ArrayList<MessageReference>();
         queue.getDeliveringMessages().values().forEach(received::addAll);
         branches.undecided().forEach(tx -> received.addAll(acknowledgedIn(tx)));

@@ -267,6 +267,24 @@ final class OrderedGroupsTest {
     }
 
     @Test
+    void purgedMessageThatAConsumerHoldsDoesNotBlockItsGroupWhenOrderingIsSwitchedOn() throws Exception {
+        var queue = create(false, QueueAttributes.DEFAULT);
+        queue.send("a1");
+        try (var connection = engine.core()) {
+            var session = connection.createSession(Session.CLIENT_ACKNOWLEDGE);
+            assertThat(next(session.createConsumer(session.createQueue(queue.name()))))
+                    .isEqualTo("a1");
+            connection.stop();
+            now(engine.broker().clear(queue.record()));
+
+            queue.setOrdered(true);
+
+            queue.send("a2");
+            queue.expect("a2");
+        }
+    }
+
+    @Test
     void leasesRedeliveryDelaysAndPreparedTransactionsBlockTheirGroupsAfterARestart() throws Exception {
         var delay = Duration.ofHours(2);
         var both = new GroupedQueue[] {create(false), create(true)};

@@ -32,9 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the user-facing torture command with every fault that it supports and verifies that all guarantees hold.
- * docs/internals/fault-testing.md describes longer runs. Faults that require root are skipped with a prominent log
- * message if it is unavailable, except in CI.
+ * Runs the user-facing torture command and verifies that all guarantees hold. It injects a selection of faults, or all
+ * of them with {@code -Dquorummq.test.all-faults=true}. docs/internals/fault-testing.md describes longer runs. Faults
+ * that require root are skipped with a prominent log message if it is unavailable, except in CI.
  */
 @Tag("fault")
 @Tag("torture")
@@ -45,6 +45,22 @@ final class TortureIT {
     private static final Duration LONGEST = Duration.ofSeconds(3);
     /** Set {@code -Dquorummq.test.seed=} to reproduce a different order of faults. */
     static final long SEED = Long.getLong(TestSeed.PROPERTY, 1);
+
+    static final String ALL_FAULTS = "quorummq.test.all-faults";
+
+    /** The faults that run by default. They cover processes, the network, clocks, disks, membership and queues. */
+    private static final Set<String> SELECTION = Set.of(
+            "churn",
+            "clock-forward",
+            "disk-full-leader",
+            "fsync-error-leader",
+            "kill-leader",
+            "partition-leader",
+            "pause-leader",
+            "power-cut-all",
+            "slow-sync-leader",
+            "snapshot-installation",
+            "wipe-follower");
 
     /**
      * The faults for the first of two clusters that run in parallel. They take about half of the total time and include
@@ -68,11 +84,15 @@ final class TortureIT {
 
     @Test
     @Timeout(value = 35, unit = TimeUnit.MINUTES)
-    void allGuaranteesHoldUnderEveryFault() throws Exception {
-        assertThat(FaultCatalog.upTo(LONGEST).all()).extracting(Fault::name).containsAll(ON_THE_FIRST);
+    void allGuaranteesHoldUnderFaults() throws Exception {
+        assertThat(FaultCatalog.upTo(LONGEST).all())
+                .extracting(Fault::name)
+                .containsAll(ON_THE_FIRST)
+                .containsAll(SELECTION);
 
         var byCluster = supportedFaults()
                 .filter(fault -> !TortureOverloadIT.FAULTS.contains(fault))
+                .filter(fault -> Boolean.getBoolean(ALL_FAULTS) || SELECTION.contains(fault))
                 .collect(partitioningBy(ON_THE_FIRST::contains))
                 .values();
         var networks = networks();

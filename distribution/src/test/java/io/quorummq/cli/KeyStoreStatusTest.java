@@ -11,8 +11,8 @@ import io.quorummq.config.InitialCredentialProvider;
 import io.quorummq.config.InstallationDirectory;
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.PortSettings;
-import io.quorummq.localcluster.FreePortFinder;
 import io.quorummq.node.Node;
+import io.quorummq.system.ReservedPorts;
 import io.quorummq.system.TestKeyStore;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -51,7 +51,7 @@ final class KeyStoreStatusTest {
                         installation, new InitialCredentialProvider(Map.of(), random), InstantSource.system())
                 .create(
                         directory.resolve("cluster"),
-                        ClusterPlan.onThisMachine(3, PortSettings.withOffset(FreePortFinder.offset(3, random)), false));
+                        ClusterPlan.onThisMachine(3, PortSettings.withOffset(ReservedPorts.offset(3)), false));
         for (var home : homes) {
             Files.writeString(
                     home.brokerXml(),

@@ -4,7 +4,6 @@ package io.quorummq.system;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.config.Port;
-import io.quorummq.localcluster.FreePortFinder;
 import io.quorummq.localcluster.NodeCommandResult;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -103,7 +101,7 @@ final class DistributionLauncher {
 
     /** Returns options that assign a free port to each of a node's ports. */
     static List<String> freePorts() throws IOException {
-        var offset = FreePortFinder.offset(1, new Random());
+        var offset = ReservedPorts.offset(1);
         return Stream.of(Port.values())
                 .flatMap(port -> Stream.of(port.option(), Integer.toString(port.defaultNumber() + offset)))
                 .toList();

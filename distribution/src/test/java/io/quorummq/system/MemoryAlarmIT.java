@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.config.Port;
-import io.quorummq.localcluster.FreePortFinder;
 import io.quorummq.openwire.ClassicClient;
 import io.quorummq.queues.TestNode;
 import jakarta.jms.DeliveryMode;
@@ -17,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,7 +30,7 @@ final class MemoryAlarmIT {
     void alarmIsVisibleToOperatorsAndClients(@TempDir Path directory) throws Exception {
         var launcher = DistributionLauncher.assembled(directory)
                 .with(Map.of("QUORUMMQ_SECRET_ID", USER, "QUORUMMQ_SECRET_KEY", KEY, "QUORUMMQ_JAVA_OPTS", "-Xmx256m"));
-        var offset = FreePortFinder.offset(1, new Random());
+        var offset = ReservedPorts.offset(1);
         assertThat(launcher.run("create", "home", "--port-offset=" + offset).exitCode())
                 .isZero();
         lowerThreshold(directory.resolve("home/etc/broker.xml"));

@@ -5,13 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.localcluster.FreePortFinder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,7 +30,7 @@ final class MonitoringIT {
     static void scrapeALeader(@TempDir Path directory) throws Exception {
         var launcher =
                 DistributionLauncher.assembled(directory).with(Map.of("QUORUMMQ_RAFT_ELECTION_TIMEOUT_MILLIS", "1500"));
-        var offset = FreePortFinder.offset(2, new Random());
+        var offset = ReservedPorts.offset(2);
         assertThat(launcher.run("create", "nodes", "--nodes=2", "--tls", "--port-offset=" + offset)
                         .exitCode())
                 .isZero();

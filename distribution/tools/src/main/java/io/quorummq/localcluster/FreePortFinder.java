@@ -23,11 +23,23 @@ public final class FreePortFinder {
      * one higher than those of the previous node.
      */
     public static int offset(int nodes, RandomGenerator random) throws IOException {
+        try (var reservation = reserve(nodes, random)) {
+            return reservation.offset();
+        }
+    }
+
+    /** Works like {@link #offset}, and keeps later searches from choosing the ports until the result is closed. */
+    public static PortReservation reserve(int nodes, RandomGenerator random) throws IOException {
         var highest = usual().max().orElseThrow();
+        var ports = usual().flatMap(port -> IntStream.range(port, port + nodes)).toArray();
         for (int i = 0; i < TRIES_MAX; i++) {
             var offset = random.nextInt(1, PORT_MAX - highest - nodes);
-            if (areFree(offset, nodes)) {
-                return offset;
+            var reservation = PortReservation.tryReserve(ports, offset).orElse(null);
+            if (reservation != null) {
+                if (areFree(offset, nodes)) {
+                    return reservation;
+                }
+                reservation.close();
             }
         }
         throw new ClusterFailure("no free ports were found for the test cluster in " + TRIES_MAX + " attempts");

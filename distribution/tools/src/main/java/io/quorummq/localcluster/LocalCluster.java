@@ -91,7 +91,9 @@ public final class LocalCluster implements AutoCloseable {
                 nodes.add(node(n, own.address(), 0, own, commands));
             }
         } else {
-            var offset = FreePortFinder.offset(settings.nodes(), random);
+            var ports = FreePortFinder.reserve(settings.nodes(), random);
+            made.push(ports);
+            var offset = ports.offset();
             commands.create(
                     List.of(instances().toString(), "--nodes", "" + settings.nodes(), "--port-offset", "" + offset));
             for (int n = 0; n < settings.nodes(); n++) {

@@ -6,7 +6,7 @@ package io.quorummq.admin;
  * thread.
  */
 public interface Health {
-    /** Returns whether this node is ready to serve CMQ requests. */
+    /** Returns whether this node has caught up with the leader, is in contact with a majority, and is not stopping. */
     boolean isReady();
 
     /** Returns whether this node is the leader and accepts JMS and AMQP connections. */

@@ -27,6 +27,7 @@ import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.thread.CauseChain;
 import io.quorummq.node.monitoring.AcceptorPortChecks;
 import io.quorummq.node.monitoring.MemoryMonitor;
+import io.quorummq.node.routing.AvailabilityMonitor;
 import io.quorummq.node.shard.ForwardingService;
 import io.quorummq.node.shard.Shard;
 import io.quorummq.rest.CmqBridge;
@@ -63,6 +64,7 @@ public final class Node implements AutoCloseable {
     private final MemoryMonitor memoryWatch;
     private final ClusterMember member;
     private final Shard shard;
+    private final AvailabilityMonitor availability;
     private final Metrics metrics;
     private final CmqHttpServer cmq;
     private final Pusher pusher;
@@ -103,6 +105,7 @@ public final class Node implements AutoCloseable {
             InstanceValidator.findingsAtStart(home, configuration, random)
                     .forEach(finding -> LOG.warn("{}", finding.text()));
             shard = member.shard();
+            availability = new AvailabilityMonitor(shard, System::nanoTime);
             metrics = new Metrics(shard::broker);
             member.bindTo(metrics);
             memoryWatch.bindTo(metrics.registry());
@@ -156,8 +159,8 @@ public final class Node implements AutoCloseable {
     }
 
     /**
-     * Starts the node and returns once its ports are open. JMS and AMQP are served only by the leader; {@link #isReady}
-     * indicates whether there is one.
+     * Starts the node and returns once its ports are open. A node of a cluster becomes {@linkplain #isReady ready}
+     * later.
      *
      * @throws ConfigurationException if a port is in use, a configured component cannot be loaded, or this node may
      *     not join its cluster; the node is then closed
@@ -172,6 +175,7 @@ public final class Node implements AutoCloseable {
             LOG.info("Peer port listening on {}", member.address());
             startCmq();
             announce();
+            availability.start();
             isServing = true;
             housekeeping.start();
             LOG.info(
@@ -199,9 +203,9 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /** Returns whether CMQ requests can be served, which is the case if this node is the leader or knows the leader. */
+    /** Returns whether this node has caught up with the leader, is in contact with a majority, and is not stopping. */
     public boolean isReady() {
-        return isServing && shard.isReady();
+        return isServing && availability.isReady();
     }
 
     /**
@@ -260,6 +264,7 @@ public final class Node implements AutoCloseable {
         isServing = false;
         closeAndLogFailure("announcement", () -> Files.deleteIfExists(home.cmqEndpoint()));
         closeAndLogFailure("peer endpoint file", () -> Files.deleteIfExists(home.peerEndpoint()));
+        closeAndLogFailure("availability monitor", availability);
         closeAndLogFailure("housekeeping", housekeeping);
         closeAndLogFailure("memory monitor", memoryWatch);
         closeAndLogFailure("CMQ HTTP server", cmq);

@@ -187,7 +187,7 @@ public final class LocalNode {
         if (isLeader()) {
             return isLeaderWithFollowersInSync() ? "leads" : "is the leader while the others catch up";
         }
-        return isReady() ? "follows" : "is waiting for a leader";
+        return isReady() ? "follows" : "is waiting for a leader or catching up";
     }
 
     private boolean passesHealthCheck(String page) {

@@ -371,6 +371,13 @@ public final class RaftMember implements AutoCloseable {
         return requireRunning().status();
     }
 
+    /** Returns this node's view of its leader, or empty unless the node is open and a voting member. */
+    public Optional<GroupView> view() {
+        return standing.running()
+                .filter(running -> running.part() == Participation.MEMBER)
+                .map(RunningMember::view);
+    }
+
     /** Returns the membership of the group. A new instance is created each time the member is opened. */
     public Membership membership() {
         return requireRunning().membership();

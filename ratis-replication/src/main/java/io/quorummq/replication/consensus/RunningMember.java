@@ -305,6 +305,10 @@ final class RunningMember {
         return lasting.figures().lags(division);
     }
 
+    GroupView view() {
+        return GroupView.of(division);
+    }
+
     RaftStatus status() {
         var info = division.getInfo();
         var leader = info.getLeaderId();

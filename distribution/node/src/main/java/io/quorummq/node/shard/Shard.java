@@ -196,8 +196,8 @@ public final class Shard implements AutoCloseable {
                 .orElse(List.of());
     }
 
-    /** Returns whether this node can serve requests, which is the case if it is the leader or knows the leader. */
-    public boolean isReady() {
+    /** Returns whether this node is serving as the leader or knows that another node is the leader. */
+    public boolean knowsLeader() {
         return serving().isPresent() || otherLeader().isPresent();
     }
 
@@ -215,6 +215,9 @@ public final class Shard implements AutoCloseable {
     public String startState() {
         if (running().isEmpty()) {
             return "reading the Raft log and the data files";
+        }
+        if (otherLeader().isPresent()) {
+            return "catching up with the leader";
         }
         return isLeader()
                 ? "this node is the leader and is loading its queues"

@@ -88,7 +88,7 @@ public final class LeaderWarmup {
     }
 
     private static void awaitLeader(Shard shard) {
-        for (var next = shard.nextChange(); !shard.isReady(); next = shard.nextChange()) {
+        for (var next = shard.nextChange(); !shard.knowsLeader(); next = shard.nextChange()) {
             next.join();
         }
     }

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.time.ZoneOffset;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -19,15 +18,11 @@ public final class CertificateExpiryMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateExpiryMonitor.class);
     private static final Duration WARNED_BEFORE = Duration.ofDays(60);
     private static final Duration LOOK_PERIOD = Duration.ofMinutes(1);
-    private static final Duration TOLD_PERIOD = Duration.ofDays(1);
-    private static final double SECONDS_OF_DAY = Duration.ofDays(1).toSeconds();
 
-    private final String label;
     private final @Nullable TlsFiles tls;
     private final InstantSource clock;
-    private volatile @Nullable Instant until;
+    private final ExpiryWarning expiry;
     private Instant nextLook = Instant.MIN;
-    private Instant nextTold = Instant.MIN;
 
     /**
      * Creates the monitor.
@@ -35,22 +30,22 @@ public final class CertificateExpiryMonitor {
      * @param tls the node's TLS files; null if the nodes communicate in plaintext
      */
     public CertificateExpiryMonitor(String label, @Nullable TlsFiles tls, InstantSource clock) {
-        this.label = label;
         this.tls = tls;
         this.clock = clock;
+        expiry = new ExpiryWarning(
+                label,
+                WARNED_BEFORE,
+                "nodes reject expired certificates: run 'quorummq cluster renew-certificates' on the instance that"
+                        + " has etc/tls/ca.key",
+                clock);
     }
 
     public void bindTo(MeterRegistry registry) {
         if (tls != null) {
-            Gauge.builder("quorummq.certificate.days", this::daysLeft)
+            Gauge.builder("quorummq.certificate.days", expiry::daysLeft)
                     .description("Days until this node's peer certificate expires")
                     .register(registry);
         }
-    }
-
-    private double daysLeft() {
-        var end = until;
-        return end == null ? Double.NaN : Duration.between(clock.instant(), end).toSeconds() / SECONDS_OF_DAY;
     }
 
     /** Checks the certificate's expiration time. Must be called periodically. */
@@ -61,27 +56,15 @@ public final class CertificateExpiryMonitor {
         }
         nextLook = now.plus(LOOK_PERIOD);
         try {
-            until = tls.validUntil();
+            expiry.setValidUntil(tls.validUntil());
         } catch (IOException e) {
             LOG.debug("Failed to read the TLS files; they are probably being replaced", e);
         }
-        var words = warning();
-        if (words.isPresent() && !now.isBefore(nextTold)) {
-            nextTold = now.plus(TOLD_PERIOD);
-            LOG.warn("{}", words.get());
-        }
+        expiry.logIfDue();
     }
 
     /** Returns a warning if, as of the last check, the certificate is about to expire or has expired. */
     public Optional<String> warning() {
-        var end = until;
-        if (end == null || clock.instant().isBefore(end.minus(WARNED_BEFORE))) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                "the certificate of " + label + (clock.instant().isBefore(end) ? " expires on " : " expired on ")
-                        + end.atOffset(ZoneOffset.UTC).toLocalDate()
-                        + ", and nodes reject expired certificates: run 'quorummq cluster renew-certificates' on the"
-                        + " instance that has etc/tls/ca.key");
+        return expiry.text();
     }
 }

@@ -95,6 +95,27 @@ groups:
         annotations:
           summary: 'The certificate of {{ $labels.instance }} expires in {{ $value | humanize }} days'
           description: 'Renew the certificates now. After they expire, the nodes reject connections from each other.'
+      - alert: QuorumMQTlsCertificateEndsSoon
+        expr: quorummq_tls_certificate_days < 14
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: 'The certificate of {{ $labels.listener }} on {{ $labels.instance }} expires in {{ $value | humanize }} days'
+          description: 'Replace the key store. No restart is needed.'
+      - alert: QuorumMQTlsCertificateEnds
+        expr: quorummq_tls_certificate_days < 3
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: 'The certificate of {{ $labels.listener }} on {{ $labels.instance }} expires in {{ $value | humanize }} days'
+          description: 'Replace the key store now. After the certificate expires, clients cannot connect.'
+      - alert: QuorumMQTlsReloadFailed
+        expr: quorummq_tls_reload_failed > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} cannot use the TLS files of {{ $labels.listener }}'
+          description: 'Run "quorummq cluster status" to see the cause, and repair the files before the node restarts.'
       - alert: QuorumMQClockWrong
         expr: abs(quorummq_clock_ahead_seconds) > 2
         for: 5m

@@ -25,6 +25,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -122,6 +123,14 @@ public final class TestNode implements AutoCloseable, InstantSource {
     /** Returns the text of a {@code broker.xml} with OpenWire added to its acceptor. */
     public static String withOpenWire(String xml) {
         return xml.replace("protocols=CORE,AMQP;", "protocols=CORE,AMQP,OPENWIRE;");
+    }
+
+    public List<URI> cmqEndpoints() {
+        return node.cmqEndpoints();
+    }
+
+    public URI consoleUrl() {
+        return node.consoleUrl().orElseThrow();
     }
 
     public int port(Port port) {

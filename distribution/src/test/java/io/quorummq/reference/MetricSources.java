@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.admin.Metrics;
 import io.quorummq.config.Port;
+import io.quorummq.core.artemis.tls.AcceptorTls;
 import io.quorummq.node.monitoring.CertificateExpiryMonitor;
+import io.quorummq.node.monitoring.TlsMonitor;
 import io.quorummq.queues.TestNode;
 import io.quorummq.replication.peer.TlsFiles;
 import java.io.IOException;
@@ -20,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.apache.activemq.artemis.api.core.TransportConfiguration;
 
 /** Obtains the product's metrics from its registries and from its source code. */
 final class MetricSources {
@@ -74,11 +77,14 @@ final class MetricSources {
         }
     }
 
-    /** Registers the certificate metric separately, because the test node does not use TLS. */
+    /** Registers the certificate metrics separately, because the test node does not use TLS. */
     private static String scrapeCertificateMonitor(Path directory) {
         try (var metrics = new Metrics(Optional::empty)) {
             new CertificateExpiryMonitor("n1", new TlsFiles(directory), InstantSource.system())
                     .bindTo(metrics.registry());
+            var acceptor = new TransportConfiguration("", Map.of("sslEnabled", true), "amqps");
+            new TlsMonitor("n1", InstantSource.system())
+                    .watch(AcceptorTls.of(acceptor).orElseThrow().reloader(), metrics.registry());
             return metrics.scrape();
         }
     }

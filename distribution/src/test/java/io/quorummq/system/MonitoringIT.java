@@ -23,13 +23,21 @@ final class MonitoringIT {
     private static ExportedMetrics exported;
 
     /**
-     * Uses two nodes with TLS, because the lag metric requires a follower and the certificate expiration metric
-     * requires TLS.
+     * Uses two nodes with TLS, because the lag metric requires a follower and the certificate metrics require TLS
+     * between the nodes and on a port for clients.
      */
     @BeforeAll
     static void scrapeALeader(@TempDir Path directory) throws Exception {
-        var launcher =
-                DistributionLauncher.assembled(directory).with(Map.of("QUORUMMQ_RAFT_ELECTION_TIMEOUT_MILLIS", "1500"));
+        var launcher = DistributionLauncher.assembled(directory)
+                .with(Map.of(
+                        "QUORUMMQ_RAFT_ELECTION_TIMEOUT_MILLIS",
+                        "1500",
+                        "QUORUMMQ_ADMIN_HTTPS_PORT",
+                        "0",
+                        "QUORUMMQ_ADMIN_KEY_STORE",
+                        TestKeyStore.create(directory, "changeit").toString(),
+                        "QUORUMMQ_ADMIN_KEY_STORE_PASSWORD",
+                        "changeit"));
         var offset = ReservedPorts.offset(2);
         assertThat(launcher.run("create", "nodes", "--nodes=2", "--tls", "--port-offset=" + offset)
                         .exitCode())

@@ -2,6 +2,7 @@
 package io.quorummq.rest.http;
 
 import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.tls.TlsReloader;
 import io.quorummq.rest.api.RestApi;
 import io.quorummq.rest.request.RequestRouter;
 import io.quorummq.rest.tcp.TcpAuthenticator;
@@ -10,17 +11,18 @@ import io.quorummq.rest.tcp.TcpConnectionFactory;
 import io.quorummq.rest.transport.CmqConnector;
 import io.quorummq.rest.transport.EndpointException;
 import io.quorummq.rest.transport.HeaderMemory;
+import io.quorummq.rest.transport.HttpsTls;
 import io.quorummq.rest.transport.ListenEndpoint;
 import io.quorummq.rest.transport.ResponseMemory;
 import io.quorummq.rest.transport.RestSettings;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.channels.UnresolvedAddressException;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.eclipse.jetty.http.UriCompliance;
 import org.eclipse.jetty.server.ConnectionFactory;
@@ -30,7 +32,6 @@ import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.SslConnectionFactory;
-import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,10 +53,11 @@ public final class CmqHttpServer implements AutoCloseable {
     private final Server server;
     private final Supplier<TcpConnectionFactory> tcp;
     private final HeaderMemory headerMemory;
+    private final Optional<HttpsTls> tls;
     private final List<CmqConnector> connectors = new ArrayList<>();
 
     /**
-     * Creates the server without opening any ports.
+     * Creates the server without opening any ports. Throws {@link EndpointException} if the key store cannot be loaded.
      *
      * @param requests processes the requests; it is closed when this server is closed
      * @param clock the clock used to check the age of signed requests
@@ -63,6 +65,7 @@ public final class CmqHttpServer implements AutoCloseable {
     public CmqHttpServer(RestSettings settings, RequestRouter requests, Credentials credentials, InstantSource clock) {
         this.settings = settings;
         this.requests = requests;
+        this.tls = tls(settings);
         // Each endpoint permanently occupies one acceptor thread and one selector thread.
         this.server = new Server(new HttpThreadPool(settings.maxThreads()
                 + 2 * (settings.endpoints().size() + (settings.tcpPort().isPresent() ? 1 : 0))));
@@ -95,7 +98,7 @@ public final class CmqHttpServer implements AutoCloseable {
      * Validates the settings without opening any ports. Throws {@link EndpointException} if a key store cannot be used.
      */
     public static void check(RestSettings settings) {
-        settings.endpoints().stream().filter(ListenEndpoint::tls).forEach(endpoint -> tls(endpoint, settings));
+        var unused = tls(settings);
     }
 
     /** Starts listening. If any endpoint cannot be opened, closes all of them and throws {@link EndpointException}. */
@@ -140,6 +143,11 @@ public final class CmqHttpServer implements AutoCloseable {
                 .toList();
     }
 
+    /** Returns the reloader of the key store, if there is an HTTPS endpoint. */
+    public Optional<TlsReloader<?>> tlsReloader() {
+        return tls.map(HttpsTls::reloader);
+    }
+
     /**
      * Stops accepting connections, ends in-flight requests as described in {@link RequestRouter#close}, and stops the
      * server.
@@ -172,31 +180,21 @@ public final class CmqHttpServer implements AutoCloseable {
         if (!endpoint.tls()) {
             return new ConnectionFactory[] {new DetectorConnectionFactory(tcp.get()), http1};
         }
-        return new ConnectionFactory[] {new SslConnectionFactory(tls(endpoint, settings), http1.getProtocol()), http1};
+        var contexts = tls.orElseThrow().newContextFactory();
+        return new ConnectionFactory[] {new SslConnectionFactory(contexts, http1.getProtocol()), http1};
     }
 
-    private static SslContextFactory.Server tls(ListenEndpoint endpoint, RestSettings settings) {
-        return tls(
-                endpoint,
-                settings.keyStore().orElseThrow(),
-                settings.keyStorePassword().orElseThrow());
-    }
-
-    /**
-     * Creates a TLS context from the certificate in a PKCS12 file. Throws {@link EndpointException} if the file cannot
-     * be used.
-     */
-    public static SslContextFactory.Server tls(ListenEndpoint endpoint, Path keyStore, String password) {
-        var tls = new SslContextFactory.Server();
-        tls.setKeyStoreType("PKCS12");
-        try {
-            tls.setKeyStorePath(keyStore.toString());
-            tls.setKeyStorePassword(password);
-            tls.start();
-        } catch (Exception e) {
-            throw new EndpointException(endpoint, "key store " + keyStore + ": " + e.getMessage(), e);
-        }
-        return tls;
+    /** Loads the key store that all HTTPS endpoints share, if there is such an endpoint. */
+    private static Optional<HttpsTls> tls(RestSettings settings) {
+        return settings.endpoints().stream()
+                .filter(ListenEndpoint::tls)
+                .findFirst()
+                .map(endpoint -> new HttpsTls(
+                        "cmq",
+                        "the CMQ HTTPS port",
+                        endpoint,
+                        settings.keyStore().orElseThrow(),
+                        settings.keyStorePassword().orElseThrow()));
     }
 
     private static void open(CmqConnector connector) {

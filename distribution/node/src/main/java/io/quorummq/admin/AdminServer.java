@@ -3,7 +3,9 @@ package io.quorummq.admin;
 
 import io.quorummq.admin.console.Console;
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.tls.TlsReloader;
 import io.quorummq.rest.http.JerseyDispatcher;
+import io.quorummq.rest.transport.HttpsTls;
 import io.quorummq.rest.transport.ListenEndpoint;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -47,6 +49,7 @@ public final class AdminServer implements AutoCloseable {
     private static final int KEPT_CONNECTIONS_MAX = 480;
 
     private final AdminSettings settings;
+    private final Optional<HttpsTls> tls;
     private final ServerConnector plain;
     private final @Nullable ServerConnector secure;
 
@@ -71,9 +74,12 @@ public final class AdminServer implements AutoCloseable {
         this.settings = settings;
         var resources = new JerseyDispatcher(new AdminResource(settings, health, metrics, privateMetrics));
         plain = connector(new Routes(console, resources), settings.port(), null);
+        tls = settings.https().map(AdminSettings.Https::tls);
         secure = settings.https()
                 .map(https -> connector(
-                        new Routes(console, resources), https.endpoint().port(), https.tls()))
+                        new Routes(console, resources),
+                        https.endpoint().port(),
+                        tls.orElseThrow().newContextFactory()))
                 .orElse(null);
     }
 
@@ -81,7 +87,7 @@ public final class AdminServer implements AutoCloseable {
      * Creates a connector with its own threads, so that TLS handshakes on one port do not delay a health probe on the
      * other.
      */
-    private ServerConnector connector(Handler routes, int port, SslContextFactory.@Nullable Server tls) {
+    private ServerConnector connector(Handler routes, int port, SslContextFactory.@Nullable Server contexts) {
         var threads = new QueuedThreadPool(THREADS_MAX, THREADS_MIN);
         threads.setName("admin");
         threads.setReservedThreads(0);
@@ -92,7 +98,7 @@ public final class AdminServer implements AutoCloseable {
         http.setRequestHeaderSize(HEADER_BYTES_MAX);
         http.setHeaderCacheSize(0); // The cache would take 100 KB per connection.
         var connector = new ServerConnector(
-                server, 1, 1, AbstractConnectionFactory.getFactories(tls, new HttpConnectionFactory(http)));
+                server, 1, 1, AbstractConnectionFactory.getFactories(contexts, new HttpConnectionFactory(http)));
         connector.setHost(settings.host());
         connector.setPort(port);
         connector.setIdleTimeout(IDLE_MILLIS_MAX);
@@ -117,6 +123,11 @@ public final class AdminServer implements AutoCloseable {
                         e);
             }
         }
+    }
+
+    /** Returns the reloader of the key store, if there is an HTTPS port. */
+    public Optional<TlsReloader<?>> tlsReloader() {
+        return tls.map(HttpsTls::reloader);
     }
 
     /** Returns the URL of the plain HTTP port. */

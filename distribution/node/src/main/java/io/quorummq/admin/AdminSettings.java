@@ -3,13 +3,12 @@ package io.quorummq.admin;
 
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.PluginProperties;
-import io.quorummq.rest.http.CmqHttpServer;
+import io.quorummq.rest.transport.HttpsTls;
 import io.quorummq.rest.transport.ListenEndpoint;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import org.eclipse.jetty.util.ssl.SslContextFactory;
 
 /**
  * Settings of the admin port, which serves health checks, metrics and the console. They are read from the properties of
@@ -65,8 +64,8 @@ public record AdminSettings(String host, int port, Optional<Https> https, Durati
     /** A TLS port and the PKCS12 key store with its certificate. */
     public record Https(ListenEndpoint endpoint, Path keyStore, String password) {
         /** Loads the key store. Throws {@link io.quorummq.rest.transport.EndpointException} if it cannot be used. */
-        public SslContextFactory.Server tls() {
-            return CmqHttpServer.tls(endpoint, keyStore, password);
+        public HttpsTls tls() {
+            return new HttpsTls("admin", "the admin HTTPS port", endpoint, keyStore, password);
         }
 
         /** Returns a description that omits the password. */

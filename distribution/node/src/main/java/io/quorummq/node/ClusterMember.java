@@ -42,6 +42,7 @@ import io.quorummq.node.monitoring.DiskSpaceMonitor;
 import io.quorummq.node.monitoring.LeaderHeapCheck;
 import io.quorummq.node.monitoring.PeerLivenessLog;
 import io.quorummq.node.monitoring.ReplicationMeters;
+import io.quorummq.node.monitoring.TlsMonitor;
 import io.quorummq.node.shard.ActiveBroker;
 import io.quorummq.node.shard.LeaderRequestRouter;
 import io.quorummq.node.shard.Shard;
@@ -111,6 +112,7 @@ public final class ClusterMember implements AutoCloseable {
     private final ClockSkewMonitor clockWatch;
     private final ConfigChangeMonitor configurationWatch;
     private final CertificateExpiryMonitor certificateWatch;
+    private final TlsMonitor tlsMonitor;
     private final ClusterStatusCollector status;
     private final ReplicatedFeatureLevel level;
     private final FeatureLevelMonitor levelWatch;
@@ -178,6 +180,7 @@ public final class ClusterMember implements AutoCloseable {
         configurationWatch = new ConfigChangeMonitor(home, configuration.included());
         clockWatch = new ClockSkewMonitor(cluster.self(), shard.clock()::clockSkewMillis);
         certificateWatch = new CertificateExpiryMonitor(cluster.self(), port.tls(), wall);
+        tlsMonitor = new TlsMonitor(cluster.self(), wall);
         var own = new LocalStatusProvider(
                 identity, shard, level, clockWatch, this::machine, this::problems, this::warnings);
         status = new ClusterStatusCollector(cluster.clusterId(), own, joinCoordinator::pendingAdmissions, peers);
@@ -298,6 +301,11 @@ public final class ClusterMember implements AutoCloseable {
         return CompletableFuture.completedFuture(request.bytes()).thenComposeAsync(commands::call, threads);
     }
 
+    /** Returns the monitor of the TLS ports that clients connect to. */
+    TlsMonitor tlsMonitor() {
+        return tlsMonitor;
+    }
+
     /** Returns the store of console sessions. */
     ReplicatedSessionStore sessions() {
         return sessions;
@@ -320,6 +328,7 @@ public final class ClusterMember implements AutoCloseable {
                 new PeriodicTask("check engine health", shard.leaderBroker()::stepDownIfEngineStopped),
                 new PeriodicTask("check acceptors", acceptors::check),
                 new PeriodicTask("check certificate expiration", certificateWatch::check),
+                new PeriodicTask("reload TLS files", tlsMonitor::check),
                 new PeriodicTask("check clock skew", clockWatch::check),
                 new PeriodicTask("check for configuration changes", configurationWatch::check),
                 new PeriodicTask("check feature level", levelWatch::check),
@@ -348,14 +357,14 @@ public final class ClusterMember implements AutoCloseable {
 
     /** Returns warnings about conditions that may cause problems on this node. */
     private List<String> warnings() {
-        return Stream.of(
+        var warnings = Stream.of(
                         alarm.warning().map(warning -> cluster.self() + ": " + warning),
                         acceptors.warning().map(warning -> cluster.self() + ": " + warning),
                         duties.difference(),
                         clockWatch.warning(),
                         certificateWatch.warning())
-                .flatMap(Optional::stream)
-                .toList();
+                .flatMap(Optional::stream);
+        return Stream.concat(warnings, tlsMonitor.warnings().stream()).toList();
     }
 
     /** Returns a description of what this node is waiting for while it is not ready. */

@@ -47,6 +47,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -141,6 +142,7 @@ public final class Node implements AutoCloseable {
                     metrics::scrape,
                     request -> metrics.scrapeFor(new BasicAuthAuthenticator(logins).authenticate(request)),
                     console);
+            watchTls();
             housekeeping = new PeriodicTaskRunner(member.periodicTasks());
             member.credentials().onRemoved(this::closeConnectionsOf);
         } catch (RuntimeException e) {
@@ -149,6 +151,11 @@ public final class Node implements AutoCloseable {
                     ? new InstanceValidator(home).withLocation(rejection)
                     : e;
         }
+    }
+
+    private void watchTls() {
+        Stream.concat(cmq.tlsReloader().stream(), admin.tlsReloader().stream())
+                .forEach(tls -> member.tlsMonitor().watch(tls, metrics.registry()));
     }
 
     private static MemoryAlarm memoryAlarm(BrokerConfiguration configuration, MemoryBudget budget, boolean isEmbedded) {

@@ -88,6 +88,7 @@
       <!-- Replicated storage. The cluster's nodes are listed in etc/cluster.properties. -->
       <broker-plugin class-name="io.quorummq.replication.ReplicationPlugin">
         <property key="port" value="${quorummq.raft.port:}"/>
+        <property key="relay-port" value="${quorummq.relay.port:}"/>
         <property key="election-timeout-millis" value="${quorummq.raft.election.timeout.millis:500}"/>
         <property key="checkpoint-interval-seconds" value="${quorummq.raft.checkpoint.interval.seconds:60}"/>
       </broker-plugin>

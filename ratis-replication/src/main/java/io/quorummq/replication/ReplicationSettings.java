@@ -13,8 +13,14 @@ import java.util.OptionalInt;
  * @param rehearsals the number of warm-up runs after startup, in which a follower acts as leader on scratch files
  * @param port the port on which this node listens for other nodes, if it differs from the one in
  *     {@code etc/cluster.properties}
+ * @param relayPort the port to which other nodes relay client connections, if it differs from the default
  */
-public record ReplicationSettings(RaftSettings raft, long scrubBytesPerSecond, int rehearsals, OptionalInt port) {
+public record ReplicationSettings(
+        RaftSettings raft, long scrubBytesPerSecond, int rehearsals, OptionalInt port, OptionalInt relayPort) {
+    /** Larger than any port offset that the default ports allow, so that nodes on one machine never collide. */
+    private static final int RELAY_PORT_DISTANCE = 10_000;
+
+    private static final int PORT_MAX = 65_535;
     private static final int MEGABYTE = 1 << 20;
 
     private static final int WAITING_SHARE_OF_HEAP = 8;
@@ -42,9 +48,21 @@ public record ReplicationSettings(RaftSettings raft, long scrubBytesPerSecond, i
                         read.seconds("checkpoint-interval-seconds", usual.checkpointInterval(), 1, 86_400));
         var scrub = read.number("scrub-megabytes-per-second", 4, 0, 10_000) * MEGABYTE;
         var rehearsals = read.integer("rehearsals", 3, 0, 10);
-        var port = read.integer("port", 0, 1, 65_535);
+        var port = read.integer("port", 0, 1, PORT_MAX);
+        var relayPort = read.integer(ReplicationPlugin.RELAY_PORT, 0, 1, PORT_MAX);
         read.rejectUnknownKeys();
-        return new ReplicationSettings(raft, scrub, rehearsals, port == 0 ? OptionalInt.empty() : OptionalInt.of(port));
+        return new ReplicationSettings(raft, scrub, rehearsals, ifSet(port), ifSet(relayPort));
+    }
+
+    /** Returns the relay port of a node that has the given peer port and does not set its relay port. */
+    public static int defaultRelayPort(int peerPort) {
+        return peerPort + RELAY_PORT_DISTANCE <= PORT_MAX
+                ? peerPort + RELAY_PORT_DISTANCE
+                : peerPort - RELAY_PORT_DISTANCE;
+    }
+
+    private static OptionalInt ifSet(int port) {
+        return port == 0 ? OptionalInt.empty() : OptionalInt.of(port);
     }
 
     private static RaftSettings limitToHeap(RaftSettings usual, long heapBytes) {

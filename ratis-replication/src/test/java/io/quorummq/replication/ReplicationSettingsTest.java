@@ -56,7 +56,9 @@ final class ReplicationSettingsTest {
                         "follower-lag-millis",
                         "0",
                         "port",
-                        "7401"),
+                        "7401",
+                        "relay-port",
+                        "7601"),
                 HEAP);
 
         assertThat(settings.raft().electionTimeoutMin()).isEqualTo(Duration.ofSeconds(2));
@@ -70,6 +72,14 @@ final class ReplicationSettingsTest {
         assertThat(settings.rehearsals()).isZero();
         assertThat(settings.raft().followerLag()).isZero();
         assertThat(settings.port()).hasValue(7401);
+        assertThat(settings.relayPort()).hasValue(7601);
+    }
+
+    @Test
+    void everyPeerPortHasAValidDefaultRelayPort() {
+        assertThat(ReplicationSettings.defaultRelayPort(7400)).isEqualTo(17_400);
+        assertThat(ReplicationSettings.defaultRelayPort(55_535)).isEqualTo(65_535);
+        assertThat(ReplicationSettings.defaultRelayPort(55_536)).isEqualTo(45_536);
     }
 
     @Test

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.config;
 
+import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.replication.peer.NodeAddress;
 
 /** A port on which a node listens, with the system property and the command-line option that override its number. */
@@ -13,7 +14,9 @@ public enum Port {
      * The peer port. Its default comes from the instance's {@code cluster.properties}, which is also where the other
      * nodes look it up.
      */
-    RAFT("Raft", "quorummq.raft.port", "--raft-port", NodeAddress.USUAL_PORT);
+    RAFT("Raft", "quorummq.raft.port", "--raft-port", NodeAddress.USUAL_PORT),
+    /** The port to which other nodes relay client connections. Unless it is set, it follows the peer port. */
+    RELAY("relay", "quorummq.relay.port", "--relay-port", ReplicationSettings.defaultRelayPort(NodeAddress.USUAL_PORT));
 
     private final String title;
     private final String property;

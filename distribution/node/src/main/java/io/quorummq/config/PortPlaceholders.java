@@ -39,14 +39,14 @@ final class PortPlaceholders {
         }
     }
 
-    /** Returns the ports that apply when no property is set. Acceptors with hard-coded ports are omitted. */
+    /** Returns the ports that apply when no property is set. Acceptors with hard-coded ports are omitted, and so is a relay port that follows the peer port. */
     Map<Port, Integer> defaults() {
         var defaults = new EnumMap<Port, Integer>(Port.class);
         for (var port : Port.values()) {
             var found = placeholder(port).matcher(text);
             if (found.find()) {
                 defaults.put(port, number(port, found.toMatchResult()));
-            } else if (!ACCEPTORS.contains(port)) {
+            } else if (!ACCEPTORS.contains(port) && port != Port.RELAY) {
                 defaults.put(port, port.defaultNumber());
             }
         }
@@ -68,7 +68,9 @@ final class PortPlaceholders {
                     .replaceAll(
                             found -> "\\${" + port.property() + ":" + ports.number(port, number(port, found)) + "}");
         }
-        return moved;
+        var relay = ports.named().get(Port.RELAY);
+        var unset = "${" + Port.RELAY.property() + ":";
+        return relay == null ? moved : moved.replace(unset + "}", unset + relay + "}");
     }
 
     private static int number(Port port, MatchResult found) {

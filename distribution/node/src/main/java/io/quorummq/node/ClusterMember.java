@@ -140,7 +140,7 @@ public final class ClusterMember implements AutoCloseable {
         heap = new LeaderHeapCheck(budget);
         this.random = random;
         cluster = ClusterConfiguration.read(home.cluster());
-        settings = ReplicationSettings.of(configuration.pluginSettings(new ReplicationPlugin()), budget.heapBytes());
+        settings = ReplicationSettings.of(ReplicationPlugin.propertiesIn(configuration), budget.heapBytes());
         threads = threads();
         services = new PeerServiceRegistry(cluster.clusterId(), threads);
         port = new PeerPort(services, tls());

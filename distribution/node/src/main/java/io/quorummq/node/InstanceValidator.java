@@ -116,7 +116,7 @@ public final class InstanceValidator {
     static void requireUsable(BrokerConfiguration configuration) {
         configuration.requireUsable();
         var budget = MemoryBudget.ofThisProcess();
-        ReplicationSettings.of(configuration.pluginSettings(new ReplicationPlugin()), budget.heapBytes());
+        ReplicationSettings.of(ReplicationPlugin.propertiesIn(configuration), budget.heapBytes());
         try {
             AdminSettings.of(configuration.pluginSettings(new AdminPlugin()))
                     .https()

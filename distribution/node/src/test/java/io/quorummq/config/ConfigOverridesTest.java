@@ -56,7 +56,7 @@ final class ConfigOverridesTest {
     void templateHasPlaceholderWithDefaultForEveryPort() throws Exception {
         var defaults = PortPlaceholders.of(Files.readString(home.brokerXml())).defaults();
 
-        for (var port : EnumSet.complementOf(EnumSet.of(Port.RAFT))) {
+        for (var port : EnumSet.complementOf(EnumSet.of(Port.RAFT, Port.RELAY))) {
             assertThat(Files.readString(home.brokerXml()))
                     .contains("${" + port.property() + ":" + port.defaultNumber() + "}");
             assertThat(defaults).containsEntry(port, port.defaultNumber());
@@ -94,6 +94,19 @@ final class ConfigOverridesTest {
         assertThat(new ConfigOverrides(new PortSettings(7, Map.of(Port.RAFT, 9)), Map.of(), Map.of())
                         .systemProperties(homes.get(1)))
                 .containsEntry("quorummq.raft.port", "9");
+    }
+
+    @Test
+    void relayPortGivenAtCreationIsStoredForEachNode() {
+        var ports = new PortSettings(0, Map.of(Port.RELAY, 7600));
+        var second = clusterMaker(Map.of())
+                .create(directory.resolve("cluster"), ClusterPlan.onThisMachine(3, ports, false))
+                .get(1);
+
+        assertThat(ReplicationPlugin.propertiesIn(BrokerConfiguration.read(second.brokerXml(), second.directory())))
+                .containsEntry("relay-port", "7601");
+        assertThat(new ConfigOverrides(PortSettings.withOffset(7), Map.of(), Map.of()).systemProperties(second))
+                .containsEntry("quorummq.relay.port", "7608");
     }
 
     @Test

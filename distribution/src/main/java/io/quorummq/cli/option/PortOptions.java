@@ -40,6 +40,12 @@ public final class PortOptions {
             description = "Peer port for traffic between nodes (default: 7400)")
     private @Nullable Integer raft;
 
+    @Option(
+            names = "--relay-port",
+            paramLabel = "N",
+            description = "Port to which other nodes relay client connections (default: the peer port plus 10000)")
+    private @Nullable Integer relay;
+
     /** Returns the port settings. Fails if a port number is invalid. */
     public PortSettings ports() {
         var named = new EnumMap<Port, Integer>(Port.class);
@@ -48,6 +54,7 @@ public final class PortOptions {
         put(named, Port.AMQP, amqp);
         put(named, Port.ADMIN, admin);
         put(named, Port.RAFT, raft);
+        put(named, Port.RELAY, relay);
         return new PortSettings(offset, named);
     }
 

@@ -27,8 +27,6 @@ public record GroupView(
         Duration electionTimeout) {
     static GroupView of(RaftServer.Division division) {
         var info = division.getInfo();
-        // Read the term first. A leader of a later term is then at worst paired with an outdated term, never the
-        // reverse.
         var term = info.getCurrentTerm();
         var other = Optional.ofNullable(info.getLeaderId()).filter(id -> !id.equals(division.getId()));
         var applied = division.getStateMachine().getLastAppliedTermIndex();

@@ -164,6 +164,18 @@ final class AcceptorTlsTest {
     }
 
     @Test
+    void rejectsKeyThatNoEnabledCipherSuiteCanUse() throws Exception {
+        write("s.pem", first.keyAndCertificatePem());
+        listen(PEM + ";enabledProtocols=TLSv1.2;enabledCipherSuites=TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256");
+
+        write("s.pem", authority.issue("RSA", inDays(-1), inDays(365)).keyAndCertificatePem());
+        assertRejected(first, "none of the enabledCipherSuites works with a key of type RSA");
+        write("s.pem", second.keyAndCertificatePem());
+
+        assertPresents(second);
+    }
+
+    @Test
     void certificateIsUsedOnceItBecomesValid() throws Exception {
         now = inDays(-10);
         write("s.p12", first.keyStore());

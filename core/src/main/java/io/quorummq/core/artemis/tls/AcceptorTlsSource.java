@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.tls;
 
 import static org.apache.activemq.artemis.core.remoting.impl.netty.TransportConstants.CRL_PATH_PROP_NAME;
+import static org.apache.activemq.artemis.core.remoting.impl.netty.TransportConstants.ENABLED_CIPHER_SUITES_PROP_NAME;
 import static org.apache.activemq.artemis.core.remoting.impl.netty.TransportConstants.KEYSTORE_PATH_PROP_NAME;
 import static org.apache.activemq.artemis.core.remoting.impl.netty.TransportConstants.SSL_AUTO_RELOAD_PROP_NAME;
 import static org.apache.activemq.artemis.core.remoting.impl.netty.TransportConstants.TRUSTSTORE_PATH_PROP_NAME;
@@ -90,7 +91,7 @@ public final class AcceptorTlsSource implements TlsSource<NettyAcceptor> {
         var defect = inspect(KEYSTORE_PATH_PROP_NAME, () -> {
                     var keys = serverKeys(config);
                     certificates.addAll(keys.certificates());
-                    return keys.defect();
+                    return keys.defect().or(() -> cipherSuiteDefect(keys));
                 })
                 .or(() -> config.getTrustManagerFactoryPlugin() == null ? trustDefect(config) : Optional.empty());
         return new TlsMaterial<>(acceptor, certificates, defect);
@@ -132,6 +133,25 @@ public final class AcceptorTlsSource implements TlsSource<NettyAcceptor> {
                 config.getKeystorePassword());
         var password = config.getKeyPassword() == null ? config.getKeystorePassword() : config.getKeyPassword();
         return ServerKeys.in(store, config.getKeystoreAlias(), password);
+    }
+
+    /** A cipher suite of TLS 1.2 works only with the type of key that its name contains. */
+    private Optional<String> cipherSuiteDefect(ServerKeys keys) {
+        var suites = params.get(ENABLED_CIPHER_SUITES_PROP_NAME);
+        if (suites == null) {
+            return Optional.empty();
+        }
+        var types = keys.certificates().stream()
+                .map(certificate -> certificate.getPublicKey().getAlgorithm())
+                .distinct()
+                .toList();
+        for (var suite : SSLSupport.parseCommaSeparatedListIntoArray(suites.toString())) {
+            if (!suite.contains("_WITH_")
+                    || types.stream().anyMatch(type -> type.startsWith("RSA") == suite.contains("_RSA_"))) {
+                return Optional.empty();
+            }
+        }
+        return Optional.of("none of the enabledCipherSuites works with a key of type " + String.join(" or ", types));
     }
 
     /** An empty trust store or revocation list loads, but then no client certificate is accepted. */

@@ -4,6 +4,7 @@ package io.quorummq.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.config.Port;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.NodeCommandResult;
@@ -14,7 +15,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * leader and a follower.
  */
 @Timeout(300)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class PublishedSdksIT {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final Path CLIENTS = Path.of("src", "test", "clients");
@@ -79,6 +84,39 @@ final class PublishedSdksIT {
         for (var endpoint : endpoints) {
             assertDone(java.run(List.of("-Duser.home=" + directory), "TcpSdk", "http://" + endpoint, ID, KEY));
         }
+    }
+
+    /** Runs last, because it leaves a node down. */
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void tcpSdkContinuesAfterItsNameServerIsKilled() throws Exception {
+        var leader = cluster.awaitLeader(PATIENCE);
+        var nameServer = cluster.followers().get(0);
+        var all = cluster.nodes().stream().map(node -> node.at(Port.CMQ)).toList();
+        try (var viaLeader = cluster.cmq(leader);
+                var viaNameServer = cluster.cmq(nameServer)) {
+            viaLeader.actingFor("acme");
+            viaNameServer.actingFor("acme");
+            viaLeader.createQueue("failover", Map.of()).join();
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(route(viaNameServer)).hasSameElementsAs(all));
+
+            assertDone(java.run(
+                    List.of("-Duser.home=" + directory),
+                    "TcpSdkFailover",
+                    "http://" + nameServer.at(Port.CMQ),
+                    ID,
+                    KEY,
+                    Long.toString(nameServer.pid())));
+
+            await().atMost(PATIENCE).until(() -> !nameServer.isAlive());
+        }
+    }
+
+    private static List<String> route(CmqClient cmq) {
+        var reply = cmq.call("QueryQueueRoute", Map.of("queueName", "failover")).join();
+        return ((List<?>) reply.members().get("addr"))
+                .stream().map(String::valueOf).toList();
     }
 
     @Test

@@ -54,6 +54,7 @@ public final class CmqHttpServer implements AutoCloseable {
     private final Supplier<TcpConnectionFactory> tcp;
     private final HeaderMemory headerMemory;
     private final Optional<HttpsTls> tls;
+    private final RouteResolver routes;
     private final List<CmqConnector> connectors = new ArrayList<>();
 
     /**
@@ -76,12 +77,9 @@ public final class CmqHttpServer implements AutoCloseable {
         this.tcp = () -> new TcpConnectionFactory(requests, logins, bounds);
         var answers = new JsonResponseCodec(settings.gatewayErrors());
         var authentication = new RequestAuthenticator(credentials, clock, settings.timestampWindow());
+        this.routes = new RouteResolver(settings, answers);
         var resources = new JerseyDispatcher(new CmqResource(
-                requests,
-                authentication,
-                answers,
-                settings.tcpPort(),
-                new V3RequestHandler(requests, credentials, clock)));
+                requests, authentication, answers, routes, new V3RequestHandler(requests, credentials, clock)));
         var rest = new RestApi(settings, requests, credentials, clock, new SecureRandom());
         server.setHandler(new ApiHandler(
                 resources,
@@ -146,6 +144,18 @@ public final class CmqHttpServer implements AutoCloseable {
     /** Returns the reloader of the key store, if there is an HTTPS endpoint. */
     public Optional<TlsReloader<?>> tlsReloader() {
         return tls.map(HttpsTls::reloader);
+    }
+
+    /** Returns the first endpoint that serves the TCP protocol, with the port that was actually bound. */
+    public ListenEndpoint tcpEndpoint() {
+        var first = connectors.get(0);
+        return new ListenEndpoint(
+                false, first.endpoint().host(), settings.tcpPort().orElseGet(first::getLocalPort));
+    }
+
+    /** Makes route queries return the other nodes of the cluster too. */
+    public void routeTo(ClusterRoutes cluster) {
+        routes.use(cluster);
     }
 
     /**

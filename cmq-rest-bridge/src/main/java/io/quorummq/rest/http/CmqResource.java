@@ -15,10 +15,8 @@ import jakarta.ws.rs.container.ContainerRequestContext;
 import jakarta.ws.rs.container.Suspended;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 import org.eclipse.jetty.server.Request;
-import org.eclipse.jetty.util.HostPort;
 
 /**
  * The single JAX-RS resource of the API, which serves every path that the SDKs use. It parses a request, verifies its
@@ -30,17 +28,17 @@ public final class CmqResource {
     private final RequestRouter requests;
     private final RequestAuthenticator authentication;
     private final JsonResponseCodec answers;
-    private final OptionalInt tcpPort;
+    private final RouteResolver routes;
     private final V3RequestHandler v3;
 
     CmqResource(
             RequestRouter requests,
             RequestAuthenticator authentication,
             JsonResponseCodec answers,
-            OptionalInt tcpPort,
+            RouteResolver routes,
             V3RequestHandler v3) {
         this.v3 = v3;
-        this.tcpPort = tcpPort;
+        this.routes = routes;
         this.requests = requests;
         this.authentication = authentication;
         this.answers = answers;
@@ -80,6 +78,7 @@ public final class CmqResource {
         private final CmqRequest request;
 
         private long clientRequestId;
+        private boolean isRouteQuery;
 
         V2Call(Request http) {
             this.http = http;
@@ -101,17 +100,14 @@ public final class CmqResource {
             clientRequestId = params.unsignedLong("clientRequestId").orElse(0L);
             authentication.check(request, params);
             var parameters = TraceHeaders.addTo(params.all(), http.getHeaders()::getValuesList);
-            return new AuthenticatedRequest(id, clientRequestId, params.required("Action"), parameters, route());
+            var action = params.required("Action");
+            isRouteQuery = RouteResolver.isRouteQuery(action);
+            return new AuthenticatedRequest(
+                    id, clientRequestId, action, parameters, routes.endpointFor(request.host()));
         }
 
-        /** Returns the endpoint that route queries report, which the TCP SDK then connects to. */
-        private String route() {
-            return tcpPort.isEmpty() || request.host().isEmpty()
-                    ? request.host()
-                    : new HostPort(request.host()).getHost() + ":" + tcpPort.getAsInt();
-        }
-
-        private byte[] write(ApiResponse answer) {
+        private byte[] write(ApiResponse response) {
+            var answer = isRouteQuery ? routes.withAllNodes(response, http, request.host()) : response;
             return answer instanceof ApiResponse.Local own
                     ? answers.write(own.reply(), id, clientRequestId)
                     : ((ApiResponse.Forwarded) answer).written();

@@ -2,6 +2,7 @@
 package io.quorummq.rest.http;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,6 +11,7 @@ import io.quorummq.rest.http.TwoNodeFixture.Node;
 import io.quorummq.rest.request.AuthenticatedRequest;
 import java.io.IOException;
 import java.net.Socket;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -131,6 +133,46 @@ final class ForwardingTest {
             UnbindDeadLetterQueue queueName=orders
             DeleteQueue queueName=orders
             DeleteQueue queueName=orders""";
+
+    @Test
+    void receivingNodeAddsOtherNodesToRoutes() {
+        leader.caller.call("CreateTopic", "topicName", "news");
+        leader.server.routeTo(host -> List.of(host + ":1", "b:2"));
+        follower.server.routeTo(host -> List.of(host + ":3", "a:4"));
+
+        assertThat(leader.caller.call("QueryQueueRoute", "queueName", "orders"))
+                .containsEntry("addr", List.of("127.0.0.1:1", "b:2"));
+        assertThat(follower.caller.call("QueryTopicRoute", "topicName", "news", "clientRequestId", "7"))
+                .containsEntry("addr", List.of("127.0.0.1:3", "a:4"))
+                .containsEntry("clientRequestId", 7L);
+        assertThat(follower.caller.call("QueryQueueRoute", "queueName", "none")).containsEntry("code", 4440L);
+    }
+
+    @Test
+    void advertisedAddressesOverrideOtherNodes() {
+        try (var advertising = new TwoNodeFixture(Map.of("advertised-addresses", "lb:80"))) {
+            advertising.second.server.routeTo(host -> List.of("a:1", "b:2"));
+            advertising.second.caller.call("CreateQueue", "queueName", "orders");
+
+            assertThat(advertising.second.caller.call("QueryQueueRoute", "queueName", "orders"))
+                    .containsEntry("addr", List.of("lb:80"));
+        }
+    }
+
+    @Test
+    void clientOfProxyIsRoutedOnlyToProxy() throws IOException {
+        follower.server.routeTo(host -> List.of("a:1", "b:2"));
+        var form = new CmqCaller(URI.create("http://127.0.0.1:1"), nodes.clock)
+                .signed("GET", "/", "QueryQueueRoute", "queueName", "orders");
+
+        try (var socket = new Socket("127.0.0.1", follower.server.tcpEndpoint().port())) {
+            var request = "GET /?" + CmqCaller.encode(form) + " HTTP/1.0\r\nHost: 127.0.0.1:1\r\n\r\n";
+            socket.getOutputStream().write(request.getBytes(UTF_8));
+
+            assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
+                    .contains("\"addr\":[\"127.0.0.1:1\"]");
+        }
+    }
 
     @Test
     void receivingNodeValidatesSignatureAndActionBeforeForwarding() {

@@ -118,6 +118,7 @@ public final class ClusterMember implements AutoCloseable {
     private final FeatureLevelMonitor levelWatch;
     private final ClusterService commands;
     private final ReplicatedSessionStore sessions;
+    private final CmqEndpointDirectory cmqEndpoints;
     private @Nullable PushListener pusher;
     private volatile String console = "";
 
@@ -191,6 +192,8 @@ public final class ClusterMember implements AutoCloseable {
         commands =
                 clusterService(wall, new CredentialCommandHandler(credentials, level, configuration.hasPermissions()));
         services.add(commands);
+        cmqEndpoints = new CmqEndpointDirectory(address(), shard::otherAddresses, peers);
+        services.add(cmqEndpoints);
     }
 
     private ClusterService clusterService(InstantSource wall, CredentialCommandHandler credentialCommands) {
@@ -306,6 +309,11 @@ public final class ClusterMember implements AutoCloseable {
         return tlsMonitor;
     }
 
+    /** Returns the directory of the nodes' CMQ endpoints. */
+    CmqEndpointDirectory cmqEndpoints() {
+        return cmqEndpoints;
+    }
+
     /** Returns the store of console sessions. */
     ReplicatedSessionStore sessions() {
         return sessions;
@@ -333,6 +341,7 @@ public final class ClusterMember implements AutoCloseable {
                 new PeriodicTask("check for configuration changes", configurationWatch::check),
                 new PeriodicTask("check feature level", levelWatch::check),
                 new PeriodicTask("check peer liveness", new PeerLivenessLog(shard::lags)::check),
+                new PeriodicTask("refresh CMQ endpoints", cmqEndpoints::check),
                 new PeriodicTask("repair replica files", shard::repairFilesIfNeeded),
                 new PeriodicTask("process pending admissions", joinCoordinator::advanceAdmissions),
                 new PeriodicTask("update cluster member list", nodes::check));

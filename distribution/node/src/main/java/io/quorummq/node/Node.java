@@ -289,7 +289,10 @@ public final class Node implements AutoCloseable {
 
     private void startCmq() {
         try {
+            cmq.routeTo(member.cmqEndpoints());
             cmq.start();
+            member.cmqEndpoints()
+                    .announce(cmq.tcpEndpoint().host(), cmq.tcpEndpoint().port());
             LOG.info("CMQ API listening at {}", cmqEndpoints());
         } catch (EndpointException e) {
             throw new ConfigurationException(

@@ -13,6 +13,7 @@ import io.quorummq.replication.consensus.ReplicationMetricsSnapshot;
 import io.quorummq.replication.consensus.ShardId;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.leadership.ReplicaLag;
+import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.state.BackgroundScrubber;
 import io.quorummq.replication.state.StoreState;
@@ -186,6 +187,15 @@ public final class Shard implements AutoCloseable {
                     .filter(one -> one.id().equals(leads) && !one.id().equals(here.id()))
                     .findFirst();
         });
+    }
+
+    /** Returns the peer endpoints of the group's other members. */
+    public List<NodeAddress> otherAddresses() {
+        return running().stream()
+                .flatMap(here -> here.membership().members().stream()
+                        .filter(one -> !one.id().equals(here.id())))
+                .map(one -> new NodeAddress(one.host(), one.port()))
+                .toList();
     }
 
     /** Returns the hosts of the group's members. */

@@ -8,6 +8,7 @@
       <excludes>
         <exclude>container/*</exclude>
         <exclude>kubernetes/make-secrets</exclude>
+        <exclude>kubernetes/restart-pods</exclude>
       </excludes>
     </fileSet>
     <fileSet>
@@ -16,6 +17,7 @@
       <includes>
         <include>container/*</include>
         <include>kubernetes/make-secrets</include>
+        <include>kubernetes/restart-pods</include>
       </includes>
       <fileMode>0755</fileMode>
     </fileSet>

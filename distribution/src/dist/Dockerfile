@@ -21,7 +21,7 @@ ENV QUORUMMQ_HOME=/var/lib/quorummq/node \
     QUORUMMQ_BANNER_SECRETS=false
 USER 10001:10001
 VOLUME /var/lib/quorummq
-EXPOSE 5672 7400 8080 9090 61616
+EXPOSE 5672 7400 8080 9090 17400 61616
 HEALTHCHECK --interval=10s --timeout=5s --start-period=120s CMD ["/opt/quorummq/bin/health-check"]
 ENTRYPOINT ["/opt/quorummq/bin/entry-point"]
 CMD ["run"]

@@ -2,7 +2,7 @@
 apiVersion: v1
 kind: Service
 metadata:
-  # Gives each pod a DNS name, used by the other nodes and by JMS and AMQP clients, which try all three to find the leader.
+  # Gives each pod a DNS name, which the other nodes and Prometheus use.
   name: quorummq-nodes
   labels: {app.kubernetes.io/name: quorummq}
 spec:
@@ -12,6 +12,7 @@ spec:
   selector: {app.kubernetes.io/name: quorummq}
   ports:
     - {name: raft, port: 7400, targetPort: raft}
+    - {name: relay, port: 17400, targetPort: relay}
     - {name: core, port: 61616, targetPort: core}
     - {name: amqp, port: 5672, targetPort: amqp}
     - {name: admin, port: 9090, targetPort: admin}
@@ -19,13 +20,15 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  # The CMQ API, which every node serves.
+  # The address for clients of all protocols. Every ready node accepts every client.
   name: quorummq
   labels: {app.kubernetes.io/name: quorummq}
 spec:
   selector: {app.kubernetes.io/name: quorummq}
   ports:
     - {name: cmq, port: 8080, targetPort: cmq}
+    - {name: core, port: 61616, targetPort: core}
+    - {name: amqp, port: 5672, targetPort: amqp}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -46,10 +49,10 @@ spec:
   serviceName: quorummq-nodes
   # Cluster membership is defined by make-secrets. Changing this number does not add or remove members.
   replicas: 3
-  # Start all pods together, because one pod alone never becomes ready. Updates still restart one pod at a time.
+  # Start all pods together, because one pod alone never becomes ready.
   podManagementPolicy: Parallel
-  # Gives a restarted node time to catch up before a rolling update restarts the next pod.
-  minReadySeconds: 30
+  # A rolling update by Kubernetes may stop a pod while another is down, which loses the majority. Use restart-pods instead.
+  updateStrategy: {type: OnDelete}
   selector:
     matchLabels: {app.kubernetes.io/name: quorummq}
   template:
@@ -92,20 +95,24 @@ spec:
             - {name: amqp, containerPort: 5672}
             - {name: admin, containerPort: 9090}
             - {name: raft, containerPort: 7400}
+            - {name: relay, containerPort: 17400}
+          # Do not use /health/ready for startup or liveness: a restart does not help a node that is waiting for the other
+          # nodes, and would interrupt one that is catching up.
           startupProbe:
             httpGet: {path: /health/live, port: admin}
             periodSeconds: 5
             timeoutSeconds: 5
             failureThreshold: 60
-          # Do not use /health/ready here: restarting does not help a node that is waiting for the other nodes.
           livenessProbe:
             httpGet: {path: /health/live, port: admin}
             timeoutSeconds: 5
             failureThreshold: 6
+          # Ready means caught up and in contact with a majority.
           readinessProbe:
             httpGet: {path: /health/ready, port: admin}
-            periodSeconds: 5
+            periodSeconds: 2
             timeoutSeconds: 5
+            failureThreshold: 2
           # No CPU limit, because a throttled leader misses its heartbeats.
           resources:
             requests: {cpu: "1", memory: 2Gi}

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -68,9 +69,8 @@ final class ContainerIT {
 
         podsWaitUntilTheirNamesResolve();
         jmsClientFindsTheLeader();
-        var isFirstLeading =
-                machine.attempt("curl -sf http://quorummq-0:9090/health/leader").isSuccess();
-        followerComesBackAtANewAddressWithANewCertificate(isFirstLeading ? "quorummq-1" : "quorummq-0");
+        everyPodAcceptsTheClientsOfTheService();
+        followerComesBackAtANewAddressWithANewCertificate(follower());
         podWithoutItsVolumeJoinsOnlyWhenItIsReplaced("quorummq-2");
 
         assertThat(machine.run(pods.exec("quorummq-2", "quorummq receive orders")))
@@ -108,9 +108,34 @@ final class ContainerIT {
         machine.copyResource("Send.java", ".");
         var url = "quorummq://" + pods.names().stream().map(pods::host).collect(Collectors.joining(","))
                 + "?failover.startupMaxReconnectAttempts=-1";
-        var credential = machine.run("awk '/^AKID/ { print $1, $2 }' secrets/quorummq-0/etc/credential");
 
-        machine.run("java $QUORUMMQ_JAVA_OPTS -cp 'lib/*' Send.java '%s' %s orders kept".formatted(url, credential));
+        send(url, "orders");
+    }
+
+    private void everyPodAcceptsTheClientsOfTheService() throws Exception {
+        for (var pod : pods.names()) {
+            for (var port : List.of("cmq", "core", "amqp")) {
+                awaitOpen(pods.backend("quorummq", port, pod));
+            }
+            awaitOpen(pods.backend("quorummq-nodes", "relay", pod));
+        }
+
+        send("quorummq://" + pods.backend("quorummq", "amqp", follower()), "relayed");
+    }
+
+    private static void awaitOpen(String endpoint) {
+        machine.eventually("bash -c ': </dev/tcp/" + endpoint.replace(':', '/') + "'", SimulatedStatefulSet.LOGS);
+    }
+
+    private static void send(String url, String queue) throws Exception {
+        var credential = machine.run("awk '/^AKID/ { print $1, $2 }' secrets/quorummq-0/etc/credential");
+        machine.run("java $QUORUMMQ_JAVA_OPTS -cp 'lib/*' Send.java '%s' %s %s kept".formatted(url, credential, queue));
+    }
+
+    private static String follower() throws Exception {
+        var isFirstLeading =
+                machine.attempt("curl -sf http://quorummq-0:9090/health/leader").isSuccess();
+        return isFirstLeading ? "quorummq-1" : "quorummq-0";
     }
 
     private void followerComesBackAtANewAddressWithANewCertificate(String pod) throws Exception {

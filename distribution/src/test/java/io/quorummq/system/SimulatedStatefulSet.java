@@ -19,6 +19,7 @@ final class SimulatedStatefulSet {
     private final Sandbox machine;
     private final SimulatedContainerImage image;
     private final String namespace;
+    private final List<YamlValue> manifests;
     private final YamlValue set;
     private final YamlValue spec;
     private final YamlValue container;
@@ -31,15 +32,31 @@ final class SimulatedStatefulSet {
         this.machine = machine;
         this.image = image;
         this.namespace = namespace;
-        set = YamlValue.documents(machine.run("cat kubernetes/quorummq.yaml")).stream()
-                .filter(document -> document.text("kind").equals("StatefulSet"))
-                .findFirst()
-                .orElseThrow();
+        manifests = YamlValue.documents(machine.run("cat kubernetes/quorummq.yaml"));
+        set = manifest("StatefulSet", "quorummq");
         spec = set.at("spec.template.spec");
         container = spec.list("containers").get(0);
         machine.copyResource("run-pod", "/usr/local/bin");
         machine.run("ip link add pods address 02:00:00:00:00:01 type bridge; ip link set pods up");
         machine.run("ip address add " + NETWORK + "1/24 dev pods");
+    }
+
+    private YamlValue manifest(String kind, String name) {
+        return manifests.stream()
+                .filter(document -> document.text("kind").equals(kind)
+                        && document.text("metadata.name").equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Returns the endpoint in the given pod to which a port of a Service leads. */
+    String backend(String service, String port, String pod) {
+        var target = manifest("Service", service)
+                .named("spec.ports", port)
+                .orElseThrow()
+                .text("targetPort");
+        return addresses.get(pod) + ":"
+                + container.named("ports", target).orElseThrow().text("containerPort");
     }
 
     List<String> names() {

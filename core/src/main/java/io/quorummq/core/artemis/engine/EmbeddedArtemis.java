@@ -16,6 +16,7 @@ import io.quorummq.core.artemis.feature.rewind.RewindEngine;
 import io.quorummq.core.artemis.feature.tenant.TenantEngine;
 import io.quorummq.core.artemis.feature.topic.TopicEngine;
 import io.quorummq.core.artemis.feature.trace.TraceEngine;
+import io.quorummq.core.artemis.gateway.Gateway;
 import io.quorummq.core.artemis.limit.OpenWireErrors;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import io.quorummq.core.artemis.limit.state.ClientStateLimits;
@@ -191,13 +192,28 @@ public final class EmbeddedArtemis implements AutoCloseable {
     }
 
     /**
-     * Loads the stored state and opens the acceptors. Returns when clients can connect.
+     * Loads the stored state and opens the acceptors, which bind their own ports. Returns when clients can connect.
      *
      * @throws ConfigurationException if a port is in use or a configured component cannot be loaded
      */
     public void start() {
-        var acceptors = new AcceptorChecks(configuration);
-        acceptors.requireUsable();
+        new AcceptorChecks(configuration).requireUsable();
+        load();
+    }
+
+    /**
+     * Loads the stored state and then serves the connections of the gateway until this engine stops. The TCP acceptors
+     * bind no ports and load no key stores.
+     *
+     * @throws ConfigurationException if a configured component cannot be loaded
+     */
+    public void start(Gateway gateway) {
+        var acceptors = gateway.installIn(server.getServiceRegistry());
+        load();
+        acceptors.open();
+    }
+
+    private void load() {
         var failure = new AtomicReference<Throwable>();
         server.registerActivationFailureListener(failure::set);
         server.getServiceRegistry().addIncomingInterceptor(server.returning());
@@ -210,7 +226,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         server.registerBrokerPlugins(rules(unsafe));
         context.parts().forEach(part -> server.registerBrokerPlugins(part.plugins()));
         try {
-            startListeningLast();
+            server.start();
         } catch (Exception e) {
             failure.compareAndSet(null, e);
         }
@@ -220,7 +236,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
             throw startupError(failed);
         }
         try {
-            acceptors.requireOpen(server.getRemotingService());
+            new AcceptorChecks(configuration).requireOpen(server.getRemotingService());
             context.parts().forEach(EnginePart::start);
         } catch (RuntimeException e) {
             close();
@@ -228,19 +244,6 @@ public final class EmbeddedArtemis implements AutoCloseable {
         }
         broker = new ArtemisBroker(
                 server, context, security, sendPolicy, server.repeatedSends(), server.answers(), credentials);
-    }
-
-    private void startListeningLast() throws Exception {
-        var low = FileDescriptorReservation.reserve();
-        try (var early = server.earlyClients()) {
-            early.listen(configuration.artemis().getAcceptorConfigurations());
-            server.start();
-            if (server.isActive()) {
-                early.transferTo(server.getRemotingService());
-            }
-        } finally {
-            low.close();
-        }
     }
 
     /** Returns the broker interface that the CMQ API uses. Must be called after {@link #start()}. */

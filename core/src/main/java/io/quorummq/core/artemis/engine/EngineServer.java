@@ -80,7 +80,6 @@ final class EngineServer extends TenantSessionServer {
     private final UnconvertibleMessagePlugin unreadable;
     private final DeferredResponses answers = new DeferredResponses(this);
     private final XaBranchTracker branches = new XaBranchTracker();
-    private final EarlyConnectionAcceptor earlyClients = new EarlyConnectionAcceptor();
     private final XaOwnerRegistry owners;
     private final CredentialSecurityManager security;
     private final EngineThreads threads = new EngineThreads(this);
@@ -176,7 +175,6 @@ final class EngineServer extends TenantSessionServer {
     /** Opens the acceptors. */
     @Override
     public void completeActivation(boolean replicated) throws Exception {
-        earlyClients.stopListening();
         context.part(ResourceLimitEngine.class).watchAcceptors();
         super.completeActivation(replicated);
     }
@@ -370,10 +368,6 @@ final class EngineServer extends TenantSessionServer {
                 answers,
                 owners,
                 user == null ? openWireClients.currentUser() : user);
-    }
-
-    EarlyConnectionAcceptor earlyClients() {
-        return earlyClients;
     }
 
     EngineThreads threads() {

@@ -18,6 +18,7 @@ import org.apache.activemq.artemis.core.protocol.ProtocolHandler;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyAcceptor;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+import org.apache.activemq.artemis.utils.ProxyProtocolUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -151,7 +152,8 @@ final class UnauthenticatedConnections {
     }
 
     private void close(Channel channel) {
-        rejections.reject(ResourceLimit.UNAUTHENTICATED_CONNECTIONS, String.valueOf(channel.remoteAddress()));
+        rejections.reject(
+                ResourceLimit.UNAUTHENTICATED_CONNECTIONS, String.valueOf(ProxyProtocolUtil.getRemoteAddress(channel)));
         var unused = channel.close();
     }
 

@@ -8,6 +8,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
 import java.util.function.LongSupplier;
+import org.apache.activemq.artemis.utils.ProxyProtocolUtil;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -220,7 +221,7 @@ final class ReadThrottle extends ChannelDuplexHandler {
 
     private void close(String reason) {
         if (channel.isActive()) {
-            LOG.warn("Closing the connection from {}: {}.", channel.remoteAddress(), reason);
+            LOG.warn("Closing the connection from {}: {}.", ProxyProtocolUtil.getRemoteAddress(channel), reason);
             // Bypass the TLS handler, whose orderly close would wait for the client.
             var unused = channel.pipeline().context(this).close();
         }

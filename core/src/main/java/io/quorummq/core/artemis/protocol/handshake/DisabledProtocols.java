@@ -8,6 +8,7 @@ import java.time.InstantSource;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Set;
+import org.apache.activemq.artemis.utils.ProxyProtocolUtil;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,13 +55,13 @@ public final class DisabledProtocols {
             LOG.warn(
                     "Closed the connection from {} to acceptor '{}': the client uses AMQP 0-9-1 (as RabbitMQ clients do) or another"
                             + " version before 1.0, which is not supported. It needs an AMQP 1.0 library",
-                    client.remoteAddress(),
+                    ProxyProtocolUtil.getRemoteAddress(client),
                     acceptor);
         } else {
             LOG.warn(
                     "Closed the connection from {} to acceptor '{}': the client uses {}, which is not enabled there. To enable it, add"
                             + " {} to the acceptor's protocols in broker.xml on every node and restart the nodes",
-                    client.remoteAddress(),
+                    ProxyProtocolUtil.getRemoteAddress(client),
                     acceptor,
                     protocol,
                     protocol);

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.core.artemis.engine;
+package io.quorummq.core.artemis.gateway;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import java.io.Closeable;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.channels.FileChannel;
@@ -10,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reserves the lowest free file descriptors, so that listening sockets opened in the meantime get higher descriptors
@@ -19,12 +20,13 @@ import java.util.List;
  * first would reconnect to a port that is about to close, and the Artemis client would then wait for its full
  * {@code callTimeout}.
  */
-final class FileDescriptorReservation implements Closeable {
+final class FileDescriptorReservation {
+    private static final Logger LOG = LoggerFactory.getLogger(FileDescriptorReservation.class);
     private static final Path NOTHING = Path.of("/dev/null");
     private static final int MOST = 1_000;
     /**
-     * The divisor that limits the reservation to a fraction of the free descriptors, because the engine needs some
-     * itself.
+     * The divisor that limits the reservation to a fraction of the free descriptors, because other threads need some
+     * in the meantime.
      */
     private static final int SHARE = 4;
 
@@ -33,22 +35,29 @@ final class FileDescriptorReservation implements Closeable {
     private FileDescriptorReservation() {}
 
     /** Reserves the descriptors. Reserves none on non-Unix systems. */
-    static FileDescriptorReservation reserve() throws IOException {
+    static FileDescriptorReservation reserve() {
         var low = new FileDescriptorReservation();
         if (Files.isReadable(NOTHING)
                 && ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
             var free = system.getMaxFileDescriptorCount() - system.getOpenFileDescriptorCount();
-            for (int i = 0; i < Math.min(MOST, free / SHARE); i++) {
-                low.held.add(FileChannel.open(NOTHING));
+            try {
+                for (int i = 0; i < Math.min(MOST, free / SHARE); i++) {
+                    low.held.add(FileChannel.open(NOTHING));
+                }
+            } catch (IOException e) {
+                LOG.debug("Reserved only {} file descriptors", low.held.size(), e);
             }
         }
         return low;
     }
 
-    @Override
-    public void close() throws IOException {
+    void release() {
         for (var channel : held) {
-            channel.close();
+            try {
+                channel.close();
+            } catch (IOException e) {
+                LOG.debug("Failed to release a reserved file descriptor", e);
+            }
         }
     }
 }

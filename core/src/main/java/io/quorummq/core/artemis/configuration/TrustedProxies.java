@@ -1,0 +1,74 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.configuration;
+
+import io.netty.util.NetUtil;
+import io.quorummq.core.ConfigurationException;
+import java.math.BigInteger;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Optional;
+import org.apache.activemq.artemis.api.core.TransportConfiguration;
+import org.apache.activemq.artemis.core.remoting.impl.netty.TransportConstants;
+import org.apache.activemq.artemis.utils.ConfigurationHelper;
+
+/** The source addresses from which an acceptor expects a header of the PROXY protocol. */
+public final class TrustedProxies {
+    /** The acceptor option that lists the addresses and CIDR ranges. Without it, every source is trusted. */
+    public static final String OPTION = "proxyProtocolTrustedSources";
+
+    private static final List<String> EVERY_SOURCE = List.of("0.0.0.0/0", "::/0");
+
+    private final List<Range> ranges;
+
+    private TrustedProxies(List<Range> ranges) {
+        this.ranges = ranges;
+    }
+
+    /**
+     * Returns the trusted sources, or empty if the acceptor does not enable the PROXY protocol.
+     *
+     * @throws ConfigurationException if the list is invalid
+     */
+    public static Optional<TrustedProxies> of(TransportConfiguration acceptor) {
+        if (!ConfigurationHelper.getBooleanProperty(
+                TransportConstants.PROXY_PROTOCOL_ENABLED_PROP_NAME, false, acceptor.getParams())) {
+            return Optional.empty();
+        }
+        var listed = acceptor.getCombinedParams().get(OPTION);
+        var entries = listed == null ? EVERY_SOURCE : List.of(listed.toString().split(",", -1));
+        return Optional.of(new TrustedProxies(entries.stream()
+                .map(entry -> Range.parse(entry.strip())
+                        .orElseThrow(() -> new ConfigurationException("acceptor '" + acceptor.getName() + "': " + OPTION
+                                + " contains '" + entry + "'; allowed: IP addresses and CIDR ranges separated by"
+                                + " commas, such as 10.0.0.5,10.1.0.0/16")))
+                .toList()));
+    }
+
+    public boolean include(InetAddress source) {
+        var bytes = source.getAddress();
+        return ranges.stream().anyMatch(range -> range.contains(bytes));
+    }
+
+    private record Range(int addressBytes, int hostBits, BigInteger network) {
+        static Optional<Range> parse(String text) {
+            var parts = text.split("/", 2);
+            var address = NetUtil.createByteArrayFromIpAddressString(parts[0]);
+            if (address == null || (parts.length > 1 && !parts[1].matches("[0-9]{1,3}"))) {
+                return Optional.empty();
+            }
+            var hostBits = parts.length > 1 ? address.length * Byte.SIZE - Integer.parseInt(parts[1]) : 0;
+            return hostBits < 0
+                    ? Optional.empty()
+                    : Optional.of(new Range(address.length, hostBits, networkOf(address, hostBits)));
+        }
+
+        boolean contains(byte[] address) {
+            return address.length == addressBytes
+                    && networkOf(address, hostBits).equals(network);
+        }
+
+        private static BigInteger networkOf(byte[] address, int hostBits) {
+            return new BigInteger(1, address).shiftRight(hostBits);
+        }
+    }
+}

@@ -1,0 +1,232 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.gateway;
+
+import io.quorummq.core.artemis.configuration.BrokerConfiguration;
+import io.quorummq.core.artemis.tls.AcceptorTls;
+import io.quorummq.core.memory.MemoryBudget;
+import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.thread.DaemonThreadFactory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.LongSupplier;
+import org.apache.activemq.artemis.core.server.ServiceRegistry;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Owns the ports of the TCP acceptors in {@code broker.xml} from the start of a node to its stop, and treats their
+ * connections as the current {@link Route} says. TLS and the PROXY protocol end here. The class is thread-safe.
+ */
+public final class Gateway implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Gateway.class);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+    private static final int STOP_SECONDS_MAX = 3;
+
+    private final Map<String, ClientPort> ports = new LinkedHashMap<>();
+    private final Network network;
+    private final Router router;
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(new DaemonThreadFactory("gateway-timer"));
+    private volatile @Nullable RelayPort relayPort;
+    private boolean isClosed;
+
+    /**
+     * Creates a gateway with the route {@link Route#CLOSED}. This loads the acceptors' key stores, but binds no port.
+     *
+     * @throws ConfigurationException if an acceptor's list of trusted proxies is invalid
+     */
+    public Gateway(BrokerConfiguration configuration, MemoryBudget budget, LongSupplier nanoTicker) {
+        var acceptors = configuration.artemis().getAcceptorConfigurations().stream()
+                .filter(AcceptorSettings::listensOnTcp)
+                .map(AcceptorSettings::new)
+                .toList();
+        network = new Network(acceptors.stream().allMatch(AcceptorSettings::allowsEpoll));
+        router = new Router(GatewayLimits.of(budget), nanoTicker);
+        acceptors.forEach(acceptor -> ports.put(acceptor.name(), new ClientPort(acceptor, network, router)));
+        BackgroundTasks.every(timer, CHECK_INTERVAL, this::check);
+    }
+
+    /**
+     * Sets the route, and returns when the ports have been opened or closed. A new route closes the connections that
+     * were relayed to another node, but never those of the local engine. An equal route has no effect. A port that
+     * cannot be bound is retried every second and reported by {@link #portProblems}.
+     */
+    public synchronized void route(Route route) {
+        if (isClosed || route.equals(router.route())) {
+            return;
+        }
+        if (route == Route.CLOSED) {
+            // Clients reconnect at once when they are disconnected, and must then be refused.
+            ports.values().forEach(port -> port.listener().close());
+        }
+        router.route(route);
+        updateListeners();
+    }
+
+    /**
+     * Opens the relay port, and lets this gateway relay to other members. A failure is logged, reported by
+     * {@link #relayProblem} and retried every second. Only the first call has an effect.
+     */
+    public synchronized void openRelayPort(RelaySettings settings) {
+        if (!isClosed && relayPort == null) {
+            router.relayWith(new RelayClient(settings, network));
+            relayPort = new RelayPort(settings, Map.copyOf(ports), network, router);
+            updateListeners();
+        }
+    }
+
+    /** Returns the number of the relay port while it is open. */
+    public OptionalInt relayPort() {
+        var relay = relayPort;
+        return relay != null && relay.listener().isOpen() ? relay.listener().port() : OptionalInt.empty();
+    }
+
+    /** Returns why the relay port is not open although {@link #openRelayPort} was called. */
+    public Optional<String> relayProblem() {
+        return Optional.ofNullable(relayPort).flatMap(relay -> relay.listener().problem());
+    }
+
+    /**
+     * Tests whether a relay port is reachable and accepts this node as a member, whatever the route of that node. The
+     * result arrives within 3 s, and is empty on success or else the reason. The future never fails.
+     */
+    public CompletableFuture<Optional<String>> probe(String host, int port) {
+        var client = router.relayClient();
+        return client == null
+                ? CompletableFuture.completedFuture(Optional.of("this node has no relay settings"))
+                : client.probe(new Route.Relay(host, port));
+    }
+
+    /**
+     * Closes the connections that the given node relays to the local engine, which releases the messages that their
+     * clients have prefetched. Meant for a node that has stopped responding, and cheap enough to be called repeatedly.
+     */
+    public void closeRelayedFrom(String nodeId) {
+        var closed = router.acceptors().stream()
+                .mapToInt(acceptor -> acceptor.closeRelayedFrom(nodeId))
+                .sum();
+        if (closed > 0) {
+            LOG.warn("Closed {} client connections that node {} relayed, because it does not respond", closed, nodeId);
+        }
+    }
+
+    /**
+     * Makes an engine that has not started create acceptors that bind no port. They receive connections once
+     * {@link EngineAcceptors#open} has been called, and until the engine stops.
+     */
+    public EngineAcceptors installIn(ServiceRegistry engine) {
+        var acceptors = new EngineAcceptors(Map.copyOf(ports), network, router, this::updateListenersSoon);
+        ports.keySet().forEach(name -> engine.addAcceptorFactory(name, acceptors));
+        return acceptors;
+    }
+
+    /** Returns the TLS material of the acceptors that use TLS. The caller checks it for changed files. */
+    public List<AcceptorTls> tls() {
+        return ports.values().stream()
+                .flatMap(port -> port.settings().tls().stream())
+                .toList();
+    }
+
+    /** Returns the port of an acceptor once it has been bound. A port that the system chose keeps its number. */
+    public OptionalInt port(String acceptor) {
+        var port = ports.get(acceptor);
+        return port == null ? OptionalInt.empty() : port.listener().port();
+    }
+
+    /** Returns whether any client port is open. */
+    public boolean isListening() {
+        return ports.values().stream().anyMatch(port -> port.listener().isOpen());
+    }
+
+    /** Describes each client port that should be open but cannot be bound. */
+    public List<String> portProblems() {
+        return ports.values().stream()
+                .flatMap(port -> port.listener().problem().stream())
+                .toList();
+    }
+
+    public ConnectionCounts connections() {
+        return router.counts();
+    }
+
+    /** Returns the memory used by relayed data that its receivers have not yet accepted. */
+    public long bufferedBytes() {
+        return router.buffers().bytes();
+    }
+
+    /** Returns how many connections were closed so far because they were held for too long or exceeded a limit. */
+    public long droppedConnections() {
+        var relay = relayPort;
+        return router.held().dropped()
+                + router.buffers().dropped()
+                + (relay == null ? 0 : relay.unauthenticated().dropped());
+    }
+
+    private void check() {
+        router.held().closeExpired();
+        var relay = relayPort;
+        if (relay != null) {
+            relay.unauthenticated().closeExpired();
+        }
+        updateListeners();
+    }
+
+    /** Does not wait, because the caller holds locks of the engine. */
+    private void updateListenersSoon() {
+        try {
+            timer.execute(this::updateListeners);
+        } catch (RejectedExecutionException closed) {
+            LOG.debug("The gateway has already been closed", closed);
+        }
+    }
+
+    private synchronized void updateListeners() {
+        var wanted = new ArrayList<PortListener>();
+        for (var port : ports.values()) {
+            if (port.shouldListen()) {
+                wanted.add(port.listener());
+            } else {
+                port.listener().close();
+            }
+        }
+        var relay = relayPort;
+        if (relay != null) {
+            wanted.add(relay.listener());
+        }
+        wanted.removeIf(PortListener::isOpen);
+        if (!isClosed && !wanted.isEmpty()) {
+            var reservation = FileDescriptorReservation.reserve();
+            try {
+                wanted.forEach(PortListener::open);
+            } finally {
+                reservation.release();
+            }
+        }
+    }
+
+    /** Closes all ports, and all connections except those of the local engine. */
+    @Override
+    public synchronized void close() {
+        if (isClosed) {
+            return;
+        }
+        route(Route.CLOSED);
+        isClosed = true;
+        timer.shutdownNow();
+        var relay = relayPort;
+        if (relay != null) {
+            relay.listener().close();
+        }
+        network.close(Duration.ofSeconds(STOP_SECONDS_MAX));
+    }
+}

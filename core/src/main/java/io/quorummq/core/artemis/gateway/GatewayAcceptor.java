@@ -1,0 +1,213 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.gateway;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.quorummq.core.artemis.extension.PrivateField;
+import java.lang.invoke.VarHandle;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.api.core.management.CoreNotificationType;
+import org.apache.activemq.artemis.core.remoting.impl.netty.NettyAcceptor;
+import org.apache.activemq.artemis.core.remoting.impl.netty.NettyAcceptorFactory;
+import org.apache.activemq.artemis.core.remoting.impl.netty.NettySNIHostnameHandler;
+import org.apache.activemq.artemis.core.server.cluster.ClusterConnection;
+import org.apache.activemq.artemis.core.server.management.Notification;
+import org.apache.activemq.artemis.core.server.management.NotificationService;
+import org.apache.activemq.artemis.core.server.metrics.MetricsManager;
+import org.apache.activemq.artemis.spi.core.protocol.ProtocolManager;
+import org.apache.activemq.artemis.spi.core.remoting.BufferHandler;
+import org.apache.activemq.artemis.spi.core.remoting.ServerConnectionLifeCycleListener;
+import org.apache.activemq.artemis.utils.collections.TypedProperties;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An acceptor that binds no port and serves the connections that the gateway passes to it. They run on the acceptor's
+ * own threads, and therefore close when it stops.
+ */
+final class GatewayAcceptor extends NettyAcceptor {
+    private static final VarHandle LOOPS = PrivateField.of(NettyAcceptor.class, "eventLoopGroup", EventLoopGroup.class);
+
+    /** The objects that Artemis passes to each acceptor. */
+    @SuppressWarnings("rawtypes") // The type is that of Artemis' constructor.
+    record EngineServices(
+            ClusterConnection clusterConnection,
+            BufferHandler handler,
+            ServerConnectionLifeCycleListener listener,
+            ScheduledExecutorService timer,
+            Executor failureExecutor,
+            Map<String, ProtocolManager> protocols,
+            String threadGroupName,
+            MetricsManager metrics) {}
+
+    private final ClientPort port;
+    private final Router router;
+    private final Runnable onChange;
+    private final Set<Channel> local = ConcurrentHashMap.newKeySet();
+
+    /** The id of the relaying node for each relayed connection. */
+    private final Map<Channel, String> relayed = new ConcurrentHashMap<>();
+
+    private volatile @Nullable EventLoopGroup loops;
+    private @Nullable NotificationService notifications;
+    private boolean isEngineStopping;
+
+    /**
+     * Creates a stopped acceptor.
+     *
+     * @param onChange called when the acceptor starts or stops
+     */
+    GatewayAcceptor(
+            EngineServices engine, Map<String, Object> options, ClientPort port, Router router, Runnable onChange) {
+        super(
+                port.settings().name(),
+                engine.clusterConnection(),
+                options,
+                engine.handler(),
+                engine.listener(),
+                engine.timer(),
+                engine.failureExecutor(),
+                engine.protocols(),
+                engine.threadGroupName(),
+                engine.metrics());
+        this.port = port;
+        this.router = router;
+        this.onChange = onChange;
+    }
+
+    @Override
+    public void setNotificationService(NotificationService service) {
+        super.setNotificationService(service);
+        notifications = service;
+    }
+
+    @Override
+    protected synchronized void internalStart() throws Exception {
+        if (isStarted()) {
+            return;
+        }
+        super.internalStart();
+        loops = (EventLoopGroup) LOOPS.get(this);
+        onChange.run();
+        if (notifications != null) {
+            // Artemis sends this notification only for an acceptor that binds its own port.
+            var properties = new TypedProperties();
+            properties.putSimpleStringProperty(
+                    SimpleString.of("factory"), SimpleString.of(NettyAcceptorFactory.class.getName()));
+            properties.putSimpleStringProperty(
+                    SimpleString.of("host"),
+                    SimpleString.of(String.join(",", port.settings().endpoint().hosts())));
+            properties.putIntProperty(SimpleString.of("port"), getActualPort());
+            notifications.sendNotification(new Notification(null, CoreNotificationType.ACCEPTOR_STARTED, properties));
+        }
+    }
+
+    /** Starts to receive the gateway's connections. */
+    synchronized void register() {
+        if (!isEngineStopping) {
+            router.add(this);
+            onChange.run();
+        }
+    }
+
+    boolean isOpen() {
+        return loops != null;
+    }
+
+    /** Returns the thread for a new connection, or null if the acceptor is stopped. */
+    @Nullable
+    EventLoop nextLoop() {
+        var current = loops;
+        return current == null ? null : current.next();
+    }
+
+    /**
+     * Appends Artemis' handlers to a channel that runs on one of this acceptor's threads.
+     *
+     * @param last the context of the last handler in the pipeline
+     */
+    void serve(ChannelHandlerContext last, ClientIdentity client, Optional<String> relayingNode) {
+        var channel = last.channel();
+        transfer(channel);
+        relayingNode.ifPresentOrElse(node -> relayed.put(channel, node), () -> local.add(channel));
+        var unused = channel.closeFuture().addListener(closed -> {
+            local.remove(channel);
+            relayed.remove(channel);
+        });
+        // On this event, Artemis starts its handshake timeout and looks for the handler that knows the SNI name.
+        var tls = client.tls();
+        var serverName = new KnownServerName(tls == null ? null : tls.serverName());
+        channel.pipeline().addBefore(last.name(), null, serverName);
+        last.fireChannelActive();
+        channel.pipeline().remove(serverName);
+    }
+
+    /** Closes the connections that the given node relays, and returns their number. */
+    int closeRelayedFrom(String nodeId) {
+        var count = 0;
+        for (var channel : relayed.keySet()) {
+            if (relayed.remove(channel, nodeId)) {
+                Network.abort(channel);
+                count++;
+            }
+        }
+        return count;
+    }
+
+    int localCount() {
+        return local.size();
+    }
+
+    int relayedCount() {
+        return relayed.size();
+    }
+
+    @Override
+    public int getActualPort() {
+        return port.listener().port().orElse(port.settings().endpoint().port());
+    }
+
+    /** Does nothing. Artemis would bind the port, and the gateway reloads changed TLS files by itself. */
+    @Override
+    public void reload() {}
+
+    /**
+     * Makes the gateway hold new connections for the next engine. Artemis pauses an acceptor only when the whole server
+     * stops, and not when management stops the acceptor.
+     */
+    @Override
+    public synchronized void pause() {
+        isEngineStopping = true;
+        router.remove(this);
+        loops = null;
+        onChange.run();
+        super.pause();
+    }
+
+    @Override
+    public synchronized void asyncStop(Runnable callback) {
+        loops = null;
+        onChange.run();
+        super.asyncStop(callback);
+    }
+
+    private static final class KnownServerName extends NettySNIHostnameHandler {
+        private final @Nullable String name;
+
+        KnownServerName(@Nullable String name) {
+            this.name = name;
+        }
+
+        @Override
+        public @Nullable String getHostname() {
+            return name;
+        }
+    }
+}

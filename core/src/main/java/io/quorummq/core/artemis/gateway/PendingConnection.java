@@ -1,0 +1,224 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.gateway;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.util.Optional;
+import java.util.function.Function;
+import org.apache.activemq.artemis.utils.ProxyProtocolUtil;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A connection that has not yet reached an engine. It keeps the client's first bytes and follows the route until it is
+ * passed to the local engine, relayed or closed. Its state is confined to the channel's event loop.
+ */
+final class PendingConnection extends ChannelInboundHandlerAdapter {
+    private static final Logger LOG = LoggerFactory.getLogger(PendingConnection.class);
+
+    /** Reading continues up to this amount, because NIO notices a disconnect only while it reads. */
+    private static final int EARLY_BYTES_PAUSE = 2048;
+
+    /** Epoll reads everything that a client sent before it disconnected, even while reading is paused. */
+    private static final int EARLY_BYTES_MAX = 64 << 10;
+
+    /** The behavior in which a connection to a client port differs from one to the relay port. */
+    interface Origin {
+        /** Handles the connection under a route that does not currently lead to the local engine. */
+        void follow(Route route, ClientIdentity client);
+
+        /** Closes the connection, because the local engine's acceptor is stopped. */
+        void refuse();
+
+        /** Stops all activity on the gateway's thread, because the connection is closed or moves to the engine. */
+        void cancel();
+
+        /** Returns whether the client's bytes are still needed for a moment although it has disconnected. */
+        boolean lingers();
+
+        /** Prepares the channel on the engine's thread, and returns the id of the node that relays it, if any. */
+        Optional<String> prepareForEngine(ClientIdentity client);
+    }
+
+    private final Channel channel;
+    private final String acceptorName;
+    private final Network network;
+    private final Router router;
+    private final Origin origin;
+    private final ByteBuf earlyBytes = Unpooled.buffer(0);
+    private volatile @Nullable ClientIdentity client;
+    private volatile boolean hasSpoken;
+    private boolean isSettled;
+
+    PendingConnection(
+            Channel channel,
+            AcceptorSettings acceptor,
+            Network network,
+            Router router,
+            Function<PendingConnection, Origin> origin) {
+        this.channel = channel;
+        this.acceptorName = acceptor.name();
+        this.network = network;
+        this.router = router;
+        this.origin = origin.apply(this);
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        router.held().add(this);
+        if (router.route() == Route.CLOSED) {
+            dispatchLater();
+        }
+    }
+
+    /** Starts to follow the route. */
+    void identified(ClientIdentity identity) {
+        client = identity;
+        dispatch();
+    }
+
+    /** Makes the connection follow the current route. May be called from any thread. */
+    void dispatchLater() {
+        Network.execute(channel, this::dispatch);
+    }
+
+    void dispatch() {
+        if (isSettled) {
+            return;
+        }
+        var identity = client;
+        var route = router.route();
+        var acceptor = router.localAcceptor(acceptorName);
+        if (identity == null) {
+            if (route == Route.CLOSED) {
+                close();
+            }
+        } else if (acceptor != null) {
+            passTo(acceptor, identity);
+        } else if (network.owns(channel.eventLoop())) {
+            origin.follow(route, identity);
+        } else {
+            // The engine on whose thread the connection started is stopping.
+            close();
+        }
+    }
+
+    private void passTo(GatewayAcceptor acceptor, ClientIdentity identity) {
+        var loop = acceptor.nextLoop();
+        settle();
+        if (loop == null || !channel.isActive()) {
+            origin.refuse();
+        } else if (channel.eventLoop().parent() == loop.parent()) {
+            attach(acceptor, identity);
+        } else {
+            ChannelMover.move(channel, loop, () -> attach(acceptor, identity));
+        }
+    }
+
+    private void attach(GatewayAcceptor acceptor, ClientIdentity identity) {
+        var context = channel.pipeline().context(this);
+        if (context == null || !channel.isActive() || !acceptor.isOpen()) {
+            Network.abort(channel);
+            return;
+        }
+        try {
+            acceptor.serve(context, identity, origin.prepareForEngine(identity));
+        } catch (RuntimeException e) {
+            LOG.debug("Acceptor '{}' stopped before it could serve {}", acceptorName, identity.address(), e);
+            Network.abort(channel);
+            return;
+        }
+        channel.config().setAutoRead(true);
+        if (earlyBytes.isReadable()) {
+            context.fireChannelRead(earlyBytes).fireChannelReadComplete();
+        }
+        channel.pipeline().remove(this);
+    }
+
+    /** Ends the wait because the leader has accepted the connection, and returns the bytes that were read so far. */
+    ByteBuf detachForRelay() {
+        isSettled = true;
+        router.held().remove(this);
+        if (channel.pipeline().context(this) != null) {
+            channel.pipeline().remove(this);
+        }
+        return earlyBytes;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        var bytes = (ByteBuf) message;
+        try {
+            if (earlyBytes.readableBytes() + bytes.readableBytes() > EARLY_BYTES_MAX) {
+                earlyBytes.clear();
+                close();
+                return;
+            }
+            earlyBytes.writeBytes(bytes);
+        } finally {
+            bytes.release();
+        }
+        if (earlyBytes.readableBytes() >= EARLY_BYTES_PAUSE) {
+            channel.config().setAutoRead(false);
+        }
+        if (!hasSpoken && earlyBytes.isReadable()) {
+            hasSpoken = true;
+            dispatch();
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        if (isSettled || !origin.lingers()) {
+            settle();
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
+        LOG.debug("The connection from {} failed before it reached an engine", clientAddress(), failure);
+        var unused = context.close();
+    }
+
+    /** Closes the connection. May be called from any thread. */
+    void abort() {
+        Network.execute(channel, this::close);
+    }
+
+    void close() {
+        settle();
+        channel.unsafe().close(channel.voidPromise());
+    }
+
+    /** Stops following the route. */
+    void settle() {
+        if (!isSettled) {
+            isSettled = true;
+            router.held().remove(this);
+            origin.cancel();
+        }
+    }
+
+    Channel channel() {
+        return channel;
+    }
+
+    /** Returns whether the client has sent anything after its TLS handshake. */
+    boolean hasSpoken() {
+        return hasSpoken;
+    }
+
+    /** Notes that the client has sent its first bytes to the node that relays it. */
+    void spokeElsewhere() {
+        hasSpoken = true;
+    }
+
+    String clientAddress() {
+        var identity = client;
+        return identity == null ? String.valueOf(ProxyProtocolUtil.getRemoteAddress(channel)) : identity.address();
+    }
+}

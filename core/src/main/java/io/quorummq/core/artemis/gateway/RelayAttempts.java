@@ -1,0 +1,133 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.gateway;
+
+import io.netty.util.concurrent.Future;
+import io.quorummq.core.thread.BackgroundTasks;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tries to relay a connection that a client opened to this node, until the leader accepts it. The client is held in the
+ * meantime, and none of its bytes are forwarded. All state is confined to the client's event loop.
+ */
+final class RelayAttempts implements PendingConnection.Origin {
+    private static final Logger LOG = LoggerFactory.getLogger(RelayAttempts.class);
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
+    private static final Duration PAUSE_MAX = Duration.ofSeconds(1);
+
+    /**
+     * A client that disconnects this soon has not given up, but sends without waiting for responses. Its bytes are kept
+     * for this long.
+     */
+    private static final Duration LINGER_TIME = Duration.ofSeconds(1);
+
+    private final PendingConnection connection;
+    private final AcceptorSettings acceptor;
+    private final Router router;
+    private final ThrottledLog log;
+    private final long acceptedNanos;
+    private Route.@Nullable Relay target;
+
+    /** The attempt in progress, or the timer that starts the next one. */
+    private @Nullable Future<?> step;
+
+    private Duration pause = FIRST_PAUSE;
+
+    RelayAttempts(PendingConnection connection, AcceptorSettings acceptor, Router router, ThrottledLog log) {
+        this.connection = connection;
+        this.acceptor = acceptor;
+        this.router = router;
+        this.log = log;
+        this.acceptedNanos = router.nanoTicker().getAsLong();
+    }
+
+    /** Waits for the client's first bytes, so that a TCP health check does not cost a connection to the leader. */
+    @Override
+    public void follow(Route route, ClientIdentity client) {
+        if (route.equals(target)) {
+            return;
+        }
+        cancel();
+        var relayClient = router.relayClient();
+        if (route == Route.CLOSED) {
+            connection.close();
+        } else if (route instanceof Route.Relay relay && relayClient != null && connection.hasSpoken()) {
+            target = relay;
+            pause = FIRST_PAUSE;
+            attempt(relayClient, relay, client);
+        }
+    }
+
+    private void attempt(RelayClient relayClient, Route.Relay relay, ClientIdentity client) {
+        var loop = connection.channel().eventLoop();
+        var reply = relayClient.open(loop, relay, acceptor, client);
+        step = reply;
+        var unused = reply.addListener(done -> {
+            if (step != reply) {
+                if (reply.isSuccess()) {
+                    Network.abort(reply.getNow().channel());
+                }
+            } else if (!reply.isSuccess() || !isFinal(reply.getNow(), relay, client)) {
+                LOG.debug("Failed to relay {} to {}; will retry", client.address(), relay, reply.cause());
+                step = loop.schedule(() -> attempt(relayClient, relay, client), pause.toNanos(), TimeUnit.NANOSECONDS);
+                var doubled = pause.multipliedBy(2);
+                pause = doubled.compareTo(PAUSE_MAX) < 0 ? doubled : PAUSE_MAX;
+            }
+        });
+    }
+
+    /** Acts on a response, and returns false if the client must still be held. */
+    private boolean isFinal(RelayClient.Reply reply, Route.Relay relay, ClientIdentity client) {
+        var response = reply.response();
+        if (response == RelayResponse.ACCEPTED && relay.equals(router.route())) {
+            new RelayPipe(connection.channel(), reply.channel(), relay, client.address(), router)
+                    .start(connection.detachForRelay());
+            return true;
+        }
+        var unused = reply.channel().close();
+        if (response == RelayResponse.ACCEPTED || response == RelayResponse.NOT_LEADER) {
+            return false;
+        }
+        log.warn(
+                "Closed the connection from {} to acceptor '{}', because the leader at {} rejected it: {}",
+                client.address(),
+                acceptor.name(),
+                relay,
+                response.meaning());
+        connection.close();
+        return true;
+    }
+
+    @Override
+    public void refuse() {
+        connection.close();
+    }
+
+    @Override
+    public void cancel() {
+        var canceled = step;
+        target = null;
+        step = null;
+        if (canceled != null) {
+            canceled.cancel(false);
+        }
+    }
+
+    @Override
+    public boolean lingers() {
+        if (target == null || router.nanoTicker().getAsLong() - acceptedNanos > LINGER_TIME.toNanos()) {
+            return false;
+        }
+        BackgroundTasks.after(connection.channel().eventLoop(), LINGER_TIME, connection::settle);
+        return true;
+    }
+
+    @Override
+    public Optional<String> prepareForEngine(ClientIdentity client) {
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,163 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.gateway;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Copies bytes between a client and the leader. One side is read only while the other side's socket accepts everything,
+ * so TCP slows down the sender. Both channels use the same event loop, to which all state is confined.
+ */
+final class RelayPipe {
+    private static final Logger LOG = LoggerFactory.getLogger(RelayPipe.class);
+
+    /** Data is flushed when a series of reads ends, or when this much has been read. */
+    private static final int FLUSH_BYTES = 16 << 10;
+
+    /** How long one side may take to accept the remaining data after the other side has closed. */
+    private static final Duration DRAIN_TIME_MAX = Duration.ofSeconds(30);
+
+    private final Channel client;
+    private final Channel leader;
+    private final Route.Relay route;
+    private final String clientAddress;
+    private final Router router;
+
+    RelayPipe(Channel client, Channel leader, Route.Relay route, String clientAddress, Router router) {
+        this.client = client;
+        this.leader = leader;
+        this.route = route;
+        this.clientAddress = clientAddress;
+        this.router = router;
+    }
+
+    /** Starts copying, beginning with the bytes that the client has already sent. */
+    void start(ByteBuf earlyBytes) {
+        var upstream = new Direction(client, leader);
+        leader.pipeline().removeLast();
+        leader.pipeline().addLast(new Direction(leader, client));
+        // After a failed write, the data that the peer sent before it closed must still be read.
+        leader.config().setAutoClose(false);
+        router.add(this);
+        var unused = leader.closeFuture()
+                .addListener(first -> client.closeFuture().addListener(second -> router.remove(this)));
+        if (client.isActive()) {
+            client.config().setAutoClose(false);
+            client.pipeline().addLast(upstream);
+            client.config().setAutoRead(true);
+        }
+        upstream.write(earlyBytes);
+        upstream.flush();
+        if (!client.isActive()) {
+            upstream.closeWhenDrained();
+        }
+    }
+
+    Route.Relay route() {
+        return route;
+    }
+
+    String clientAddress() {
+        return clientAddress;
+    }
+
+    /** Closes both sides at once and discards unsent data. May be called from any thread. */
+    void abort() {
+        Network.abort(client);
+        Network.abort(leader);
+    }
+
+    private final class Direction extends ChannelInboundHandlerAdapter {
+        private final Channel source;
+        private final Channel sink;
+        private @Nullable ChannelFuture lastWrite;
+        private int unflushedBytes;
+
+        /** The number of flushes that the sink has not yet accepted completely. */
+        private int stalledFlushes;
+
+        Direction(Channel source, Channel sink) {
+            this.source = source;
+            this.sink = sink;
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) {
+            write((ByteBuf) message);
+            if (unflushedBytes >= FLUSH_BYTES) {
+                flush();
+            }
+        }
+
+        @Override
+        public void channelReadComplete(ChannelHandlerContext context) {
+            flush();
+        }
+
+        void write(ByteBuf bytes) {
+            unflushedBytes += bytes.readableBytes();
+            lastWrite = sink.write(bytes);
+        }
+
+        void flush() {
+            var written = lastWrite;
+            if (written == null) {
+                return;
+            }
+            var bytes = unflushedBytes;
+            lastWrite = null;
+            unflushedBytes = 0;
+            sink.flush();
+            if (!written.isDone()) {
+                // Even a few bytes can occupy a whole read buffer.
+                pauseUntil(written, stalledFlushes == 0 ? Math.max(bytes, GatewayLimits.READ_BYTES_MAX) : bytes);
+            }
+        }
+
+        private void pauseUntil(ChannelFuture written, int bytes) {
+            stalledFlushes++;
+            source.config().setAutoRead(false);
+            router.buffers().add(RelayPipe.this, bytes);
+            var unused = written.addListener(done -> {
+                router.buffers().remove(RelayPipe.this, bytes);
+                if (--stalledFlushes == 0) {
+                    source.config().setAutoRead(true);
+                }
+            });
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext context) {
+            flush();
+            closeWhenDrained();
+        }
+
+        void closeWhenDrained() {
+            if (!sink.isOpen()) {
+                return;
+            }
+            var closing = sink.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+            if (sink.isOpen() && !sink.eventLoop().isShuttingDown()) {
+                var deadline = sink.eventLoop()
+                        .schedule(RelayPipe.this::abort, DRAIN_TIME_MAX.toNanos(), TimeUnit.NANOSECONDS);
+                var unused = sink.closeFuture().addListener(closed -> deadline.cancel(false));
+            }
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
+            LOG.debug("The relayed connection of {} failed", clientAddress, failure);
+            Network.abort(source);
+        }
+    }
+}

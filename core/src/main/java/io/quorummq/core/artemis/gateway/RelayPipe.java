@@ -146,7 +146,7 @@ final class RelayPipe {
             if (!sink.isOpen()) {
                 return;
             }
-            var closing = sink.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+            var unusedClose = sink.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
             if (sink.isOpen() && !sink.eventLoop().isShuttingDown()) {
                 var deadline = sink.eventLoop()
                         .schedule(RelayPipe.this::abort, DRAIN_TIME_MAX.toNanos(), TimeUnit.NANOSECONDS);

@@ -39,14 +39,15 @@ final class LeaderClients {
         }
     }
 
-    private static boolean hasEnded(FaultContext ground, long term) throws Exception {
+    /** Returns whether a leader of another term appears within a few seconds. */
+    static boolean hasEnded(FaultContext ground, long term) throws Exception {
         return FaultWaits.holdsWithin(ground, ELECTION_MAX, () -> {
             ground.cluster().requireAlive();
             return term(ground.cluster().awaitLeader(LEADER_MAX)) != term;
         });
     }
 
-    private static long term(LocalNode node) throws IOException {
+    static long term(LocalNode node) throws IOException {
         return (long) node.metric("quorummq_raft_term");
     }
 

@@ -9,6 +9,7 @@ import java.util.Set;
 /** A fault that transfers leadership to a follower with the operator's command. */
 final class LeadershipTransferFault implements Fault {
     private static final Duration LEADER_MAX = Duration.ofSeconds(30);
+    private static final int ATTEMPTS_MAX = 3;
 
     @Override
     public String name() {
@@ -30,21 +31,34 @@ final class LeadershipTransferFault implements Fault {
         to(FaultTargetRole.FOLLOWER.pickNode(ground), ground);
     }
 
-    /** Transfers leadership to the given node, unless it is already the leader. */
+    /**
+     * Transfers leadership to the given node, unless it is already the leader. A transfer is an election, which the
+     * node can lose on a busy machine, so it is repeated as an operator would. A rejected command fails at once.
+     */
     static void to(LocalNode next, FaultContext ground) throws Exception {
-        var leader = FaultTargetRole.LEADER.pickNode(ground);
-        if (leader == next) {
-            return;
+        for (var attempt = 1; ; attempt++) {
+            var leader = FaultTargetRole.LEADER.pickNode(ground);
+            if (leader == next) {
+                return;
+            }
+            var term = LeaderClients.term(leader);
+            ground.note(leader.label() + " to " + next.label());
+            ground.markDisruption();
+            var outcome = ground.cluster().command(leader, "cluster", "transfer", next.label());
+            if (outcome.isSuccess()) {
+                ground.cluster().awaitOtherLeader(leader, LEADER_MAX);
+                ground.awaitHealthy();
+                ground.awaitService();
+                return;
+            }
+            var failure = "cluster transfer " + next.label() + ": exit code " + outcome.exitCode() + ": "
+                    + (outcome.out() + outcome.err()).strip();
+            if (attempt == ATTEMPTS_MAX || !LeaderClients.hasEnded(ground, term)) {
+                throw new FaultFailure(failure);
+            }
+            ground.note("the transfer will be repeated: " + failure);
+            ground.awaitHealthy();
+            ground.awaitService();
         }
-        ground.note(leader.label() + " to " + next.label());
-        ground.markDisruption();
-        var outcome = ground.cluster().command(leader, "cluster", "transfer", next.label());
-        if (!outcome.isSuccess()) {
-            throw new FaultFailure("cluster transfer " + next.label() + ": exit code " + outcome.exitCode() + ": "
-                    + (outcome.out() + outcome.err()).strip());
-        }
-        ground.cluster().awaitOtherLeader(leader, LEADER_MAX);
-        ground.awaitHealthy();
-        ground.awaitService();
     }
 }

@@ -210,7 +210,7 @@ public final class TortureRun {
                 if (settings.outlets().hasQueues()) {
                     load.rewind();
                 }
-                restart(cluster, history);
+                restart(cluster, history, groups);
             }
         }
         var verdict = history.check();
@@ -244,7 +244,7 @@ public final class TortureRun {
      * Kills and restarts all nodes, then drains again. This redelivers messages that were deleted only in memory, and
      * delivers those that were waiting for the failing push endpoint.
      */
-    private void restart(LocalCluster cluster, ClientHistory history) throws Exception {
+    private void restart(LocalCluster cluster, ClientHistory history, GroupHistory groups) throws Exception {
         print("drained; killing and restarting all nodes");
         history.faultStarted();
         cluster.killAll();
@@ -254,6 +254,7 @@ public final class TortureRun {
         try (var load = load(cluster, history)) {
             if (settings.outlets().hasQueues()) {
                 print(load.consumeRewound() + " messages were redelivered after a rewind");
+                load.startGroupConsumers(groups);
             }
             load.startConsumers();
             load.drain(DRAIN_MAX);

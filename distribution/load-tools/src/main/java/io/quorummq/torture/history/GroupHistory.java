@@ -78,6 +78,11 @@ public final class GroupHistory {
         receipt.deleting = now();
     }
 
+    /** Records that the delete was confirmed. */
+    public synchronized void deleted(Receipt receipt) {
+        receipt.deleted = now();
+    }
+
     /** Records that the delete was rejected because of its receipt handle, and therefore had no effect. */
     public synchronized void deleteRejected(Receipt receipt) {
         receipt.isDeleteRejected = true;
@@ -116,6 +121,7 @@ public final class GroupHistory {
 
         long extendedUntil = Long.MIN_VALUE;
         long deleting = NEVER;
+        long deleted = NEVER;
         boolean isDeleteRejected;
 
         private Receipt(int receiveCount, long asked, long answered, long unextendedEnd) {
@@ -129,9 +135,8 @@ public final class GroupHistory {
         public String toString() {
             return "receive " + receiveCount + " requested " + millis(asked) + " received " + millis(answered)
                     + (extendedUntil == Long.MIN_VALUE ? "" : " extended at least until " + millis(extendedUntil))
-                    + (deleting == NEVER
-                            ? ""
-                            : " deleting " + millis(deleting) + (isDeleteRejected ? " rejected" : ""));
+                    + (deleting == NEVER ? "" : " deleting " + millis(deleting) + (isDeleteRejected ? " rejected" : ""))
+                    + (deleted == NEVER ? "" : " deleted " + millis(deleted));
         }
 
         private static String millis(long nanos) {

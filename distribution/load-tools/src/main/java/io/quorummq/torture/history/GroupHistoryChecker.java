@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Checks a {@link GroupHistory} for the order within each group and for redeliveries during an extended lease. It
+ * Checks a {@link GroupHistory} for the order within each group and for redeliveries during an extended lease or
+ * after a delete. It
  * reports only what no timing of the requests can explain. An instance is used for a single check.
  */
 final class GroupHistoryChecker {
@@ -27,6 +28,7 @@ final class GroupHistoryChecker {
                 violations.add("lost: " + message);
             } else {
                 checkOrder(message);
+                checkDeletion(message);
                 message.receipts.forEach(receipt -> checkExtension(message, receipt));
             }
         }
@@ -62,6 +64,16 @@ final class GroupHistoryChecker {
             lastReceive = Math.max(lastReceive, receipt.asked);
         }
         return Math.max(firstDelete, lastReceive);
+    }
+
+    private void checkDeletion(GroupedMessage message) {
+        var deleted = message.receipts.stream()
+                .mapToLong(receipt -> receipt.deleted)
+                .min()
+                .orElse(GroupHistory.NEVER);
+        if (message.receipts.stream().anyMatch(receipt -> receipt.asked > deleted)) {
+            violations.add("undone: " + message);
+        }
     }
 
     private void checkExtension(GroupedMessage message, Receipt held) {

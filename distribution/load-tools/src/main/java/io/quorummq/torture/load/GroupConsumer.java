@@ -50,6 +50,7 @@ final class GroupConsumer implements LoadWorkerGroup.WorkerTask {
     @Override
     public void run() throws InterruptedException {
         while (!control.workers().isStopped()) {
+            control.gate().awaitOpen();
             try {
                 var asked = history.now();
                 var received = caller.call(cmq -> cmq.receiveMessage(LoadQueues.GROUPED, WAIT));
@@ -100,7 +101,9 @@ final class GroupConsumer implements LoadWorkerGroup.WorkerTask {
 
     private void delete(String handle, Receipt receipt) throws Exception {
         history.deleting(receipt);
-        if (!new HttpReceivingClient(caller, LoadQueues.GROUPED).isDeleted(handle)) {
+        if (new HttpReceivingClient(caller, LoadQueues.GROUPED).isDeleted(handle)) {
+            history.deleted(receipt);
+        } else {
             history.deleteRejected(receipt);
         }
     }

@@ -116,13 +116,20 @@ public final class TortureLoad implements AutoCloseable {
      * nodes must support both features.
      */
     public void startGroups(GroupHistory groups) throws Exception {
-        queues.createGrouped();
+        startGroupConsumers(groups);
         var recorders = new LoadRecorders(history, outages, failures, nanoTime);
         var seeds = new SplittableRandom(random.nextLong());
         var producers = senders.permanentWorkers();
         producers.start(
                 "http.grouped.s",
                 new GroupProducer(clients.caller(), groupedPace, producers, groups, recorders, seeds.split()));
+    }
+
+    /** Starts only the consumers of the queue with ordered groups. */
+    public void startGroupConsumers(GroupHistory groups) throws Exception {
+        queues.createGrouped();
+        var recorders = new LoadRecorders(history, outages, failures, nanoTime);
+        var seeds = new SplittableRandom(random.nextLong());
         for (var n = 0; n < GROUP_CONSUMERS; n++) {
             consumers.start(
                     "http.grouped.c" + n,

@@ -143,6 +143,18 @@ final class GroupHistoryTest {
         assertThat(history.check().violations()).isEmpty();
     }
 
+    @Test
+    void redeliveryIsReportedOnlyAfterAConfirmedDelete() {
+        var message = send("a");
+        delete(receive(message, 1));
+        history.deleted(delete(receive(message, 2)));
+        assertThat(history.check().violations()).isEmpty();
+
+        receive(message, 3);
+
+        assertViolation("undone: message 0");
+    }
+
     private int send(String group) {
         var message = history.sending(group);
         history.acknowledged(message);

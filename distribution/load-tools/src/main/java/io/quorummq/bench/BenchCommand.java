@@ -45,6 +45,9 @@ public final class BenchCommand implements Callable<Integer> {
     private TargetOptions targetOptions;
 
     @Mixin
+    private NodeOptions nodes = new NodeOptions();
+
+    @Mixin
     private BenchOptions load = new BenchOptions();
 
     @Mixin
@@ -87,6 +90,7 @@ public final class BenchCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         try {
             var targets = targetOptions.targets();
+            nodes.check(targets);
             for (var target : targets) {
                 servers.probe(target);
             }
@@ -120,7 +124,7 @@ public final class BenchCommand implements Callable<Integer> {
         for (int round = 1; round <= rounds && !failed; round++) {
             for (var target : turns) {
                 try {
-                    results.add(round(target, round, settings, seed));
+                    results.add(round(nodes.resolve(target, this::progress), round, settings, seed));
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                     failed = reportFailure(target, e);

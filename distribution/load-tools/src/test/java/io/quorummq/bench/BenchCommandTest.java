@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.sun.net.httpserver.HttpServer;
 import io.quorummq.cmqclient.FakeCmqServer;
 import io.quorummq.cmqclient.LoginOptions;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -91,6 +93,66 @@ class BenchCommandTest {
                     .containsSubsequence("first", "second", "second", "first")
                     .contains("beside the first target")
                     .contains("50 confirmed, 0 missing, 0 twice");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"failover:, amqp", "'', tcp"})
+    void connectsToLeaderUnlessFollowerIsRequested(String prefix, String scheme) throws Exception {
+        var followerAdmin = adminPort(503);
+        var leaderAdmin = adminPort(200);
+        try (var follower = new PlainArtemis();
+                var leader = new PlainArtemis()) {
+            var first = scheme + "://127.0.0.1:" + follower.port();
+            var second = scheme + "://127.0.0.1:" + leader.port();
+            var nodes = prefix + "(" + first + "," + second + ")";
+
+            int code = run(
+                    "--target=direct=" + nodes,
+                    "--target=relayed=" + nodes,
+                    "--through=relayed=follower",
+                    "--admin=127.0.0.1:%d,127.0.0.1:%d"
+                            .formatted(
+                                    followerAdmin.getAddress().getPort(),
+                                    leaderAdmin.getAddress().getPort()),
+                    "--messages=5",
+                    "--json");
+
+            assertThat(code).as(err.toString()).isZero();
+            assertThat(String.valueOf(report().get("rounds.0.uri"))).startsWith(prefix + "(" + second);
+            assertThat(report()).containsEntry("rounds.1.uri", prefix + "(" + first + ")");
+        } finally {
+            followerAdmin.stop(0);
+            leaderAdmin.stop(0);
+        }
+    }
+
+    private static HttpServer adminPort(int leaderStatus) throws IOException {
+        var server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        server.createContext("/health/", exchange -> {
+            exchange.sendResponseHeaders(
+                    exchange.getRequestURI().getPath().endsWith("leader") ? leaderStatus : 200, -1);
+            exchange.close();
+        });
+        server.start();
+        return server;
+    }
+
+    @Test
+    void adminEndpointsFollowThePortOffset() {
+        var url = "failover:(amqp://a:5672,amqp://b:5973?transport.tcpNoDelay=true, amqp://c:61618,amqps://d:5671)?x=y";
+
+        assertThat(NodeList.of(url).orElseThrow().usualAdminEndpoints())
+                .containsExactly("a:9090", "b:9391", "c:9092", "d:9090");
+        assertThat(NodeList.of("failover:(amqp://a:5672)")).isEmpty();
+    }
+
+    @Test
+    void roleIsRejectedForSingleNode() throws Exception {
+        try (var broker = new PlainArtemis()) {
+            assertThat(run("--endpoint=amqp://127.0.0.1:" + broker.port(), "--through=follower", "--messages=1"))
+                    .isEqualTo(2);
+            assertThat(err.toString()).contains("--through=follower", "lists several nodes");
         }
     }
 

@@ -107,6 +107,7 @@ final class TortureIT {
             LOG.info("{}", outcome.out());
             assertThat(outcome.exitCode()).as(outcome.out() + outcome.err()).isZero();
             assertThat(outcome.out())
+                    .containsPattern("[1-9]\\d* connections through followers and [1-9]\\d* directly")
                     .containsPattern("half messages sent, [1-9]\\d* committed, [1-9]\\d* rolled back, [1-9]")
                     .containsPattern("[1-9]\\d* deliveries checked for group order, [1-9]\\d* extended leases");
         }

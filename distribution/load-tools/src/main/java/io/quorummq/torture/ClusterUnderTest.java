@@ -2,6 +2,7 @@
 package io.quorummq.torture;
 
 import io.quorummq.localcluster.LocalCluster;
+import io.quorummq.localcluster.LocalNode;
 import io.quorummq.replication.identity.RetrySleeper;
 import io.quorummq.torture.fault.Fault;
 import io.quorummq.torture.fault.FaultContext;
@@ -132,13 +133,14 @@ final class ClusterUnderTest implements FaultContext {
     }
 
     @Override
-    public TemporaryClients repeatSends() throws Exception {
-        return new TemporaryClientsAdapter(load.repeatSends());
+    public TemporaryClients repeatSends(LocalNode through) throws Exception {
+        return new TemporaryClientsAdapter(load.repeatSends(cluster.nodes().indexOf(through)));
     }
 
     @Override
-    public TemporaryClients commitInTwoPhases() throws Exception {
-        return new TemporaryClientsAdapter(load.commitInTwoPhases());
+    public TemporaryClients commitInTwoPhases(LocalNode through) throws Exception {
+        return new TemporaryClientsAdapter(
+                load.commitInTwoPhases(cluster.nodes().indexOf(through)));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.quorummq.torture;
 
 import io.quorummq.localcluster.FaultPrerequisite;
 import io.quorummq.localcluster.LocalCluster;
+import io.quorummq.localcluster.LocalNode;
 import io.quorummq.torture.fault.Fault;
 import io.quorummq.torture.fault.FaultContext;
 import io.quorummq.torture.fault.TemporaryClients;
@@ -137,13 +138,13 @@ record ConcurrentFaults(Fault first, Fault second) implements Fault {
         }
 
         @Override
-        public TemporaryClients repeatSends() throws Exception {
-            return ground.repeatSends();
+        public TemporaryClients repeatSends(LocalNode through) throws Exception {
+            return ground.repeatSends(through);
         }
 
         @Override
-        public TemporaryClients commitInTwoPhases() throws Exception {
-            return ground.commitInTwoPhases();
+        public TemporaryClients commitInTwoPhases(LocalNode through) throws Exception {
+            return ground.commitInTwoPhases(through);
         }
 
         @Override

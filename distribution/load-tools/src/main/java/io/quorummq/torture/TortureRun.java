@@ -62,6 +62,7 @@ public final class TortureRun {
     private final InstantSource clock;
     private final SecureRandom secrets;
     private final FaultStatistics strikes = new FaultStatistics();
+    private final ConnectionStatistics connections = new ConnectionStatistics();
     private final long begun;
 
     /**
@@ -199,6 +200,7 @@ public final class TortureRun {
             isWhole = injectFaults(ground);
             isInTime = !ground.hasLimitViolation();
             strikes.print(out, load.outages().rows());
+            print(connections.toString());
             if (isWhole) {
                 print("draining");
                 load.stopSending();
@@ -266,6 +268,7 @@ public final class TortureRun {
         var nemesis = new FaultScheduler(settings.faults(), settings.pairs(), new Random(settings.seed()));
         for (var rounds = 0; isTimeLeft(rounds); rounds += nemesis.isRoundOver() ? 1 : 0) {
             var fault = nemesis.next();
+            connections.sample(ground.cluster().nodes());
             print(fault.name());
             try {
                 strikes.add(fault.name(), ground.inject(fault));

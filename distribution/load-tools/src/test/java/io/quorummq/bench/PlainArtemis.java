@@ -33,6 +33,11 @@ public final class PlainArtemis implements AutoCloseable {
         return ((NettyAcceptor) server.getRemotingService().getAcceptor("all")).getActualPort();
     }
 
+    /** Returns the number of connections accepted so far. */
+    public long totalConnections() {
+        return server.getTotalConnectionCount();
+    }
+
     @Override
     public void close() {
         try {

@@ -98,6 +98,11 @@ public final class NodeNetwork {
         cut("-A", "OUTPUT", "-p", "tcp", "--dport", Integer.toString(port), "-j", "DROP");
     }
 
+    /** Silently drops all packets to the given TCP port of this node. */
+    public void blockPort(int port) throws IOException {
+        cut("-A", "INPUT", "-p", "tcp", "--dport", Integer.toString(port), "-j", "DROP");
+    }
+
     /** Randomly drops the given percentage of incoming packets, from both nodes and clients. */
     public void loss(int percent) throws IOException {
         if (percent < 1 || percent > PERCENT_MAX) {

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.fault;
 
-import io.quorummq.localcluster.LocalNode;
 import io.quorummq.process.ProgressReporter;
 import java.time.Duration;
 import java.util.Comparator;
@@ -26,10 +25,10 @@ record BacklogPhase(FaultContext ground, List<BacklogQueue> queues, String verb,
     /**
      * Runs the phase until all messages are complete.
      *
-     * @param start starts the clients on the given leader
+     * @param start starts the clients through the given nodes
      * @param check polled while the clients work; the phase does not end before it holds
      */
-    void run(BiConsumer<BacklogClients, LocalNode> start, FaultWaits.Condition check) throws Exception {
+    void run(BiConsumer<BacklogClients, EntryNodes> start, FaultWaits.Condition check) throws Exception {
         var begun = System.nanoTime();
         var progress = ProgressReporter.every(PROGRESS_PERIOD, this::state, ground::note);
         try (progress) {
@@ -38,7 +37,7 @@ record BacklogPhase(FaultContext ground, List<BacklogQueue> queues, String verb,
                     queues.forEach(BacklogQueue::allowDuplicates);
                 }
                 try (var clients = new BacklogClients()) {
-                    start.accept(clients, leader);
+                    start.accept(clients, new EntryNodes(ground));
                     awaitDone(clients, check);
                 }
             });

@@ -49,9 +49,11 @@ final class ConnectionLeakFault implements Fault {
         var check = new LeakCheck(ground);
         ground.markDisruption();
         LeaderClients.run(ground, (leader, isAfterFailover) -> {
-            try (var sockets = new UnauthenticatedSockets(leader)) {
-                ground.note(sockets.openUntilLimited());
-                check.requireService();
+            for (var node : List.of(leader, FaultTargetRole.FOLLOWER.pickNode(ground))) {
+                try (var sockets = new UnauthenticatedSockets(node)) {
+                    ground.note(sockets.openUntilLimited());
+                    check.requireService();
+                }
             }
         });
         check.run(CONNECTIONS);

@@ -2,6 +2,7 @@
 package io.quorummq.torture.fault;
 
 import io.quorummq.endpoints.ClusterEndpoints;
+import io.quorummq.endpoints.RandomNodes;
 import io.quorummq.jms.QuorumMqConnectionFactory;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
@@ -14,28 +15,30 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 
 /**
  * A check in a run of the fault-injection test ({@code quorummq torture}) that connects one client of each JMS library
- * to a node that then silently becomes unreachable. Each client must fail over to the new leader and continue with the
+ * before the leader silently becomes unreachable. Each client must fail over to the new leader and continue with the
  * same JMS connection.
  */
 final class FailoverClientCheck implements AutoCloseable {
     private final List<Client> clients = new ArrayList<>();
 
-    /** Connects the clients. Each has prefetched one message that the application has not received yet. */
-    FailoverClientCheck(ClusterEndpoints access) throws JMSException {
+    /**
+     * Connects the clients through the first of the given nodes. Each has prefetched one message that the application
+     * has not received yet.
+     */
+    FailoverClientCheck(ClusterEndpoints access, String queuePrefix) throws JMSException {
         for (var library : libraries(access).entrySet()) {
-            clients.add(Client.of(connected(library.getValue(), access), "stranded-" + library.getKey()));
+            clients.add(Client.of(connected(library.getValue(), access), queuePrefix + library.getKey()));
         }
     }
 
     /** Returns a connection factory for each library, using the URIs that the manual recommends. */
     private static Map<String, ConnectionFactory> libraries(ClusterEndpoints access) throws JMSException {
         var libraries = new LinkedHashMap<String, ConnectionFactory>();
-        libraries.put("core", new ActiveMQConnectionFactory(access.coreUri()));
+        libraries.put("core", RandomNodes.core(access));
         libraries.put("qpid", new JmsConnectionFactory(access.amqpUri()));
         libraries.put("adapter", new QuorumMqConnectionFactory(access.adapterUri()));
         return libraries;

@@ -40,6 +40,7 @@ public final class FaultCatalog {
                 new PartitionFault(FaultTargetRole.LEADER, PartitionFault.PartitionDirection.OUTGOING, longest),
                 new PartitionFault(FaultTargetRole.FOLLOWER, PartitionFault.PartitionDirection.BOTH_WAYS, longest),
                 new PartialPartitionFault(longest),
+                new BlockedRelayFault(),
                 new NetworkBlackholeFault(),
                 new LossyNetworkFault(longest),
                 new KillStormFault(longest),

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.fault;
 
+import io.quorummq.endpoints.RandomNodes;
 import io.quorummq.localcluster.LocalCluster;
+import io.quorummq.localcluster.LocalNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -33,6 +35,11 @@ public interface FaultContext {
      */
     void awaitService(Duration max) throws InterruptedException;
 
+    /** Returns a source of random nodes for clients that fail over. */
+    default RandomNodes randomNodes() {
+        return new RandomNodes(cluster().access(), random().nextLong());
+    }
+
     /** Returns the names of the queues that the load uses. */
     List<String> queues();
 
@@ -63,16 +70,16 @@ public interface FaultContext {
     void resumeConsumers();
 
     /**
-     * Starts additional clients, which run until they are closed. They retry each send with the same duplicate
-     * detection ID until they receive a response.
+     * Starts additional clients, which prefer the given node and run until they are closed. They retry each send with
+     * the same duplicate detection ID until they receive a response.
      */
-    TemporaryClients repeatSends() throws Exception;
+    TemporaryClients repeatSends(LocalNode through) throws Exception;
 
     /**
-     * Starts additional clients, which run until they are closed. They use two-phase commits and retry until they know
-     * the outcome of each transaction branch.
+     * Starts additional clients, which prefer the given node and run until they are closed. They use two-phase commits
+     * and retry until they know the outcome of each transaction branch.
      */
-    TemporaryClients commitInTwoPhases() throws Exception;
+    TemporaryClients commitInTwoPhases(LocalNode through) throws Exception;
 
     /** Prints a detail about this injection, such as the affected node. */
     void note(String text);

@@ -2,6 +2,7 @@
 package io.quorummq.torture.fault;
 
 import io.quorummq.localcluster.FaultPrerequisite;
+import io.quorummq.localcluster.LocalNode;
 import java.time.Duration;
 import java.util.Set;
 
@@ -60,7 +61,8 @@ final class FrozenFollowersFault implements Fault {
 
     @Override
     public void inject(FaultContext ground) throws Exception {
-        try (var guests = clients.join(ground)) {
+        // A retry through a paused follower would never reach the leader.
+        try (var guests = clients.join(ground, FaultTargetRole.LEADER.pickNode(ground))) {
             FaultWaits.until(ground, BUSY_MAX, "some clients have not received a response", guests::areServed);
             var leader = FaultTargetRole.LEADER.pickNode(ground);
             var followers = ground.cluster().nodes().stream()
@@ -85,6 +87,6 @@ final class FrozenFollowersFault implements Fault {
     }
 
     private interface TemporaryClientsFactory {
-        TemporaryClients join(FaultContext ground) throws Exception;
+        TemporaryClients join(FaultContext ground, LocalNode through) throws Exception;
     }
 }

@@ -2,7 +2,6 @@
 package io.quorummq.torture.fault;
 
 import io.quorummq.localcluster.LocalCluster;
-import io.quorummq.localcluster.LocalNode;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
@@ -11,24 +10,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A set of JMS connections to one node that the fault-injection test ({@code quorummq torture}) keeps open until the
- * set is closed.
+ * A set of JMS connections, through all nodes in turn, that the fault-injection test ({@code quorummq torture}) keeps
+ * open until the set is closed.
  */
 final class HeldConnections implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HeldConnections.class);
 
     private final LocalCluster cluster;
-    private final LocalNode node;
+    private final EntryNodes nodes;
     private final List<Connection> connections = new ArrayList<>();
 
-    HeldConnections(LocalCluster cluster, LocalNode node) {
-        this.cluster = cluster;
-        this.node = node;
+    HeldConnections(FaultContext ground) {
+        this.cluster = ground.cluster();
+        this.nodes = new EntryNodes(ground);
     }
 
     /** Opens, authenticates and starts a connection. */
     Connection open(JmsProtocol protocol) throws JMSException {
-        var connection = protocol.connect(cluster, node);
+        var connection = protocol.connect(cluster, nodes.next());
         connections.add(connection);
         connection.start();
         return connection;

@@ -11,8 +11,8 @@ import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 
 /**
- * The protocols over which the fault-injection test ({@code quorummq torture}) opens JMS connections to one node. The
- * connections do not fail over, so that a fault sees every error.
+ * The protocols over which the fault-injection test ({@code quorummq torture}) opens JMS connections through one node.
+ * The connections do not fail over, so that a fault sees every error.
  */
 enum JmsProtocol {
     CORE {

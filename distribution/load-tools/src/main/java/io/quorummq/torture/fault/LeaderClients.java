@@ -7,8 +7,8 @@ import java.io.IOException;
 import java.time.Duration;
 
 /**
- * Runs those clients of the fault-injection test ({@code quorummq torture}) that connect directly to the leader, and
- * runs them again if the leader changes, as it can on an overloaded machine.
+ * Runs those clients of the fault-injection test ({@code quorummq torture}) that do not fail over, and runs them again
+ * if the leader changes, as it can on an overloaded machine.
  */
 final class LeaderClients {
     private static final Duration LEADER_MAX = Duration.ofMinutes(3);

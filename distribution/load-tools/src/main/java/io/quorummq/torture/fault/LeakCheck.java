@@ -4,6 +4,8 @@ package io.quorummq.torture.fault;
 import io.quorummq.localcluster.LocalNode;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Checks, in a run of the fault-injection test ({@code quorummq torture}), that a broker limit stops a client that
@@ -34,8 +36,12 @@ record LeakCheck(FaultContext ground) {
                 cleanUp.run();
             }
             var before = LiveHeap.of(leader);
+            var heapsBefore = new ArrayList<>(List.of(before));
+            for (var follower : ground.cluster().followers()) {
+                heapsBefore.add(LiveHeap.of(follower));
+            }
             var usedBefore = used(leader, leak);
-            try (var client = new LeakingClient(ground.cluster(), leader, leak)) {
+            try (var client = new LeakingClient(ground, leak)) {
                 client.acquireUntilRejected();
                 if (used(leader, leak) <= usedBefore + USED_SLACK) {
                     throw new FaultFailure(
@@ -58,11 +64,14 @@ record LeakCheck(FaultContext ground) {
                     RELEASE_MAX,
                     "the " + leak.what() + " still count against " + leak.brokerLimit(),
                     () -> used(leader, leak) <= usedBefore + USED_SLACK);
-            FaultWaits.until(
-                    ground,
-                    RELEASE_MAX,
-                    "the heap used by the " + leak.what() + " has not been released",
-                    () -> LiveHeap.of(leader).bytes() < before.bytes() + HEAP_SLACK_BYTES);
+            for (var heap : heapsBefore) {
+                FaultWaits.until(
+                        ground,
+                        RELEASE_MAX,
+                        heap.node().label() + " has not released the heap used by the " + leak.what(),
+                        () -> LiveHeap.of(heap.node()).bytes() < heap.bytes() + HEAP_SLACK_BYTES);
+            }
+            new GatewayCheck(ground).requireAllServe();
         });
     }
 
@@ -70,10 +79,11 @@ record LeakCheck(FaultContext ground) {
         return (long) leader.metric("quorummq_limit_used{limit=\"" + leak.brokerLimit() + "\"");
     }
 
-    /** Fails unless every protocol has a send acknowledged from now on. */
-    void requireService() throws InterruptedException {
+    /** Fails unless every protocol has a send acknowledged from now on, and every node is ready. */
+    void requireService() throws Exception {
         ground.markDisruption();
         ground.awaitService();
+        new GatewayCheck(ground).requireAllReady();
     }
 
     /** See {@link #run(ResourceLeak, CleanUp)}. */

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.fault;
 
-import io.quorummq.localcluster.LocalCluster;
-import io.quorummq.localcluster.LocalNode;
 import jakarta.jms.JMSException;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -22,8 +20,8 @@ final class LeakingClient implements AutoCloseable {
     private final long deadline = System.nanoTime() + LEAK_MAX.toNanos();
     private long acquired;
 
-    LeakingClient(LocalCluster cluster, LocalNode leader, ResourceLeak leak) {
-        this.connections = new HeldConnections(cluster, leader);
+    LeakingClient(FaultContext ground, ResourceLeak leak) {
+        this.connections = new HeldConnections(ground);
         this.leak = leak;
     }
 

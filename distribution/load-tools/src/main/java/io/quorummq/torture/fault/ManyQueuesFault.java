@@ -75,6 +75,7 @@ final class ManyQueuesFault implements Fault {
             ground.awaitService();
             admin.deleteAll(queues.stream().map(BacklogQueue::name).toList());
         }
+        new GatewayCheck(ground).requireAllServe();
         disks.awaitReclaimed(ground);
     }
 
@@ -94,10 +95,11 @@ final class ManyQueuesFault implements Fault {
         var shares = split(queues, number -> number % PRODUCER_CONNECTIONS);
         new BacklogPhase(ground, queues, "sent", BacklogQueue::confirmed)
                 .run(
-                        (clients, leader) -> shares.forEach(share -> {
+                        (clients, nodes) -> shares.forEach(share -> {
                             var protocol = JmsProtocol.alternating(share.get(0).number());
+                            var node = nodes.next();
                             clients.start(
-                                    () -> protocol.connect(ground.cluster(), leader),
+                                    () -> protocol.connect(ground.cluster(), node),
                                     new BacklogProducer(clients, share, size));
                         }),
                         () -> true);
@@ -141,10 +143,11 @@ final class ManyQueuesFault implements Fault {
         var reports = new ArrayDeque<>(HEAP_REPORT_PERCENTS);
         var notEmpty = new ArrayDeque<>(queues);
         phase.run(
-                (clients, leader) -> shares.forEach(share -> {
+                (clients, nodes) -> shares.forEach(share -> {
                     var protocol = JmsProtocol.alternating(share.get(0).number() / 2);
+                    var node = nodes.next();
                     clients.start(
-                            () -> protocol.connect(ground.cluster(), leader, BacklogConsumer.prefetch(size)),
+                            () -> protocol.connect(ground.cluster(), node, BacklogConsumer.prefetch(size)),
                             connection -> BacklogConsumer.startAll(clients, connection, share));
                 }),
                 () -> {

@@ -35,15 +35,22 @@ final class NetworkBlackholeFault implements Fault {
     public void inject(FaultContext ground) throws Exception {
         var leader = FaultTargetRole.LEADER.pickNode(ground);
         ground.note(leader.label());
-        var access = ground.cluster().access();
-        new UnreachableConsumerCheck(access).run(leader);
-        try (var stranded = new FailoverClientCheck(access)) {
+        var follower = FaultTargetRole.FOLLOWER.pickNode(ground);
+        var nodes = ground.randomNodes();
+        var viaLeader = nodes.preferring(ground.cluster().nodes().indexOf(leader));
+        var viaFollower = nodes.preferring(ground.cluster().nodes().indexOf(follower));
+        var isCoreRelayed = ground.random().nextBoolean();
+        new UnreachableConsumerCheck(nodes.next())
+                .run(isCoreRelayed ? follower : leader, isCoreRelayed ? leader : follower);
+
+        try (var direct = new FailoverClientCheck(viaLeader.next(), "stranded-");
+                var relayed = new FailoverClientCheck(viaFollower.next(), "stranded-relayed-")) {
             ground.markDisruption();
             leader.network().dropAllTraffic();
             ground.awaitService(SERVICE_MAX);
-            stranded.requireFailover(SERVICE_MAX);
-            var silent = ground.cluster().nodes().indexOf(leader);
-            FailoverClientCheck.requireConnections(access.beginningWith(silent), SERVICE_MAX);
+            direct.requireFailover(SERVICE_MAX);
+            relayed.requireFailover(SERVICE_MAX);
+            FailoverClientCheck.requireConnections(viaLeader.next(), SERVICE_MAX);
         }
         ground.markDisruption();
         leader.network().heal();

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.fault;
 
-import io.quorummq.localcluster.LocalCluster;
-import io.quorummq.localcluster.LocalNode;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
 import java.util.ArrayList;
@@ -24,8 +22,8 @@ final class OpenTransactions implements AutoCloseable {
     private final ReportedLimits limits = new ReportedLimits();
     private int rejected;
 
-    OpenTransactions(LocalCluster cluster, LocalNode leader, String queue) {
-        this.connections = new HeldConnections(cluster, leader);
+    OpenTransactions(FaultContext ground, String queue) {
+        this.connections = new HeldConnections(ground);
         this.queue = queue;
     }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.fault;
 
+import io.quorummq.endpoints.RandomNodes;
 import io.quorummq.localcluster.FaultPrerequisite;
 import jakarta.jms.JMSException;
 import java.time.Duration;
@@ -8,7 +9,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 
 /**
  * A fault in which an operator creates, changes, clears and deletes separate queues whose names closely resemble those
@@ -90,7 +90,7 @@ final class OperatorActionsFault implements Fault {
                     autoCreateOverJms(ground, twin);
                 });
         var first = ground.random().nextInt(steps.size());
-        try (var topic = new SameNameTopic(ground.cluster().access(), name, "topic-" + mark)) {
+        try (var topic = new SameNameTopic(ground.randomNodes().next(), name, "topic-" + mark)) {
             for (var i = 0; i < steps.size(); i++) {
                 for (var queue : own) {
                     queue.fill();
@@ -114,10 +114,9 @@ final class OperatorActionsFault implements Fault {
 
     /** Auto-creates a queue the way an application does, by consuming from it. */
     private static void autoCreateOverJms(FaultContext ground, VerifiedQueue queue) throws JMSException {
-        var access = ground.cluster().access();
+        var access = ground.randomNodes().next();
         var login = access.credential();
-        try (var connection = new ActiveMQConnectionFactory(access.coreUri())
-                        .createConnection(login.secretId(), login.secretKey());
+        try (var connection = RandomNodes.core(access).createConnection(login.secretId(), login.secretKey());
                 var session = connection.createSession();
                 var consumer = session.createConsumer(session.createQueue(queue.name()))) {
             consumer.receiveNoWait();

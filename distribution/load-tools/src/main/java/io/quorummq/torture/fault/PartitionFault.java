@@ -53,10 +53,13 @@ final class PartitionFault implements Fault {
                 FaultWaits.WHOLE_MAX,
                 node + " still reports that it is the leader",
                 () -> role != FaultTargetRole.LEADER || !node.isLeader());
+        FaultWaits.until(ground, FaultWaits.WHOLE_MAX, node + " still reports that it is ready", () -> !node.isReady());
+        new GatewayCheck(ground).requireRefusal(node, "it is cut off from the majority");
         ground.pause(longer);
         ground.markDisruption();
         node.network().heal();
         ground.awaitHealthy();
+        new GatewayCheck(ground).requireAllServe();
         ground.awaitService();
     }
 

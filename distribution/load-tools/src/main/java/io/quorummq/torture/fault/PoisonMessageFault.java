@@ -49,7 +49,7 @@ final class PoisonMessageFault implements Fault {
                 if (isAfterFailover) {
                     queue.clear();
                 }
-                RawAmqpSender.send(ground.cluster(), leader, queue.name(), message);
+                RawAmqpSender.send(ground.cluster(), new EntryNodes(ground).next(), queue.name(), message);
             });
             queue.expect(Base64.getEncoder().encodeToString(message));
             queue.fill();

@@ -2,12 +2,12 @@
 package io.quorummq.torture.fault;
 
 import io.quorummq.cmqclient.CmqClient;
+import io.quorummq.endpoints.RandomNodes;
 import io.quorummq.localcluster.FaultPrerequisite;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 
 /**
@@ -83,6 +83,7 @@ final class QueueChurnFault implements Fault {
                 "no send by other clients has been acknowledged",
                 () -> ground.acknowledged() > sent);
         ground.awaitHealthy();
+        new GatewayCheck(ground).requireAllServe();
         disks.awaitReclaimed(ground);
     }
 
@@ -92,8 +93,9 @@ final class QueueChurnFault implements Fault {
         for (var i = 0; i < CMQ_SENDERS; i++) {
             flood.add(cmq, CMQ);
         }
-        flood.add(new ActiveMQConnectionFactory(access.coreUri()), access.credential(), CORE);
-        flood.add(new JmsConnectionFactory(access.amqpUri()), access.credential(), AMQP);
+        var nodes = ground.randomNodes();
+        flood.add(nodes.factory(RandomNodes::core), access.credential(), CORE);
+        flood.add(nodes.factory(order -> new JmsConnectionFactory(order.amqpUri())), access.credential(), AMQP);
         return flood;
     }
 }

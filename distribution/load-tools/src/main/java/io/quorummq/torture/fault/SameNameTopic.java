@@ -2,13 +2,13 @@
 package io.quorummq.torture.fault;
 
 import io.quorummq.endpoints.ClusterEndpoints;
+import io.quorummq.endpoints.RandomNodes;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
-import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 
 /**
  * A topic that the fault-injection test ({@code quorummq torture}) creates with the same name as a queue, and a durable
@@ -30,8 +30,7 @@ final class SameNameTopic implements AutoCloseable {
         this.name = name;
         this.mark = mark;
         var login = access.credential();
-        connection =
-                new ActiveMQConnectionFactory(access.coreUri()).createConnection(login.secretId(), login.secretKey());
+        connection = RandomNodes.core(access).createConnection(login.secretId(), login.secretKey());
         connection.setClientID(SUBSCRIPTION);
         connection.start();
         session = connection.createSession();

@@ -2,7 +2,6 @@
 package io.quorummq.torture.fault;
 
 import io.quorummq.localcluster.FaultPrerequisite;
-import io.quorummq.localcluster.LocalNode;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
 import java.time.Duration;
@@ -56,6 +55,7 @@ final class TransactionLeakFault implements Fault {
                     IntStream.range(0, MANY).mapToObj(JmsProtocol::alternating).toList());
             admin.deleteAll(List.of(QUEUE));
         }
+        new GatewayCheck(ground).requireAllServe();
     }
 
     /**
@@ -70,7 +70,7 @@ final class TransactionLeakFault implements Fault {
             admin.perform("clear " + QUEUE, cmq -> cmq.clearQueue(QUEUE));
             var messages = (long) leader.metric("jvm_memory_max_bytes{area=\"heap\"") / HEAP_BYTES_PER_MESSAGE;
             long committed;
-            try (var transactions = new OpenTransactions(ground.cluster(), leader, QUEUE)) {
+            try (var transactions = new OpenTransactions(ground, QUEUE)) {
                 for (var protocol : protocols) {
                     transactions.add(protocol, messages / protocols.size());
                 }
@@ -86,17 +86,17 @@ final class TransactionLeakFault implements Fault {
                 ground.note("%s: %d rejected by %s; live heap of the leader: %d MB"
                         .formatted(what, transactions.rejected(), transactions.limits(), heap.megabytes()));
             }
-            try (var next = new OpenTransactions(ground.cluster(), leader, QUEUE)) {
+            try (var next = new OpenTransactions(ground, QUEUE)) {
                 next.add(protocols.get(0), messages / MANY);
                 committed += next.commitAll();
                 if (next.rejected() > 0) {
                     throw new FaultFailure("transactions that have ended still count against " + next.limits());
                 }
             }
-            requireCount(ground, admin, leader, committed);
+            requireCount(ground, admin, committed);
             // The earlier rounds leave their messages for the next round to clear.
             if (protocols.size() == MANY) {
-                var received = drain(ground, leader, committed);
+                var received = drain(ground, committed);
                 if (received != committed) {
                     throw new FaultFailure("queue %s delivered %d messages, but %d were committed"
                             .formatted(QUEUE, received, committed));
@@ -109,20 +109,19 @@ final class TransactionLeakFault implements Fault {
      * Fails unless the queue reports the committed number of messages. The failure also states how many messages the
      * queue delivers, which distinguishes a wrong count from lost messages.
      */
-    private static void requireCount(FaultContext ground, QueueAdmin admin, LocalNode leader, long committed)
-            throws Exception {
+    private static void requireCount(FaultContext ground, QueueAdmin admin, long committed) throws Exception {
         try {
             admin.await("the count is wrong", unused -> admin.messagesIn(QUEUE) == committed);
         } catch (FaultFailure wrongCount) {
             var reported = admin.messagesIn(QUEUE);
             throw new FaultFailure("queue %s reported %d messages and delivered %d, but %d were committed"
-                    .formatted(QUEUE, reported, drain(ground, leader, committed), committed));
+                    .formatted(QUEUE, reported, drain(ground, committed), committed));
         }
     }
 
     /** Receives until the queue is empty and returns the number of messages. Waits longer while expected ones are missing. */
-    private static long drain(FaultContext ground, LocalNode leader, long expected) throws JMSException {
-        try (var connections = new HeldConnections(ground.cluster(), leader)) {
+    private static long drain(FaultContext ground, long expected) throws JMSException {
+        try (var connections = new HeldConnections(ground)) {
             var session = connections.open(JmsProtocol.CORE).createSession(Session.SESSION_TRANSACTED);
             var consumer = session.createConsumer(session.createQueue(QUEUE));
             var received = 0L;

@@ -51,7 +51,8 @@ final class UnauthenticatedSockets implements AutoCloseable {
                 sinceGrowth = 0;
             }
         }
-        return "%d unauthenticated connections, of which the leader kept at most %d open".formatted(opened, mostOpen);
+        return "%d unauthenticated connections, of which %s kept at most %d open"
+                .formatted(opened, node.label(), mostOpen);
     }
 
     /**

@@ -30,24 +30,25 @@ final class UnreachableConsumerCheck {
         this.access = access;
     }
 
-    /** Runs the check against the given leader, which is reachable by all clients again afterward. */
-    void run(LocalNode leader) throws IOException, JMSException {
+    /** Runs the check with consumers on the given nodes, which all clients can reach again afterward. */
+    void run(LocalNode coreNode, LocalNode amqpNode) throws IOException, JMSException {
         int core = freePort();
         int amqp = freePort();
         try (var others = connected(new JmsConnectionFactory(access.amqpUri()));
                 var byCore = connected(new ActiveMQConnectionFactory(
-                        "tcp://" + leader.at(Port.CORE) + ClusterEndpoints.CORE_FAILOVER + "&localPort=" + core));
-                var byAmqp = connected(new JmsConnectionFactory("amqp://" + leader.at(Port.AMQP) + "?amqp.idleTimeout="
-                        + ClusterEndpoints.AMQP_IDLE_MILLIS + "&transport.localPort=" + amqp))) {
+                        "tcp://" + coreNode.at(Port.CORE) + ClusterEndpoints.CORE_FAILOVER + "&localPort=" + core));
+                var byAmqp = connected(new JmsConnectionFactory("amqp://" + amqpNode.at(Port.AMQP)
+                        + "?amqp.idleTimeout=" + ClusterEndpoints.AMQP_IDLE_MILLIS + "&transport.localPort=" + amqp))) {
             send(others);
             prefetch(byCore, CORE);
             prefetch(byAmqp, AMQP);
-            leader.network().dropClientTraffic(core);
-            leader.network().dropClientTraffic(amqp);
+            coreNode.network().dropClientTraffic(core);
+            amqpNode.network().dropClientTraffic(amqp);
             takeAll(others, CORE);
             takeAll(others, AMQP);
         } finally {
-            leader.network().heal();
+            coreNode.network().heal();
+            amqpNode.network().heal();
         }
     }
 

@@ -9,9 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Checks a {@link GroupHistory} for the order within each group and for redeliveries during an extended lease or
- * after a delete. It
- * reports only what no timing of the requests can explain. An instance is used for a single check.
+ * Checks a {@link GroupHistory} for the order within each group and for redeliveries during an extended lease or after
+ * a delete. It reports only what no timing of the requests can explain. An instance is used for a single check.
  */
 final class GroupHistoryChecker {
     private final List<String> violations = new ArrayList<>();

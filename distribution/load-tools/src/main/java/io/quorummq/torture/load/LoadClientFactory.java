@@ -2,31 +2,25 @@
 package io.quorummq.torture.load;
 
 import io.quorummq.endpoints.ClusterEndpoints;
+import io.quorummq.endpoints.RandomNodes;
 import io.quorummq.jms.QuorumMqConnectionFactory;
 import io.quorummq.openwire.ClassicClient;
 import io.quorummq.torture.load.JmsReceivingClient.ConsumerSource;
 import jakarta.jms.ConnectionFactory;
 import java.time.InstantSource;
-import java.util.List;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
-import org.apache.activemq.artemis.api.core.client.ActiveMQClient;
-import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 
 /**
- * Creates the sending and receiving clients of the fault-injection test ({@code quorummq torture}), which can connect
- * to all nodes of a cluster.
+ * Creates the sending and receiving clients of the fault-injection test ({@code quorummq torture}), which connect
+ * through random nodes of a cluster.
  */
 final class LoadClientFactory implements AutoCloseable {
     private final ClusterEndpoints access;
     private final InstantSource clock;
     private final CmqNodeClients http;
-    private final ActiveMQConnectionFactory core;
-    private final ActiveMQConnectionFactory coreOneByOne;
-    /** Both Qpid JMS and the JMS adapter, since an application may use either. */
-    private final List<ConnectionFactory> amqp;
-
-    private final ConnectionFactory openWire;
+    private final RandomNodes nodes;
     private final ConnectionLossDetector interruptions;
     private int callers;
     private int amqpClients;
@@ -40,13 +34,12 @@ final class LoadClientFactory implements AutoCloseable {
         this.clock = clock;
         this.interruptions = interruptions;
         this.http = new CmqNodeClients(access, clock, random);
-        this.core = new ActiveMQConnectionFactory(access.coreUri());
-        this.coreOneByOne = new ActiveMQConnectionFactory(access.coreUri());
-        coreOneByOne.setConsumerWindowSize(0);
-        this.amqp =
-                List.of(new JmsConnectionFactory(access.amqpUri()), new QuorumMqConnectionFactory(access.adapterUri()));
-        // Disable the client's duplicate check, which would hide duplicate deliveries from the checker.
-        this.openWire = ClassicClient.at(access.openWireUri() + "&jms.checkForDuplicates=false");
+        this.nodes = new RandomNodes(access, random.nextLong());
+    }
+
+    /** Returns the source of the nodes through which clients connect. */
+    RandomNodes nodes() {
+        return nodes;
     }
 
     /** Returns a caller for the CMQ HTTP API. Successive callers start with different nodes. */
@@ -55,14 +48,13 @@ final class LoadClientFactory implements AutoCloseable {
     }
 
     /** Returns a client that uses the Artemis core API directly, without JMS. */
-    SendingClient sendingByCoreApi(String queue) throws Exception {
-        return new CoreSendingClient(
-                ActiveMQClient.createServerLocator(access.coreUri()), access.credential(), queue, clock);
+    SendingClient sendingByCoreApi(String queue, RandomNodes through) {
+        return new CoreSendingClient(through.split(), access.credential(), queue, clock);
     }
 
-    SendingClient sending(LoadProtocol protocol, LoadDestination outlet) {
+    SendingClient sending(LoadProtocol protocol, LoadDestination outlet, RandomNodes through) {
         return protocol != LoadProtocol.HTTP
-                ? new JmsSendingClient(link(protocol), outlet)
+                ? new JmsSendingClient(link(protocol, through), outlet)
                 : outlet.isTopic()
                         ? new HttpPublishingClient(caller(), outlet)
                         : new HttpSendingClient(caller(), outlet.name());
@@ -70,24 +62,32 @@ final class LoadClientFactory implements AutoCloseable {
 
     /** Returns a JMS consumer for the given protocol that receives at most {@code batch} messages per transaction. */
     JmsReceivingClient receivingByJms(LoadProtocol protocol, ConsumerSource source, int batch) {
-        return new JmsReceivingClient(link(protocol), source, batch);
+        return new JmsReceivingClient(link(protocol, nodes), source, batch);
     }
 
-    private LoadJmsConnection link(LoadProtocol protocol) {
-        return switch (protocol) {
+    private LoadJmsConnection link(LoadProtocol protocol, RandomNodes through) {
+        Function<ClusterEndpoints, ConnectionFactory> library = switch (protocol) {
             case HTTP ->
                 throw new IllegalArgumentException(
                         "JMS is not available over HTTP; a JMS load client needs the protocol CORE, AMQP or "
                                 + "OPENWIRE");
-            case CORE -> new LoadJmsConnection(core, access.credential(), interruptions);
-            case AMQP -> amqp();
-            case OPENWIRE -> new LoadJmsConnection(openWire, access.credential(), interruptions);
+            case CORE -> RandomNodes::core;
+            // Use both Qpid JMS and the JMS adapter, since an application may use either.
+            case AMQP ->
+                amqpClients++ % 2 == 0
+                        ? order -> new JmsConnectionFactory(order.amqpUri())
+                        : order -> new QuorumMqConnectionFactory(order.adapterUri());
+            // Disable the client's duplicate check, which would hide duplicate deliveries from the checker.
+            case OPENWIRE ->
+                order -> ClassicClient.at(order.openWireUri() + "&randomize=false&jms.checkForDuplicates=false");
         };
+        return new LoadJmsConnection(through.factory(library), access.credential(), interruptions);
     }
 
-    /** Returns an AMQP connection, alternating between Qpid JMS and the JMS adapter. */
-    private LoadJmsConnection amqp() {
-        return new LoadJmsConnection(amqp.get(amqpClients++ % amqp.size()), access.credential(), interruptions);
+    private static ConnectionFactory coreWithoutPrefetch(ClusterEndpoints order) {
+        var factory = RandomNodes.core(order);
+        factory.setConsumerWindowSize(0);
+        return factory;
     }
 
     /**
@@ -96,7 +96,8 @@ final class LoadClientFactory implements AutoCloseable {
      */
     JmsReceivingClient receivingWithoutPrefetch(String queue) {
         return new JmsReceivingClient(
-                new LoadJmsConnection(coreOneByOne, access.credential(), interruptions),
+                new LoadJmsConnection(
+                        nodes.factory(LoadClientFactory::coreWithoutPrefetch), access.credential(), interruptions),
                 ConsumerSource.queue(queue),
                 10);
     }
@@ -104,7 +105,5 @@ final class LoadClientFactory implements AutoCloseable {
     @Override
     public void close() {
         http.close();
-        core.close();
-        coreOneByOne.close();
     }
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.load;
 
-import io.quorummq.endpoints.ClusterEndpoints;
+import io.quorummq.endpoints.RandomNodes;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
@@ -105,23 +105,23 @@ final class LoadProducerLauncher {
 
     private void send(LoadProtocol protocol, LoadDestination outlet, int number, SendMix mix) {
         var name = names.client(protocol, outlet.name(), "s", number);
-        var client = clients.sending(protocol, outlet);
+        var client = clients.sending(protocol, outlet, clients.nodes());
         regulars.start(
                 name,
                 new LoadProducer(
                         name, protocol, client, mix, settings.bodyLength(), pace, regulars, witness, random()));
     }
 
-    TemporaryClientGroup repeatSends() throws Exception {
+    TemporaryClientGroup repeatSends(RandomNodes through) throws Exception {
         var guests = new TemporaryClientGroup(newWorkers.get());
         for (var protocol : LoadProtocol.values()) {
             repeatSends(
                     guests,
                     protocol,
                     protocol.label(),
-                    () -> clients.sending(protocol, LoadDestination.queue(LoadQueues.SHARED)));
+                    () -> clients.sending(protocol, LoadDestination.queue(LoadQueues.SHARED), through));
         }
-        repeatSends(guests, LoadProtocol.CORE, "api", () -> clients.sendingByCoreApi(LoadQueues.SHARED));
+        repeatSends(guests, LoadProtocol.CORE, "api", () -> clients.sendingByCoreApi(LoadQueues.SHARED, through));
         return guests;
     }
 
@@ -136,11 +136,11 @@ final class LoadProducerLauncher {
                         name, protocol, client, SendMix.ONCE, settings.bodyLength(), pace, workers, witness, random()));
     }
 
-    TemporaryClientGroup commitInTwoPhases(ClusterEndpoints access) {
+    TemporaryClientGroup commitInTwoPhases(RandomNodes through) {
         var guests = new TemporaryClientGroup(newWorkers.get());
         for (var n = 1; n <= TWO_PHASE_SENDERS; n++) {
             var name = "xa" + n + ".r" + guests.number() + "." + names.run();
-            var links = List.of(new LoadXaConnection(access), new LoadXaConnection(access));
+            var links = List.of(new LoadXaConnection(through.split()), new LoadXaConnection(through.split()));
             guests.start(
                     name,
                     workers -> new TwoPhaseSender(

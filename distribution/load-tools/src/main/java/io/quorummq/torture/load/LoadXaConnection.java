@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.load;
 
-import io.quorummq.endpoints.ClusterEndpoints;
+import io.quorummq.endpoints.RandomNodes;
 import jakarta.jms.JMSException;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
-import org.apache.activemq.artemis.jms.client.ActiveMQXAConnectionFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,22 +12,21 @@ import org.jspecify.annotations.Nullable;
  * distributed transactions.
  */
 final class LoadXaConnection implements AutoCloseable {
-    private final ClusterEndpoints access;
-    private final ActiveMQXAConnectionFactory factory;
+    private final RandomNodes nodes;
     private @Nullable XAConnection connection;
     private @Nullable XASession session;
 
-    LoadXaConnection(ClusterEndpoints access) {
-        this.access = access;
-        this.factory = new ActiveMQXAConnectionFactory(access.coreUri());
+    LoadXaConnection(RandomNodes nodes) {
+        this.nodes = nodes;
     }
 
     /** Returns the session, creating it if necessary. */
     XASession session() throws JMSException {
         var made = session;
         if (made == null) {
-            var credential = access.credential();
-            var opened = factory.createXAConnection(credential.secretId(), credential.secretKey());
+            var order = nodes.next();
+            var credential = order.credential();
+            var opened = RandomNodes.core(order).createXAConnection(credential.secretId(), credential.secretKey());
             connection = opened;
             made = opened.createXASession();
             session = made;
@@ -56,6 +54,5 @@ final class LoadXaConnection implements AutoCloseable {
     @Override
     public void close() {
         disconnect();
-        factory.close();
     }
 }

@@ -42,7 +42,6 @@ public final class TortureLoad implements AutoCloseable {
     private static final double GROUPED_THROTTLED_PER_SECOND = 0.5;
     private static final int GROUP_CONSUMERS = 3;
 
-    private final ClusterEndpoints access;
     private final ClientHistory history;
     private final LoadSettings settings;
     private final LongSupplier nanoTime;
@@ -77,7 +76,6 @@ public final class TortureLoad implements AutoCloseable {
             LongSupplier nanoTime,
             InstantSource clock,
             RandomGenerator random) {
-        this.access = access;
         this.history = history;
         this.settings = settings;
         this.nanoTime = nanoTime;
@@ -151,14 +149,20 @@ public final class TortureLoad implements AutoCloseable {
     /**
      * Starts additional clients of each kind that retry every send with the same duplicate detection ID until they
      * receive a response.
+     *
+     * @param node the index of the node that the JMS and core clients try first
      */
-    public TemporaryClientGroup repeatSends() throws Exception {
-        return senders.repeatSends();
+    public TemporaryClientGroup repeatSends(int node) throws Exception {
+        return senders.repeatSends(clients.nodes().preferring(node));
     }
 
-    /** Starts additional clients that use two-phase commits and retry requests that receive no response. */
-    public TemporaryClientGroup commitInTwoPhases() {
-        return senders.commitInTwoPhases(access);
+    /**
+     * Starts additional clients that use two-phase commits and retry requests that receive no response.
+     *
+     * @param node the index of the node that the clients try first
+     */
+    public TemporaryClientGroup commitInTwoPhases(int node) {
+        return senders.commitInTwoPhases(clients.nodes().preferring(node));
     }
 
     /** Records that a client lost its node, which can happen even without an injected fault. */

@@ -1,0 +1,72 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.torture.fault;
+
+import io.quorummq.config.Port;
+import io.quorummq.localcluster.LocalNode;
+import jakarta.jms.JMSException;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.Socket;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** Checks, in a run of the fault-injection test ({@code quorummq torture}), which nodes accept clients. */
+record GatewayCheck(FaultContext ground) {
+    private static final int CONNECT_MILLIS_MAX = 5000;
+
+    /** Fails unless every node is running and soon reports that it is ready. */
+    void requireAllReady() throws Exception {
+        for (var node : ground.cluster().nodes()) {
+            FaultWaits.until(ground, FaultWaits.WHOLE_MAX, node.label() + " is not ready", () -> {
+                node.requireAlive();
+                return node.isReady();
+            });
+        }
+    }
+
+    /** Fails unless a core client and an AMQP client can soon log in through every node. */
+    void requireAllServe() throws Exception {
+        requireAllReady();
+        for (var node : ground.cluster().nodes()) {
+            for (var protocol : JmsProtocol.values()) {
+                var failure = new AtomicReference<JMSException>();
+                if (!FaultWaits.holdsWithin(ground, FaultWaits.WHOLE_MAX, () -> logsIn(protocol, node, failure))) {
+                    throw new FaultFailure(
+                            "%s does not serve %s clients: %s".formatted(node.label(), protocol, failure.get()));
+                }
+            }
+        }
+    }
+
+    private boolean logsIn(JmsProtocol protocol, LocalNode node, AtomicReference<JMSException> failure) {
+        try (var connection = protocol.connect(ground.cluster(), node)) {
+            connection.createSession().close();
+            return true;
+        } catch (JMSException e) {
+            failure.set(e);
+            return false;
+        }
+    }
+
+    /** Fails unless the node soon refuses connections, so that its clients try another node. */
+    void requireRefusal(LocalNode node, String because) throws Exception {
+        FaultWaits.until(
+                ground,
+                FaultWaits.WHOLE_MAX,
+                node.label() + " still accepts clients although " + because,
+                () -> refuses(node));
+    }
+
+    /** Returns whether the node refuses connections to its core and AMQP ports. */
+    static boolean refuses(LocalNode node) {
+        return refuses(node, Port.CORE) && refuses(node, Port.AMQP);
+    }
+
+    private static boolean refuses(LocalNode node, Port port) {
+        try (var socket = new Socket()) {
+            socket.connect(node.socketAddress(port), CONNECT_MILLIS_MAX);
+            return false;
+        } catch (IOException e) {
+            return e instanceof ConnectException;
+        }
+    }
+}

@@ -128,8 +128,15 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.instance }} would be unable to open its JMS or AMQP port if it became the leader'
+          summary: '{{ $labels.instance }} cannot open its JMS or AMQP port'
           description: 'A port is in use, or a key store cannot be loaded. Run "quorummq cluster status" to see the cause.'
+      - alert: QuorumMQRelayBlocked
+        expr: quorummq_gateway_relay_blocked > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Client connections cannot be relayed from or to {{ $labels.instance }}'
+          description: 'A firewall blocks a relay port, the port is in use, or the leader runs an earlier version. Run "quorummq cluster status" to see the cause.'
   # Only the leader exports queue metrics. These rules drop the "instance" label, so that alerts persist across leader changes.
   - name: quorummq-queues
     rules:

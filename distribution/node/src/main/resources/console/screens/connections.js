@@ -15,6 +15,6 @@ const COLUMNS = [
 export function Connections() {
   const query = useList("DescribeConnections");
   return html`
-    <${Heading} title="Connections" about="Clients connected to the leader. HTTP API clients are not listed." />
+    <${Heading} title="Connections" about="Clients connected to any node of the cluster. HTTP API clients are not listed." />
     <${List} query=${query} list="connectionList" columns=${COLUMNS} empty="No connections are visible to you." />`;
 }

@@ -183,15 +183,14 @@ final class StoredCluster implements AutoCloseable, InstantSource {
         return endpoint.posts();
     }
 
-    /** Returns the URLs of all nodes' main acceptors, of which only the leader's is open. */
+    /** Returns the URLs of all nodes' main acceptors. */
     List<String> acceptorUrls() {
         return urls(running.nodes, "core", "tcp");
     }
 
-    /** Returns the port of the leader's main acceptor, for clients that cannot try several nodes. */
-    int leaderPort() {
-        var leader = nodes().indexOf(status().shards().get(0).leader());
-        return URI.create(acceptorUrls().get(leader)).getPort();
+    /** Returns the port of one node's main acceptor, for clients that cannot try several nodes. */
+    int acceptorPort() {
+        return URI.create(acceptorUrls().get(0)).getPort();
     }
 
     /** Returns a session that uses the CMQ port and the admin port of the first node. */

@@ -217,7 +217,7 @@ final class StoredLevel3DataTest extends StoredDataContract {
 
     @Test
     void anMqtt5SessionKeepsItsSubscriptionAndMessage() throws IOException {
-        var port = cluster.leaderPort();
+        var port = cluster.acceptorPort();
         try (var publisher = new Mqtt5Connection(port, USER, KEY, "publisher", 0)) {
             publisher.publish("tariffs/night", "new");
         }
@@ -232,7 +232,7 @@ final class StoredLevel3DataTest extends StoredDataContract {
     @Test
     void aDurableStompSubscriptionIsResumed() throws Exception {
         var stomp = new StompConnection();
-        stomp.open("127.0.0.1", cluster.leaderPort());
+        stomp.open("127.0.0.1", cluster.acceptorPort());
         try {
             stomp.connect(USER, KEY, "stomp-client");
             stomp.subscribe(
@@ -253,7 +253,7 @@ final class StoredLevel3DataTest extends StoredDataContract {
     @Test
     void aDurableOpenWireSubscriptionKeepsItsSelectorAndMessage() throws JMSException {
         try (var connection =
-                ClassicClient.at("tcp://127.0.0.1:" + cluster.leaderPort()).createConnection(USER, KEY)) {
+                ClassicClient.at("tcp://127.0.0.1:" + cluster.acceptorPort()).createConnection(USER, KEY)) {
             connection.setClientID("openwire-client");
             connection.start();
             var session = connection.createSession(false, AUTO_ACKNOWLEDGE);

@@ -1,6 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.upgrade;
 
+import org.apache.qpid.jms.JmsConnectionFactory;
+import io.quorummq.config.Port;
+import jakarta.jms.JMSException;
+import java.net.ConnectException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -116,6 +120,7 @@ final class UpgradeIT {
         assertThat(levels()).isEqualTo(new ClusterFeatureLevels(1, Map.of("n1", able, "n2", 1, "n3", 1)));
         transferLeadershipTo(n1);
         install(n2, today);
+        assertUpgradedFollowerRelaysToUpgradedLeader();
         // Until the last node is upgraded, every node can still be downgraded.
         assertThat(status()).contains("held back by n3 (1)", "going back: still possible to a version of level 1");
         install(n2, old);
@@ -127,12 +132,14 @@ final class UpgradeIT {
         transferLeadershipTo(n3);
         assertThat(levels().inForce()).isEqualTo(1);
         assertRejectsRequestsUnsupportedByOldLeader();
+        assertUpgradedFollowerRefusesClientsOfOldLeader();
 
         install(n3, today);
         await().atMost(PATIENCE)
                 .until(() ->
                         levels().equals(new ClusterFeatureLevels(able, Map.of("n1", able, "n2", able, "n3", able))));
         assertThat(status()).contains("going back: not possible to a version below level " + able);
+        cluster.nodes().forEach(this::awaitAcceptsClients);
 
         install(n3, old);
         assertThat(levels()).isEqualTo(new ClusterFeatureLevels(able, Map.of("n1", able, "n2", able, "n3", 1)));
@@ -144,6 +151,35 @@ final class UpgradeIT {
         load.drain(PATIENCE);
         history.check().requireValid();
         assertThat(cluster.command(n1, "cluster", "verify").exitCode()).isZero();
+    }
+
+    private void assertUpgradedFollowerRelaysToUpgradedLeader() throws Exception {
+        if (n3.isLeader()) {
+            transferLeadershipTo(n1);
+        }
+        awaitAcceptsClients(n1);
+        awaitAcceptsClients(n2);
+    }
+
+    /** A client that lists all nodes must be refused, as by an old follower, so that it moves on to the leader. */
+    private void assertUpgradedFollowerRefusesClientsOfOldLeader() {
+        await().atMost(PATIENCE).untilAsserted(() -> {
+            assertThat(status()).containsPattern("warning: n1: refuses .* leader n3 runs a version without a relay port");
+            assertThatThrownBy(() -> connectTo(n1)).hasRootCauseInstanceOf(ConnectException.class);
+            assertThat(n1.isReady()).isTrue();
+        });
+    }
+
+    private void awaitAcceptsClients(LocalNode node) {
+        await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> connectTo(node));
+    }
+
+    private void connectTo(LocalNode node) throws JMSException {
+        var login = cluster.access().credential();
+        try (var connection = new JmsConnectionFactory("amqp://" + node.at(Port.AMQP))
+                .createConnection(login.secretId(), login.secretKey())) {
+            connection.createSession().close();
+        }
     }
 
     /**

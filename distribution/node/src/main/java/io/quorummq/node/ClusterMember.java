@@ -10,6 +10,8 @@ import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.UserMigration;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
+import io.quorummq.core.artemis.gateway.Gateway;
+import io.quorummq.core.artemis.gateway.RelaySettings;
 import io.quorummq.core.file.DurableFile;
 import io.quorummq.core.memory.HeapTooSmallException;
 import io.quorummq.core.memory.MemoryAlarm;
@@ -43,6 +45,9 @@ import io.quorummq.node.monitoring.LeaderHeapCheck;
 import io.quorummq.node.monitoring.PeerLivenessLog;
 import io.quorummq.node.monitoring.ReplicationMeters;
 import io.quorummq.node.monitoring.TlsMonitor;
+import io.quorummq.node.routing.ClientRouter;
+import io.quorummq.node.routing.GatewayMeters;
+import io.quorummq.node.routing.RelayPortService;
 import io.quorummq.node.shard.ActiveBroker;
 import io.quorummq.node.shard.LeaderRequestRouter;
 import io.quorummq.node.shard.Shard;
@@ -63,6 +68,7 @@ import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.PeerPort;
 import io.quorummq.replication.peer.PeerService;
 import io.quorummq.replication.peer.PeerServiceRegistry;
+import io.quorummq.replication.peer.ReloadingSslContext;
 import io.quorummq.replication.peer.TlsFiles;
 import java.io.IOException;
 import java.net.URI;
@@ -80,7 +86,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assembles the components that make this node a member of its cluster: its identity, its peer port, the disk and clock
+ * Assembles the components that make this node a member of its cluster: its identity, its peer port, its gateway, the disk and clock
  * monitors, and its shard (Raft group). An instance can be opened and closed only once.
  */
 public final class ClusterMember implements AutoCloseable {
@@ -108,6 +114,9 @@ public final class ClusterMember implements AutoCloseable {
     private final LeaderInitializer duties;
     private final JoinCoordinator joinCoordinator;
     private final ClusterConfigUpdater nodes;
+    private final Gateway gateway;
+    private final RelayPortService relayPort;
+    private final ClientRouter router;
     private final AcceptorMonitor acceptors;
     private final ClockSkewMonitor clockWatch;
     private final ConfigChangeMonitor configurationWatch;
@@ -173,11 +182,11 @@ public final class ClusterMember implements AutoCloseable {
                 level.maxSupported());
         joinCoordinator = new JoinCoordinator(shard, peers);
         nodes = new ClusterConfigUpdater(home.cluster(), cluster, shard);
-        acceptors = new AcceptorMonitor(
-                configuration.acceptors(),
-                configuration.acceptorProbes(),
-                shard::holdsPorts,
-                () -> shard.serving().isPresent());
+        var relay = relaySettings();
+        gateway = new Gateway(configuration, budget, System::nanoTime);
+        relayPort = new RelayPortService(gateway, relay, peers);
+        router = new ClientRouter(shard, gateway, relayPort, System::nanoTime);
+        acceptors = new AcceptorMonitor(configuration.acceptors(), gateway);
         configurationWatch = new ConfigChangeMonitor(home, configuration.included());
         clockWatch = new ClockSkewMonitor(cluster.self(), shard.clock()::clockSkewMillis);
         certificateWatch = new CertificateExpiryMonitor(cluster.self(), port.tls(), wall);
@@ -188,12 +197,29 @@ public final class ClusterMember implements AutoCloseable {
         levelWatch = new FeatureLevelMonitor(level, this::levelRaiser, status::collect);
         services.add(new AdmissionService(cluster.clusterId(), joinCoordinator));
         services.add(new IdentityService(identity::uuid));
+        services.add(relayPort);
         sessions = new ReplicatedSessionStore(files, this::execute, wall);
         commands =
                 clusterService(wall, new CredentialCommandHandler(credentials, level, configuration.hasPermissions()));
         services.add(commands);
         cmqEndpoints = new CmqEndpointDirectory(address(), shard::otherAddresses, peers);
         services.add(cmqEndpoints);
+    }
+
+    private RelaySettings relaySettings() {
+        var tls = port.tls();
+        try {
+            return new RelaySettings(
+                    cluster.self(),
+                    cluster.clusterId(),
+                    address().host(),
+                    settings.relayPort()
+                            .orElse(ReplicationSettings.defaultRelayPort(
+                                    address().port())),
+                    tls == null ? null : new ReloadingSslContext(tls, System::nanoTime));
+        } catch (IOException e) {
+            throw new ConfigurationException("cannot set up TLS between nodes: " + e.getMessage(), e);
+        }
     }
 
     private ClusterService clusterService(InstantSource wall, CredentialCommandHandler credentialCommands) {
@@ -231,6 +257,10 @@ public final class ClusterMember implements AutoCloseable {
     void open() {
         try {
             identity.determine();
+            if (!cluster.others().isEmpty()) {
+                relayPort.open();
+            }
+            router.start();
             var node = new LocalNodeContext(
                     identity.self(), home.data(), settings.raft(), port, peers, System::nanoTime, disk.halt());
             shard.open(node, identity.initialMembers(), identity.formation());
@@ -239,6 +269,7 @@ public final class ClusterMember implements AutoCloseable {
             if (shard.isSingleMember()) {
                 shard.leaderBroker().firstActivation().get();
                 levelWatch.check();
+                router.update();
             } else {
                 new LeaderWarmup(home.data(), configuration, shard.clock(), random, settings.rehearsals()).start(shard);
             }
@@ -275,6 +306,7 @@ public final class ClusterMember implements AutoCloseable {
                 shard.queueClock(),
                 random,
                 level);
+        broker.serveBehind(gateway);
         if (pusher != null) {
             broker.pushTo(pusher);
         }
@@ -335,6 +367,7 @@ public final class ClusterMember implements AutoCloseable {
                 new PeriodicTask("check for removed credentials", credentials::poll),
                 new PeriodicTask("check engine health", shard.leaderBroker()::stepDownIfEngineStopped),
                 new PeriodicTask("check acceptors", acceptors::check),
+                new PeriodicTask("close connections of vanished nodes", router::closeConnectionsOfVanishedMembers),
                 new PeriodicTask("check certificate expiration", certificateWatch::check),
                 new PeriodicTask("reload TLS files", tlsMonitor::check),
                 new PeriodicTask("check clock skew", clockWatch::check),
@@ -354,6 +387,7 @@ public final class ClusterMember implements AutoCloseable {
         metrics.beforeScrape(replication::refresh);
         disk.bindTo(metrics.registry());
         acceptors.bindTo(metrics.registry());
+        new GatewayMeters(gateway, router).bindTo(metrics.registry());
         certificateWatch.bindTo(metrics.registry());
     }
 
@@ -368,12 +402,13 @@ public final class ClusterMember implements AutoCloseable {
     private List<String> warnings() {
         var warnings = Stream.of(
                         alarm.warning().map(warning -> cluster.self() + ": " + warning),
-                        acceptors.warning().map(warning -> cluster.self() + ": " + warning),
                         duties.difference(),
                         clockWatch.warning(),
                         certificateWatch.warning())
                 .flatMap(Optional::stream);
-        return Stream.concat(warnings, tlsMonitor.warnings().stream()).toList();
+        var ofGateway = router.warnings().stream().map(warning -> cluster.self() + ": " + warning);
+        return Stream.concat(Stream.concat(warnings, ofGateway), tlsMonitor.warnings().stream())
+                .toList();
     }
 
     /** Returns a description of what this node is waiting for while it is not ready. */
@@ -392,6 +427,11 @@ public final class ClusterMember implements AutoCloseable {
     /** Returns the cluster's credentials. */
     ClusterCredentials credentials() {
         return credentials;
+    }
+
+    /** Returns the component that routes client connections and knows whether this node is ready. */
+    ClientRouter router() {
+        return router;
     }
 
     Shard shard() {
@@ -422,8 +462,10 @@ public final class ClusterMember implements AutoCloseable {
     /** Transfers leadership if this node is the leader, and stops participating in the cluster. */
     @Override
     public void close() {
+        router.close();
         disk.close();
         shard.close();
+        gateway.close();
         peers.close();
         threads.shutdown();
     }

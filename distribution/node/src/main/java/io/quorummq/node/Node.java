@@ -27,7 +27,6 @@ import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.thread.CauseChain;
 import io.quorummq.node.monitoring.AcceptorPortChecks;
 import io.quorummq.node.monitoring.MemoryMonitor;
-import io.quorummq.node.routing.AvailabilityMonitor;
 import io.quorummq.node.shard.ForwardingService;
 import io.quorummq.node.shard.Shard;
 import io.quorummq.rest.CmqBridge;
@@ -53,7 +52,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A running node. This class wires all top-level components together and is a good starting point for reading the code.
- * A node can be started and closed only once. The HTTP servers live as long as the node, whereas the broker exists only
+ * A node can be started and closed only once. The HTTP servers and the gateway live as long as the node, whereas the broker exists only
  * while the node is the leader.
  */
 public final class Node implements AutoCloseable {
@@ -65,7 +64,6 @@ public final class Node implements AutoCloseable {
     private final MemoryMonitor memoryWatch;
     private final ClusterMember member;
     private final Shard shard;
-    private final AvailabilityMonitor availability;
     private final Metrics metrics;
     private final CmqHttpServer cmq;
     private final Pusher pusher;
@@ -106,7 +104,6 @@ public final class Node implements AutoCloseable {
             InstanceValidator.findingsAtStart(home, configuration, random)
                     .forEach(finding -> LOG.warn("{}", finding.text()));
             shard = member.shard();
-            availability = new AvailabilityMonitor(shard, System::nanoTime);
             metrics = new Metrics(shard::broker);
             member.bindTo(metrics);
             memoryWatch.bindTo(metrics.registry());
@@ -166,8 +163,8 @@ public final class Node implements AutoCloseable {
     }
 
     /**
-     * Starts the node and returns once its ports are open. A node of a cluster becomes {@linkplain #isReady ready}
-     * later.
+     * Starts the node. A single node is {@linkplain #isReady ready} when this method returns. A node of a cluster opens
+     * the ports of its acceptors when it has found the leader.
      *
      * @throws ConfigurationException if a port is in use, a configured component cannot be loaded, or this node may
      *     not join its cluster; the node is then closed
@@ -182,11 +179,10 @@ public final class Node implements AutoCloseable {
             LOG.info("Peer port listening on {}", member.address());
             startCmq();
             announce();
-            availability.start();
             isServing = true;
             housekeeping.start();
             LOG.info(
-                    "Serving CMQ at {}; JMS and AMQP are served at {} while this node is the leader",
+                    "Serving CMQ at {}; JMS and AMQP are served at {} while this node reaches a leader",
                     cmqEndpoints(),
                     acceptors());
         } catch (RuntimeException e) {
@@ -212,7 +208,7 @@ public final class Node implements AutoCloseable {
 
     /** Returns whether this node has caught up with the leader, is in contact with a majority, and is not stopping. */
     public boolean isReady() {
-        return isServing && availability.isReady();
+        return isServing && member.router().isReady();
     }
 
     /**
@@ -271,7 +267,7 @@ public final class Node implements AutoCloseable {
         isServing = false;
         closeAndLogFailure("announcement", () -> Files.deleteIfExists(home.cmqEndpoint()));
         closeAndLogFailure("peer endpoint file", () -> Files.deleteIfExists(home.peerEndpoint()));
-        closeAndLogFailure("availability monitor", availability);
+        closeAndLogFailure("client ports", member.router());
         closeAndLogFailure("housekeeping", housekeeping);
         closeAndLogFailure("memory monitor", memoryWatch);
         closeAndLogFailure("CMQ HTTP server", cmq);

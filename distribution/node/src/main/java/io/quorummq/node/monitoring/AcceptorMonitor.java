@@ -4,91 +4,63 @@ package io.quorummq.node.monitoring;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorummq.cluster.ClusterStatus.ReplicaStatus;
-import io.quorummq.core.artemis.configuration.AcceptorProbe;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration.Acceptor;
+import io.quorummq.core.artemis.gateway.Gateway;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Monitors whether this node could open its acceptors if it became the leader. Another program may have taken a port, or a key store
- * may have been replaced by one that cannot be loaded.
+ * Monitors whether this node can listen on the ports of its acceptors. Another program can take a port while the gateway
+ * is closed.
  */
 public final class AcceptorMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(AcceptorMonitor.class);
 
     private final List<Acceptor> acceptors;
-    private final List<AcceptorProbe> probes;
-    private final BooleanSupplier holdsPorts;
-    private final BooleanSupplier isServing;
+    private final Gateway gateway;
     private volatile List<String> blocked = List.of();
 
-    /**
-     * Creates the monitor.
-     *
-     * @param holdsPorts whether this node itself currently holds the ports
-     * @param isServing whether this node's acceptors are currently open
-     */
-    public AcceptorMonitor(
-            List<Acceptor> acceptors,
-            List<AcceptorProbe> probes,
-            BooleanSupplier holdsPorts,
-            BooleanSupplier isServing) {
+    public AcceptorMonitor(List<Acceptor> acceptors, Gateway gateway) {
         this.acceptors = List.copyOf(acceptors);
-        this.probes = List.copyOf(probes);
-        this.holdsPorts = holdsPorts;
-        this.isServing = isServing;
+        this.gateway = gateway;
     }
 
     public void bindTo(MeterRegistry registry) {
         Gauge.builder("quorummq.acceptors.blocked", () -> blocked.size())
-                .description("Acceptors that this node could not open if it became the leader")
+                .description("Acceptors that this node cannot open")
                 .register(registry);
     }
 
     /** Checks the acceptors and logs any change. Must be called periodically. */
     public void check() {
-        var now = Stream.concat(probes.stream().flatMap(probe -> probe.failure().stream()), takenPorts().stream())
-                .toList();
-        if (now.equals(blocked)) {
-            return;
-        }
-        blocked = now;
-        if (!now.isEmpty()) {
-            LOG.warn("This node {}", warning().or(this::problem).orElseGet(() -> String.join("; ", now)));
-        } else if (!holdsPorts.getAsBoolean()) {
-            LOG.info("This node is again able to serve JMS and AMQP if it becomes the leader");
+        var now = takenPorts();
+        if (!now.equals(blocked)) {
+            blocked = now;
+            problem()
+                    .ifPresentOrElse(
+                            problem -> LOG.warn("This node {}", problem),
+                            () -> LOG.info("This node is again able to serve JMS and AMQP"));
         }
     }
 
     private List<String> takenPorts() {
-        if (holdsPorts.getAsBoolean()) {
-            return List.of();
+        if (gateway.isListening()) {
+            return gateway.portProblems();
         }
         var taken = acceptors.stream()
                 .flatMap(acceptor -> AcceptorPortChecks.bindFailure(acceptor).stream())
                 .toList();
-        // This node may have become the leader and bound the ports during the check.
-        return holdsPorts.getAsBoolean() ? List.of() : taken;
+        // The gateway may have bound the ports during the check.
+        return gateway.isListening() ? gateway.portProblems() : taken;
     }
 
-    /** Returns the reason why this node could not serve clients if it became the leader. */
+    /** Returns the reason why this node cannot accept clients on all of its ports. */
     public Optional<String> problem() {
-        return isServing.getAsBoolean() ? Optional.empty() : causes(ReplicaStatus.CANNOT_SERVE);
-    }
-
-    /** Returns the reason why this node, which is currently serving clients, could not do so after another election. */
-    public Optional<String> warning() {
-        return isServing.getAsBoolean()
-                ? causes("will fail to open its acceptors after the next election")
-                : Optional.empty();
-    }
-
-    private Optional<String> causes(String consequence) {
         var now = blocked;
-        return now.isEmpty() ? Optional.empty() : Optional.of(consequence + ": " + String.join("; ", now));
+        return now.isEmpty()
+                ? Optional.empty()
+                : Optional.of(ReplicaStatus.CANNOT_SERVE + ": " + String.join("; ", now));
     }
 }

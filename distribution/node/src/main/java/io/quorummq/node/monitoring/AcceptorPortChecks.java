@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the ports of the engine's acceptors. Availability is checked before the engine opens them, which allows a more
- * helpful error message if a port is in use.
+ * Checks the ports of the acceptors. The gateway opens them only when it has a leader and then keeps retrying, so a port
+ * that is in use at startup is detected here and stops the node.
  */
 public final class AcceptorPortChecks {
     private static final Logger LOG = LoggerFactory.getLogger(AcceptorPortChecks.class);
@@ -35,7 +35,7 @@ public final class AcceptorPortChecks {
 
     /**
      * Returns the reason why the acceptor's port cannot be opened now, if any. The probe binds the port without
-     * listening on it. Otherwise a client looking for the leader could connect to the probe, be disconnected, and then
+     * listening on it. Otherwise a client that tries several nodes could connect to the probe, be disconnected, and then
      * wait for its call to time out.
      */
     static Optional<String> bindFailure(Acceptor acceptor) {

@@ -15,16 +15,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class Readiness {
     /** A node becomes ready when it has applied everything that the leader had committed this long ago. */
-    static final Duration CAUGHT_UP_LAG_MAX = Duration.ofSeconds(2);
+    private static final Duration CAUGHT_UP_LAG_MAX = Duration.ofSeconds(2);
 
     /** A ready node stays ready until the latest state that it is known to have reached is this old. */
-    static final Duration TOLERATED_LAG_MAX = Duration.ofSeconds(30);
+    private static final Duration TOLERATED_LAG_MAX = Duration.ofSeconds(30);
 
     /** The shortest time without a leader after which a node counts as cut off from the majority. */
-    static final Duration LEADERLESS_MIN = Duration.ofSeconds(5);
+    private static final Duration LEADERLESS_MIN = Duration.ofSeconds(5);
 
     /** After an outage, the first requests from the leader may be delayed ones with an outdated commit index. */
-    static final Duration SETTLING_TIME = Duration.ofSeconds(1);
+    private static final Duration SETTLING_TIME = Duration.ofSeconds(1);
 
     private final LongSupplier nanoTicker;
     private OptionalLong leaderlessSince = OptionalLong.empty();
@@ -73,13 +73,17 @@ final class Readiness {
         }
         var since = leaderlessSince.orElse(now);
         leaderlessSince = OptionalLong.of(since);
-        // Allow for a split vote, after which the election is repeated.
-        var limit =
-                Math.max(LEADERLESS_MIN.toNanos(), 2 * view.electionTimeout().toNanos());
+        var limit = silenceMax(view).toNanos();
         if (now - since >= limit && (isInContact || cutOffUntil.isPresent())) {
             cutOffUntil = OptionalLong.of(now);
         }
         return isInContact && now - since < limit;
+    }
+
+    /** Returns the time after which a node counts as cut off. It allows for an election that is repeated once. */
+    static Duration silenceMax(GroupView view) {
+        var twoElections = view.electionTimeout().multipliedBy(2);
+        return twoElections.compareTo(LEADERLESS_MIN) > 0 ? twoElections : LEADERLESS_MIN;
     }
 
     private void follow(long applied, long committed, long now) {

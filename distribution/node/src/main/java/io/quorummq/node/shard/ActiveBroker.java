@@ -6,6 +6,7 @@ import io.quorummq.core.artemis.QueuePlugin;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.artemis.engine.EmbeddedArtemis;
+import io.quorummq.core.artemis.gateway.Gateway;
 import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.memory.MemoryAlarm;
@@ -26,6 +27,7 @@ public final class ActiveBroker implements AutoCloseable {
 
     private final EmbeddedArtemis engine;
     private @Nullable PushListener pusher;
+    private @Nullable Gateway gateway;
 
     /** Creates the broker without starting it. */
     public ActiveBroker(
@@ -55,9 +57,21 @@ public final class ActiveBroker implements AutoCloseable {
         pusher = listener;
     }
 
+    /**
+     * Makes the broker take its connections from the gateway instead of opening ports. Must be called before the broker
+     * is started.
+     */
+    public void serveBehind(Gateway nodeGateway) {
+        gateway = nodeGateway;
+    }
+
     /** Starts the broker and returns once JMS and AMQP clients can connect. */
     public void start() {
-        engine.start();
+        if (gateway == null) {
+            engine.start();
+        } else {
+            engine.start(gateway);
+        }
         if (pusher != null) {
             engine.pushTo(pusher);
         }

@@ -24,7 +24,6 @@ public final class LeaderBrokerLifecycle implements LeadershipHandler {
     private final LongSupplier nanoTicker;
     private final CompletableFuture<Void> first = new CompletableFuture<>();
     private volatile @Nullable LeaderContext serving;
-    private volatile boolean holdsPorts;
     private volatile Duration lastActivation = Duration.ZERO;
 
     /** The leadership, files and broker of the term in which this node is currently serving. */
@@ -47,14 +46,6 @@ public final class LeaderBrokerLifecycle implements LeadershipHandler {
         return Optional.ofNullable(serving);
     }
 
-    /**
-     * Returns whether a broker is starting, running or stopping, even after leadership was lost. In that case its ports
-     * are held by this node rather than by another program.
-     */
-    boolean holdsPorts() {
-        return holdsPorts;
-    }
-
     /** Returns a future that completes when this node first starts serving, or fails if its first attempt fails. */
     public CompletableFuture<Void> firstActivation() {
         return first;
@@ -69,13 +60,11 @@ public final class LeaderBrokerLifecycle implements LeadershipHandler {
     public void becomeLeader(Leadership leadership) throws Exception {
         var begun = nanoTicker.getAsLong();
         var files = new LeaderFiles(leadership, state.store());
-        holdsPorts = true;
         try {
             var broker = activation.prepare(files);
             broker.start();
             serving = new LeaderContext(leadership, files, broker);
         } catch (Exception | Error e) {
-            holdsPorts = false;
             first.completeExceptionally(e);
             throw e;
         }
@@ -119,12 +108,8 @@ public final class LeaderBrokerLifecycle implements LeadershipHandler {
         var last = serving;
         serving = null;
         change.signal();
-        try {
-            if (last != null) {
-                way.accept(last.broker());
-            }
-        } finally {
-            holdsPorts = false;
+        if (last != null) {
+            way.accept(last.broker());
         }
     }
 }

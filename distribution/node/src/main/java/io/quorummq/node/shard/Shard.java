@@ -211,11 +211,6 @@ public final class Shard implements AutoCloseable {
         return serving().isPresent() || otherLeader().isPresent();
     }
 
-    /** Returns whether this node itself currently holds the broker's ports. */
-    public boolean holdsPorts() {
-        return isLeader() || leaderBroker.holdsPorts();
-    }
-
     /** Returns a future that completes when the leadership state reported by the methods above may have changed. */
     public CompletableFuture<Void> nextChange() {
         return change.next();

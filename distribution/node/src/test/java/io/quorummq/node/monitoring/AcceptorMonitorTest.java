@@ -2,51 +2,61 @@
 package io.quorummq.node.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorummq.cluster.ClusterStatus.ReplicaStatus;
-import io.quorummq.core.artemis.configuration.BrokerConfiguration.Acceptor;
+import io.quorummq.core.artemis.configuration.BrokerConfiguration;
+import io.quorummq.core.artemis.gateway.Gateway;
+import io.quorummq.core.artemis.gateway.Route;
+import io.quorummq.core.memory.MemoryBudget;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that a follower reports a port taken by another program before it is elected. */
+/** Tests that a node reports a port that another program has taken, whether its gateway is closed or open. */
 final class AcceptorMonitorTest {
-    private final AtomicBoolean leads = new AtomicBoolean();
+    private static final String BROKER_XML = """
+            <configuration><core xmlns="urn:activemq:core"><acceptors>
+              <acceptor name="core">tcp://127.0.0.1:0</acceptor>
+              <acceptor name="amqp">tcp://127.0.0.1:%d</acceptor>
+            </acceptors></core></configuration>
+            """;
+
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
 
     @Test
-    void reportsPortInUseUntilItIsFree() throws Exception {
-        AcceptorMonitor watch;
-        try (var other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            watch = new AcceptorMonitor(
-                    List.of(new Acceptor("amqp", "127.0.0.1", other.getLocalPort(), false, true)),
-                    List.of(),
-                    leads::get,
-                    () -> false);
-            watch.bindTo(registry);
-            watch.check();
+    void reportsPortInUseUntilTheGatewayHasIt(@TempDir Path directory) throws Exception {
+        var other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        var file = Files.writeString(directory.resolve("broker.xml"), BROKER_XML.formatted(other.getLocalPort()));
+        var configuration = BrokerConfiguration.read(file, directory);
+        try (var gateway = new Gateway(configuration, MemoryBudget.ofThisProcess(), System::nanoTime)) {
+            var monitor = new AcceptorMonitor(configuration.acceptors(), gateway);
+            monitor.bindTo(registry);
+            try (other) {
+                for (var route : new Route[] {Route.CLOSED, Route.HOLD}) {
+                    gateway.route(route);
+                    monitor.check();
 
-            assertThat(watch.problem())
-                    .hasValueSatisfying(words -> assertThat(words)
-                            .startsWith(ReplicaStatus.CANNOT_SERVE)
-                            .contains("amqp", ":" + other.getLocalPort()));
-            assertThat(blocked()).isEqualTo(1);
+                    assertThat(monitor.problem())
+                            .hasValueSatisfying(problem -> assertThat(problem)
+                                    .startsWith(ReplicaStatus.CANNOT_SERVE)
+                                    .contains("amqp", ":" + other.getLocalPort()));
+                    assertThat(blocked()).isEqualTo(1);
+                }
+            }
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> gateway.port("amqp").isPresent()
+                            && gateway.portProblems().isEmpty());
+            monitor.check();
 
-            leads.set(true);
-            watch.check();
-
-            assertThat(watch.problem()).as("the leader's own port").isEmpty();
-            leads.set(false);
-            watch.check();
-            assertThat(watch.problem()).isPresent();
+            assertThat(monitor.problem()).isEmpty();
+            assertThat(blocked()).isZero();
         }
-        watch.check();
-
-        assertThat(watch.problem()).isEmpty();
-        assertThat(blocked()).isZero();
     }
 
     private double blocked() {

@@ -10,7 +10,7 @@ import java.util.List;
  * gateways of the nodes.
  */
 final class ConnectionStatistics {
-    private static final String METRIC = "quorummq_gateway_connections{route=\"%s\"";
+    private static final String METRIC = "quorummq_gateway_connections{state=\"%s\"";
 
     private int samples;
     private long direct;
@@ -28,10 +28,10 @@ final class ConnectionStatistics {
         }
     }
 
-    private static long count(List<LocalNode> nodes, String route) throws IOException {
+    private static long count(List<LocalNode> nodes, String state) throws IOException {
         var sum = 0L;
         for (var node : nodes) {
-            sum += (long) node.metric(METRIC.formatted(route));
+            sum += (long) node.metric(METRIC.formatted(state));
         }
         return sum;
     }

@@ -191,6 +191,11 @@ final class PendingConnection extends ChannelInboundHandlerAdapter {
 
     void close() {
         settle();
+        if (channel.pipeline().context(this) != null) {
+            CoreHandshakeRefusal.responseTo(earlyBytes).ifPresent(response -> {
+                var unused = channel.writeAndFlush(response);
+            });
+        }
         channel.unsafe().close(channel.voidPromise());
     }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.system;
 
+import static io.quorummq.system.TestPrerequisites.PYTHON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -27,8 +28,6 @@ final class ExamplesIT {
     private static final Path DOCS = Path.of("..", "docs");
     /** Long enough for Maven and npm to download the dependencies. */
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
-    /** Only this interpreter sees Debian's Python packages. */
-    private static final String PYTHON = "/usr/bin/python3";
     /** Reduces the CPU time of Maven and of the Java examples, which run for only a few seconds. */
     private static final String JAVA_OPTIONS = "-XX:TieredStopAtLevel=1";
 
@@ -61,7 +60,7 @@ final class ExamplesIT {
 
     @Test
     void springBootReceivesTheMessageSentFromPython() throws Exception {
-        requirePythonModule("proton");
+        TestPrerequisites.pythonModules("proton");
         TestPrerequisites.programs("mvn");
         run("python", PYTHON, "send.py");
 
@@ -96,7 +95,7 @@ final class ExamplesIT {
 
     @Test
     void pythonSendsAndReceives() throws Exception {
-        requirePythonModule("proton");
+        TestPrerequisites.pythonModules("proton");
 
         assertThat(run("python", PYTHON, "send.py")).contains("Sent: Hello from Python");
         assertReceivedAndAcknowledged(run("python", PYTHON, "receive.py"), "Hello from Python");
@@ -122,21 +121,21 @@ final class ExamplesIT {
 
     @Test
     void stompSendsAndReceives() throws Exception {
-        requirePythonModule("stomp");
+        TestPrerequisites.pythonModules("stomp");
 
         assertReceivedAndAcknowledged(run("stomp", PYTHON, "hello.py"), "Hello from STOMP");
     }
 
     @Test
     void mqttPublishesAndReceives() throws Exception {
-        requirePythonModule("paho.mqtt.client");
+        TestPrerequisites.pythonModules("paho.mqtt.client");
 
         assertThat(run("mqtt", PYTHON, "hello.py")).contains("Received: Hello from MQTT");
     }
 
     @Test
     void managementRequestsOfTheManualSucceed() throws Exception {
-        requirePythonModule("hmac");
+        TestPrerequisites.pythonModules("hmac");
         var requests = Pattern.compile("(?m)^python3 (call\\.py [^#\\n]+)")
                 .matcher(read(DOCS.resolve("reference/management-api.md")))
                 .results()
@@ -274,14 +273,6 @@ final class ExamplesIT {
             environment.put("QUORUMMQ_" + port.name() + "_PORT", Integer.toString(node.port(port)));
         }
         return builder;
-    }
-
-    private static void requirePythonModule(String module) throws Exception {
-        var probe = new ProcessBuilder(PYTHON, "-c", "import " + module);
-        var hasPython = Files.isExecutable(Path.of(PYTHON));
-        if (!hasPython || !DistributionLauncher.run(probe, directory, TIMEOUT).isSuccess()) {
-            TestPrerequisites.missing(PYTHON + " with the module " + module + " is not installed");
-        }
     }
 
     private static void copyExamples() throws IOException {

@@ -49,13 +49,33 @@ final class ExternalClientProgram {
         return new ExternalClientProgram(scratch, classes + File.pathSeparator + classPath);
     }
 
+    /** Compiles the Spring Boot applications, with the JMS adapter of the assembled product. */
+    static ExternalClientProgram springBoot(Path scratch) throws IOException {
+        var adapter = files(DistributionLauncher.assembledDirectory().resolve("lib"), ".jar").stream()
+                .filter(jar -> jar.getFileName().toString().startsWith("jms-adapter-"))
+                .findFirst()
+                .orElseThrow();
+        return compiled("spring-boot", scratch, adapter);
+    }
+
     /** Returns a program that consists only of the directory's JAR files. */
     static ExternalClientProgram ofJars(String directory, Path scratch) throws IOException {
         return new ExternalClientProgram(scratch, joined(jars(directory)));
     }
 
+    /** Returns a program with the given class path. */
+    static ExternalClientProgram ofClassPath(String classPath, Path scratch) {
+        return new ExternalClientProgram(scratch, classPath);
+    }
+
     /** Runs a main class and waits for it to exit. */
     NodeCommandResult run(List<String> options, String mainClass, String... arguments) throws Exception {
+        var builder = new ProcessBuilder(command(options, mainClass, arguments));
+        return DistributionLauncher.run(builder.directory(scratch.toFile()), scratch, TIME_MAX);
+    }
+
+    /** Returns the command line that runs a main class or a source file. */
+    List<String> command(List<String> options, String mainClass, String... arguments) {
         var words = new ArrayList<String>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
@@ -63,7 +83,7 @@ final class ExternalClientProgram {
         words.addAll(options);
         words.addAll(List.of("-cp", classPath, mainClass));
         words.addAll(List.of(arguments));
-        return DistributionLauncher.run(new ProcessBuilder(words).directory(scratch.toFile()), scratch, TIME_MAX);
+        return words;
     }
 
     private static List<Path> jars(String directory) throws IOException {

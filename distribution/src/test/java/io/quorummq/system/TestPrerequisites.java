@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.system;
 
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -13,6 +15,9 @@ import org.slf4j.LoggerFactory;
  * message, except in CI, where it fails.
  */
 final class TestPrerequisites {
+    /** Only this interpreter sees Debian's Python packages. */
+    static final String PYTHON = "/usr/bin/python3";
+
     private static final Logger LOG = LoggerFactory.getLogger(TestPrerequisites.class);
 
     private TestPrerequisites() {}
@@ -23,6 +28,16 @@ final class TestPrerequisites {
                     .noneMatch(place -> Files.isExecutable(Path.of(place, name)))) {
                 missing("the program " + name + " is not installed");
             }
+        }
+    }
+
+    static void pythonModules(String... names) throws IOException, InterruptedException {
+        var modules = String.join(", ", names);
+        var probe = new ProcessBuilder(PYTHON, "-c", "import " + modules)
+                .redirectErrorStream(true)
+                .redirectOutput(Redirect.DISCARD);
+        if (!Files.isExecutable(Path.of(PYTHON)) || probe.start().waitFor() != 0) {
+            missing(PYTHON + " with " + modules + " is not installed");
         }
     }
 

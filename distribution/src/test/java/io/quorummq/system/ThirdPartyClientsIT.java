@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.config.Port;
 import io.quorummq.rest.json.JsonValues;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,7 +81,7 @@ final class ThirdPartyClientsIT {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void springBootApplicationRepliesToMessagesSentOverHttp(boolean byAdapter) throws Exception {
-        var program = ExternalClientProgram.compiled("spring-boot", directory, adapter());
+        var program = ExternalClientProgram.springBoot(directory);
         try (var cmq = node.cmq()) {
             var requests = "spring-requests-" + byAdapter;
             var replies = "spring-replies-" + byAdapter;
@@ -104,7 +103,7 @@ final class ThirdPartyClientsIT {
     @Test
     void springListenerAnswersCurlByReplyToAndCorrelationId() throws Exception {
         TestPrerequisites.programs("curl");
-        var program = ExternalClientProgram.compiled("spring-boot", directory, adapter());
+        var program = ExternalClientProgram.springBoot(directory);
         curl("com.acme.orders", "-X", "PUT");
         curl("com.acme.replies", "-X", "PUT");
         var replyTo = "-HQMQ-Reply-To: com.acme.replies";
@@ -130,7 +129,7 @@ final class ThirdPartyClientsIT {
     /** Uses the setting that docs/clients/spring-boot.md recommends. */
     @Test
     void springBootApplicationReceivesLargeMessagesWithJmsTemplate() throws Exception {
-        var program = ExternalClientProgram.compiled("spring-boot", directory, adapter());
+        var program = ExternalClientProgram.springBoot(directory);
         var arguments = artemisProperties("?minLargeMessageSize=8000000").toArray(String[]::new);
 
         var outcome = program.run(List.of(), "example.SpringLarge", arguments);
@@ -207,14 +206,6 @@ final class ThirdPartyClientsIT {
                 "--quorummq.uri=quorummq://127.0.0.1:" + node.port(Port.AMQP),
                 "--quorummq.user=" + node.credential().secretId(),
                 "--quorummq.password=" + node.credential().secretKey());
-    }
-
-    private static Path adapter() throws Exception {
-        try (var jars = Files.list(DistributionLauncher.assembledDirectory().resolve("lib"))) {
-            return jars.filter(jar -> jar.getFileName().toString().startsWith("jms-adapter-"))
-                    .findFirst()
-                    .orElseThrow();
-        }
     }
 
     private static void sendRequests(CmqClient cmq, String queue) throws Exception {

@@ -402,7 +402,7 @@
                 <data>
                   <type>directory</type>
                   <src>${project.build.directory}/quorummq</src>
-                  <includes>monitoring/*</includes>
+                  <includes>haproxy/*,monitoring/*</includes>
                   <mapper>
                     <type>perm</type>
                     <prefix>/usr/share/quorummq</prefix>

@@ -131,7 +131,7 @@ final class MigrationCheckTest {
             persistenceEnabled=false                            | passed over | synced to disk on a majority
             journalBufferTimeout_NIO=100                        | passed over | replicated log
             HAPolicyConfiguration=SHARED_STORE_PRIMARY          | passed over | replication and failover are built in
-            clusterConfigurations.c.connectorName=x             | passed over | only the leader serves clients
+            clusterConfigurations.c.connectorName=x             | passed over | every node accepts clients
             """)
     void reportsIneffectivePropertyWithLineNumber(String property, String label, String expected) {
         old.with("etc/broker.properties", "name=first\n" + property + "\naddressSettings.\"#\".maxSizeBytes=10M\n");

@@ -33,12 +33,12 @@ public record UnsupportedSetting(List<String> elements, boolean isRefused, Patte
             ignored(NEVER, "replication and failover are built in; see 'quorummq create --nodes'", "ha-policy"),
             ignored(
                     NEVER,
-                    "only the leader serves clients, and it has all messages; list all nodes in the" + " client URL",
+                    "every node accepts clients and relays them to the leader, which has all messages",
                     "cluster-connections",
                     "broadcast-groups"),
             ignored(
                     NEVER,
-                    "only the leader serves clients, so a message group always stays with its consumer",
+                    "the leader serves all queues, so a message group always stays with its consumer",
                     "grouping-handler"),
             ignored(
                     NEVER,

@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 
 /**
  * The three-node demo. It starts a cluster of real processes, runs the single-node demo against it, kills the leader,
@@ -62,10 +61,13 @@ public final class ClusterDemoRun {
                 cluster.awaitStarted(STILL_MAX);
                 return cluster.awaitLeader(STILL_MAX);
             });
-            steps.print(leader.label() + " is the leader; CMQ HTTP at "
-                    + cluster.access().cmq().stream().map(Object::toString).collect(Collectors.joining(", ")));
-            new FeatureDemo(cluster.access(), steps, clock, nanoTime, random).run();
-            new FailoverDemo(cluster, steps, clock, nanoTime, random).run(leader);
+            var follower =
+                    (cluster.nodes().indexOf(leader) + 1) % cluster.nodes().size();
+            var access = cluster.access().beginningWith(follower);
+            steps.print(leader.label() + " is the leader; all clients connect only to the follower "
+                    + cluster.nodes().get(follower).label());
+            new FeatureDemo(access, steps, clock, nanoTime, random).run();
+            new FailoverDemo(cluster, steps, clock, nanoTime, random).run(leader, access);
             steps.step("the nodes stop and their files are deleted", () -> {
                 cluster.close();
                 return true;

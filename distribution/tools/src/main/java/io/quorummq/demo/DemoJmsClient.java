@@ -22,15 +22,15 @@ final class DemoJmsClient implements AutoCloseable {
         this.context = factory.createContext(login.secretId(), login.secretKey());
     }
 
-    /** Connects over the core protocol, using the Artemis client. */
+    /** Connects to the first node over the core protocol, using the Artemis client. */
     static DemoJmsClient core(ClusterEndpoints access) {
-        var factory = new ActiveMQConnectionFactory(access.coreUri());
+        var factory = new ActiveMQConnectionFactory(access.shortCoreUri());
         return new DemoJmsClient(factory, factory::close, access.credential());
     }
 
-    /** Connects over AMQP 1.0, using Qpid JMS. */
+    /** Connects to the first node over AMQP 1.0, using Qpid JMS. */
     static DemoJmsClient amqp(ClusterEndpoints access) {
-        return new DemoJmsClient(new JmsConnectionFactory(access.amqpUri()), () -> {}, access.credential());
+        return new DemoJmsClient(new JmsConnectionFactory(access.shortAmqpUri()), () -> {}, access.credential());
     }
 
     void send(String queue, String text) {

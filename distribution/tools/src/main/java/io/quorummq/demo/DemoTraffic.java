@@ -1,13 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.demo;
 
-import io.quorummq.cmqclient.CmqClient;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -27,6 +25,10 @@ final class DemoTraffic implements AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final Set<String> acknowledged = new HashSet<>();
+    private final Set<String> clients = new HashSet<>();
+    /** The clients that {@link #awaitEveryClient} is still waiting for. */
+    private final Set<String> awaited = new TreeSet<>();
+
     private int unknown;
     private long lastAcknowledgement;
 
@@ -35,11 +37,12 @@ final class DemoTraffic implements AutoCloseable {
     }
 
     /** Starts another client, whose message bodies begin with the given name. */
-    void add(String name, Sender sender) {
+    synchronized void add(String name, Sender sender) {
+        clients.add(name);
         threads.execute(() -> {
             try {
                 for (int n = 1; !stopped.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS); n++) {
-                    send(sender, name + " " + n);
+                    send(name, sender, name + " " + n);
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -47,10 +50,10 @@ final class DemoTraffic implements AutoCloseable {
         });
     }
 
-    private void send(Sender sender, String text) throws InterruptedException {
+    private void send(String client, Sender sender, String text) throws InterruptedException {
         try {
             sender.send(text);
-            noteAcknowledged(text);
+            noteAcknowledged(client, text);
         } catch (InterruptedException e) {
             throw e;
         } catch (Exception unknownFate) {
@@ -58,7 +61,8 @@ final class DemoTraffic implements AutoCloseable {
         }
     }
 
-    private synchronized void noteAcknowledged(String text) {
+    private synchronized void noteAcknowledged(String client, String text) {
+        awaited.remove(client);
         acknowledged.add(text);
         lastAcknowledgement = nanoTime.getAsLong();
         notifyAll();
@@ -81,6 +85,19 @@ final class DemoTraffic implements AutoCloseable {
             wait(rest);
         }
         return acknowledged.size();
+    }
+
+    /** Waits until a further message of each client has been acknowledged. */
+    synchronized void awaitEveryClient(Duration max) throws InterruptedException {
+        awaited.addAll(clients);
+        var end = nanoTime.getAsLong() + max.toNanos();
+        while (!awaited.isEmpty()) {
+            var rest = TimeUnit.NANOSECONDS.toMillis(end - nanoTime.getAsLong());
+            if (rest <= 0) {
+                throw new DemoFailure("no message of " + awaited + " was acknowledged in " + max.toSeconds() + " s");
+            }
+            wait(rest);
+        }
     }
 
     /** Returns the time of the most recent acknowledgment, on this object's clock. */
@@ -116,24 +133,5 @@ final class DemoTraffic implements AutoCloseable {
     /** Sends one message and returns once it has been acknowledged. */
     interface Sender {
         void send(String text) throws Exception;
-    }
-
-    /**
-     * Returns a sender that starts with the first of the given clients and switches to the next one after a failure.
-     */
-    static Sender failoverSender(List<CmqClient> clients, String queue) {
-        return new Sender() {
-            private int current;
-
-            @Override
-            public void send(String text) throws Exception {
-                try {
-                    clients.get(current).sendMessage(queue, text, Duration.ZERO).get();
-                } catch (ExecutionException failed) {
-                    current = (current + 1) % clients.size();
-                    throw failed;
-                }
-            }
-        };
     }
 }

@@ -6,11 +6,11 @@ import static io.quorummq.demo.DemoStepRunner.expect;
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqClientSettings;
 import io.quorummq.cmqclient.ReceivedMessage;
+import io.quorummq.endpoints.ClusterEndpoints;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.LocalNode;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,31 +49,26 @@ final class FailoverDemo {
         this.random = random;
     }
 
-    void run(LocalNode leader) throws Exception {
-        var access = cluster.access();
-        var clients = new ArrayList<CmqClient>();
+    /** Runs the demo with clients that know only the first of the given nodes, which must not be the leader. */
+    void run(LocalNode leader, ClusterEndpoints access) throws Exception {
         steps.title("The leader fails while messages are being sent over all protocols");
         try (var core = steps.step("core: a producer logs in", () -> DemoJmsClient.core(access));
-                var amqp = steps.step("AMQP: a producer logs in", () -> DemoJmsClient.amqp(access))) {
-            for (var endpoint : access.cmq()) {
-                clients.add(new CmqClient(endpoint, access.credential(), CmqClientSettings.DEFAULT, clock, random));
-            }
+                var amqp = steps.step("AMQP: a producer logs in", () -> DemoJmsClient.amqp(access));
+                var cmq = new CmqClient(
+                        access.cmq().get(0), access.credential(), CmqClientSettings.DEFAULT, clock, random)) {
             var flow = new DemoTraffic(nanoTime);
             try (flow) {
-                killLeader(leader, flow, clients, core, amqp);
+                killLeader(leader, flow, cmq, core, amqp);
             }
-            verifyNoMessageLoss(flow, clients.get(0));
-        } finally {
-            clients.forEach(CmqClient::close);
+            verifyNoMessageLoss(flow, cmq);
         }
     }
 
-    private void killLeader(
-            LocalNode leader, DemoTraffic flow, List<CmqClient> clients, DemoJmsClient core, DemoJmsClient amqp)
+    private void killLeader(LocalNode leader, DemoTraffic flow, CmqClient cmq, DemoJmsClient core, DemoJmsClient amqp)
             throws Exception {
         steps.step(MESSAGES + " messages are acknowledged over CMQ, core and AMQP", () -> {
-            clients.get(0).createQueue(QUEUE, Map.of()).get();
-            flow.add("CMQ", DemoTraffic.failoverSender(clients, QUEUE));
+            cmq.createQueue(QUEUE, Map.of()).get();
+            flow.add("CMQ", text -> cmq.sendMessage(QUEUE, text, Duration.ZERO).get());
             flow.add("core", text -> core.send(QUEUE, text));
             flow.add("AMQP", text -> amqp.send(QUEUE, text));
             return flow.awaitAcknowledged(MESSAGES, FLOW_MAX);
@@ -93,6 +88,10 @@ final class FailoverDemo {
         });
         steps.print("sending was interrupted for "
                 + Duration.ofNanos(flow.lastAcknowledgement() - killed).toMillis() + " ms");
+        steps.step("the CMQ, core and AMQP clients all continue at the same address", () -> {
+            flow.awaitEveryClient(FLOW_MAX);
+            return true;
+        });
         steps.step(
                 MESSAGES + " more messages are acknowledged while " + leader.label() + " is down",
                 () -> flow.awaitAcknowledged(MESSAGES, FLOW_MAX));

@@ -58,10 +58,10 @@ final class FeatureDemo {
                         "CMQ:  an HTTP client that signs its requests to " + endpoint,
                         () -> new CmqClient(endpoint, access.credential(), PATIENT, clock, random));
                 var core = steps.step(
-                        "core: an Artemis JMS client logs in at " + String.join(" or ", access.core()),
+                        "core: an Artemis JMS client logs in at " + access.shortCoreUri(),
                         () -> DemoJmsClient.core(access));
                 var amqp = steps.step(
-                        "AMQP: a Qpid JMS client logs in at " + String.join(" or ", access.amqp()),
+                        "AMQP: a Qpid JMS client logs in at " + access.shortAmqpUri(),
                         () -> DemoJmsClient.amqp(access))) {
             shareOneQueue(cmq, core, amqp);
             delay(cmq);

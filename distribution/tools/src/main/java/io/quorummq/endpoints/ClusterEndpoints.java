@@ -65,6 +65,16 @@ public record ClusterEndpoints(List<URI> cmq, List<String> core, List<String> am
         return turned;
     }
 
+    /** Returns the URI for the Artemis JMS client that names only the first node. */
+    public String shortCoreUri() {
+        return "tcp://" + core.get(0) + "?reconnectAttempts=-1";
+    }
+
+    /** Returns the URI for Qpid JMS that names only the first node. */
+    public String shortAmqpUri() {
+        return "failover:(amqp://" + amqp.get(0) + ")";
+    }
+
     /** Returns the connection URI for the Artemis JMS client. */
     public String coreUri() {
         return core.size() == 1

@@ -3,8 +3,10 @@ package io.quorummq.endpoints;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.core.credential.Credential;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class ClusterEndpointsTest {
@@ -17,5 +19,17 @@ final class ClusterEndpointsTest {
                 .contains("(tcp://n1:61616,tcp://n2:61616,tcp://n3:61616)" + ClusterEndpoints.CORE_FAILOVER + "`")
                 .contains("failover:(amqp://n1:5672,amqp://n2:5672,amqp://n3:5672)" + ClusterEndpoints.AMQP_FAILOVER
                         + "`");
+    }
+
+    @Test
+    void manualDocumentsSameShortUrls() throws Exception {
+        var manual = Files.readString(Path.of("..", "..", "docs", "clients", "failover.md"));
+        var endpoints = new ClusterEndpoints(
+                List.of(),
+                List.of("mq:61616", "other:61616"),
+                List.of("mq:5672"),
+                new Credential("AKIDme", "my-secret-key"));
+
+        assertThat(manual).contains("`" + endpoints.shortCoreUri() + "`", "`" + endpoints.shortAmqpUri() + "`");
     }
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.configuration;
 
+import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.file.PropertiesFile.Entry;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,6 +57,7 @@ public final class SecurityReview {
     private void acceptor(TransportConfiguration acceptor) {
         var transport = new Transport(Kind.ACCEPTOR, String.valueOf(acceptor.getName()));
         tlsOptions(transport, acceptor);
+        proxyOptions(transport, acceptor);
         new AcceptorProbe(acceptor)
                 .failureIncludingHandshake()
                 .ifPresent(failure -> findings.add(ConfigFinding.mistake(
@@ -73,6 +75,26 @@ public final class SecurityReview {
                 findings.add(ConfigFinding.warning(describe(
                         transport, option, option + " has no effect: every credential can log in on every acceptor")));
             }
+        }
+    }
+
+    private void proxyOptions(Transport transport, TransportConfiguration acceptor) {
+        var option = TrustedProxies.OPTION;
+        var hasList = acceptor.getCombinedParams().containsKey(option);
+        try {
+            var isEnabled = TrustedProxies.of(acceptor).isPresent();
+            if (isEnabled && !hasList) {
+                findings.add(ConfigFinding.warning(describe(
+                        transport,
+                        TransportConstants.PROXY_PROTOCOL_ENABLED_PROP_NAME,
+                        "every client that reaches this port can claim any address; list the load balancers in "
+                                + option)));
+            } else if (hasList && !isEnabled) {
+                findings.add(ConfigFinding.mistake(
+                        describe(transport, option, option + " has no effect without proxyProtocolEnabled=true")));
+            }
+        } catch (ConfigurationException e) {
+            findings.add(ConfigFinding.mistake(place(transport, option) + ": " + e.getMessage()));
         }
     }
 

@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.limit;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.io.IOException;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -31,6 +32,16 @@ final class HandshakeSizeLimit extends ChannelInboundHandlerAdapter {
             context.pipeline().remove(this);
         } else if (bytes > BYTES_MAX) {
             var unused = context.close();
+        }
+    }
+
+    /** Ignores the reset with which a load balancer ends a TCP health check. Artemis would log each one. */
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
+        if (bytes == 0 && failure instanceof IOException) {
+            var unused = context.close();
+        } else {
+            context.fireExceptionCaught(failure);
         }
     }
 }

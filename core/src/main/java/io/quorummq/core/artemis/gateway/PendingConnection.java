@@ -109,6 +109,11 @@ final class PendingConnection extends ChannelInboundHandlerAdapter {
 
     private void passTo(GatewayAcceptor acceptor, ClientIdentity identity) {
         var loop = acceptor.nextLoop();
+        if (loop == null && router.localAcceptor(acceptorName) != acceptor) {
+            // The engine has just begun to stop.
+            dispatch();
+            return;
+        }
         settle();
         if (loop == null || !channel.isActive()) {
             origin.refuse();

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.gateway;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.haproxy.HAProxyMessageDecoder;
 import io.quorummq.core.artemis.configuration.TrustedProxies;
@@ -41,6 +42,7 @@ final class ProxyHeaderDetector extends ByteToMessageDecoder {
             input.skipBytes(input.readableBytes());
             reject(context);
         } else if (isFromProxy) {
+            context.pipeline().addAfter(context.name(), null, new HeaderTrimmer());
             context.pipeline().replace(this, null, new HAProxyMessageDecoder(EXTENSION_BYTES_MAX));
         } else {
             onDirectClient.run();
@@ -64,5 +66,18 @@ final class ProxyHeaderDetector extends ByteToMessageDecoder {
                     acceptor);
         }
         var unused = context.close();
+    }
+
+    /** Removes the header from the buffer that it shares with the client's data, which Artemis expects at index 0. */
+    private static final class HeaderTrimmer extends ChannelInboundHandlerAdapter {
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) {
+            if (message instanceof ByteBuf bytes) {
+                context.fireChannelRead(bytes.slice());
+                context.pipeline().remove(this);
+            } else {
+                context.fireChannelRead(message);
+            }
+        }
     }
 }

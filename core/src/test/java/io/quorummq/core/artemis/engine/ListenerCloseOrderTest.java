@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.core.artemis.gateway.Route;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -28,15 +29,23 @@ class ListenerCloseOrderTest {
     private static final String ESTABLISHED = "01";
 
     @Test
-    void listenerHasHigherDescriptorThanItsConnections(@TempDir Path home) throws Exception {
-        try (var engine = TestEngine.inMemory(home);
-                var client = new Socket(InetAddress.getLoopbackAddress(), engine.port())) {
-            assertThat(client.isConnected()).isTrue();
-            Awaitility.await().until(() -> descriptors(engine.port()).containsKey(ESTABLISHED));
+    void listenerHasHigherDescriptorThanItsConnectionsEachTimeItOpens(@TempDir Path home) throws Exception {
+        try (var cluster = new GatewayCluster(home)) {
+            var gateway = cluster.follower();
+            var port = gateway.port("all").orElseThrow();
+            for (var i = 0; i < 2; i++) {
+                gateway.route(Route.CLOSED);
+                Awaitility.await().until(() -> descriptors(port).isEmpty());
+                gateway.route(Route.HOLD);
+                try (var client = new Socket(InetAddress.getLoopbackAddress(), port)) {
+                    assertThat(client.isConnected()).isTrue();
+                    Awaitility.await().until(() -> descriptors(port).containsKey(ESTABLISHED));
 
-            var descriptors = descriptors(engine.port());
+                    var descriptors = descriptors(port);
 
-            assertThat(descriptors.get(LISTENING)).isGreaterThan(descriptors.get(ESTABLISHED));
+                    assertThat(descriptors.get(LISTENING)).isGreaterThan(descriptors.get(ESTABLISHED));
+                }
+            }
         }
     }
 

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.gateway.Gateway;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.core.credential.Credential;
@@ -62,7 +63,8 @@ public final class TestEngine implements AutoCloseable {
     }
 
     private final Path home;
-    private final int port = FreePort.next();
+    private final int port;
+    private final Gateway gateway;
     private final String settings;
     private final EngineSettings engineSettings;
     private final MemoryAlarm alarm;
@@ -80,7 +82,19 @@ public final class TestEngine implements AutoCloseable {
             EngineSettings engineSettings,
             InstantSource clock,
             UnaryOperator<String> edit) {
+        this(home, settings, engineSettings, clock, edit, null);
+    }
+
+    private TestEngine(
+            Path home,
+            String settings,
+            EngineSettings engineSettings,
+            InstantSource clock,
+            UnaryOperator<String> edit,
+            Gateway gateway) {
         this.home = home;
+        this.gateway = gateway;
+        this.port = gateway == null ? FreePort.next() : gateway.port("all").orElseThrow();
         this.edit = edit;
         this.settings = settings;
         this.engineSettings = engineSettings;
@@ -125,6 +139,11 @@ public final class TestEngine implements AutoCloseable {
 
     static TestEngine withBrokerXml(Path home, InstantSource clock, UnaryOperator<String> edit) {
         return new TestEngine(home, "", EngineSettings.DEFAULT, clock, edit);
+    }
+
+    /** Starts an engine behind a gateway that listens for an acceptor named {@code all}. */
+    static TestEngine behind(Gateway gateway, Path home, UnaryOperator<String> edit) {
+        return new TestEngine(home, "", EngineSettings.DEFAULT, InstantSource.system(), edit, gateway);
     }
 
     /**
@@ -172,7 +191,11 @@ public final class TestEngine implements AutoCloseable {
                     clock,
                     new SecureRandom(),
                     needed -> needed <= featureLevel);
-            started.start();
+            if (gateway == null) {
+                started.start();
+            } else {
+                started.start(gateway);
+            }
             return started;
         } catch (IOException e) {
             throw new UncheckedIOException(e);

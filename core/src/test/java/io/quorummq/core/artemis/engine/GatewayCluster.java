@@ -1,0 +1,139 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.engine;
+
+import static org.awaitility.Awaitility.await;
+
+import io.quorummq.core.artemis.configuration.BrokerConfiguration;
+import io.quorummq.core.artemis.gateway.Gateway;
+import io.quorummq.core.artemis.gateway.RelaySettings;
+import io.quorummq.core.artemis.gateway.Route;
+import io.quorummq.core.memory.MemoryBudget;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
+import javax.net.ssl.SSLContext;
+import org.awaitility.core.ThrowingRunnable;
+
+/**
+ * The gateways of a leader and a follower, and an engine behind the leader's. Both have an acceptor named {@code all},
+ * and start by holding connections.
+ */
+final class GatewayCluster implements AutoCloseable {
+    static final String HOST = "127.0.0.1";
+    static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    private static final String ALL = acceptor("all", "protocols=CORE,AMQP,STOMP,MQTT");
+    private static final MemoryBudget BUDGET = new MemoryBudget(1L << 30);
+
+    private final UUID id = UUID.randomUUID();
+    private final Path home;
+    private final String acceptors;
+    private final AtomicLong nanos = new AtomicLong();
+    private final List<Gateway> gateways = new ArrayList<>();
+    private final Gateway leader;
+    private final Gateway follower;
+    private TestEngine engine;
+
+    /** Creates a cluster without node certificates. */
+    GatewayCluster(Path home, String... moreAcceptors) throws Exception {
+        this(home, null, String.join("", moreAcceptors));
+    }
+
+    GatewayCluster(Path home, TestAuthority nodes, String moreAcceptors) throws Exception {
+        this.home = home;
+        this.acceptors = ALL + moreAcceptors;
+        leader = member("n1", id, nodes == null ? null : nodes.context(nodes.issue("n1")));
+        follower = member("n2", id, nodes == null ? null : nodes.context(nodes.issue("n2")));
+    }
+
+    /** Returns an acceptor element. Each gateway replaces the port with a free one. */
+    static String acceptor(String name, String options) {
+        return "<acceptor name='%s'>tcp://%s:1?%s</acceptor>".formatted(name, HOST, options);
+    }
+
+    /** Adds a gateway with the cluster's acceptors and a relay port. */
+    Gateway member(String nodeId, UUID clusterId, SSLContext tls) throws IOException {
+        var gateway = gateway(BUDGET, "");
+        gateway.openRelayPort(new RelaySettings(nodeId, clusterId, HOST, 0, tls == null ? null : () -> tls));
+        return gateway;
+    }
+
+    /** Adds a gateway without a relay port. */
+    Gateway gateway(MemoryBudget budget, String moreAcceptors) throws IOException {
+        var xml = "<configuration xmlns='urn:activemq'><core xmlns='urn:activemq:core'><acceptors>" + acceptors
+                + moreAcceptors + "</acceptors></core></configuration>";
+        while (xml.contains(":1?")) {
+            xml = xml.replaceFirst(":1\\?", ":" + FreePort.next() + "?");
+        }
+        var file = Files.writeString(home.resolve("gateway.xml"), xml);
+        var gateway = new Gateway(BrokerConfiguration.read(file, home), budget, nanos::get);
+        gateways.add(gateway);
+        gateway.route(Route.HOLD);
+        return gateway;
+    }
+
+    /** Starts the engine and routes both gateways to it. */
+    GatewayCluster serve() {
+        leader.route(Route.LOCAL);
+        follower.route(toLeader());
+        engine = TestEngine.behind(leader, home, xml -> xml.replaceFirst("<acceptor .*</acceptor>", acceptors));
+        return this;
+    }
+
+    Route toLeader() {
+        return Route.relay(HOST, leader.relayPort().orElseThrow());
+    }
+
+    UUID id() {
+        return id;
+    }
+
+    Gateway leader() {
+        return leader;
+    }
+
+    Gateway follower() {
+        return follower;
+    }
+
+    Gateway node(boolean isFollower) {
+        return isFollower ? follower : leader;
+    }
+
+    TestEngine engine() {
+        return engine;
+    }
+
+    /** Advances the time of the gateways, which otherwise stands still. */
+    void advance(Duration time) {
+        nanos.addAndGet(time.toNanos());
+    }
+
+    static void until(Callable<Boolean> condition) {
+        await().pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(5))
+                .atMost(PATIENCE)
+                .until(condition);
+    }
+
+    static void eventually(ThrowingRunnable assertion) {
+        await().pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(5))
+                .atMost(PATIENCE)
+                .untilAsserted(assertion);
+    }
+
+    @Override
+    public void close() {
+        if (engine != null) {
+            engine.close();
+        }
+        gateways.forEach(Gateway::close);
+    }
+}

@@ -7,6 +7,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +63,8 @@ final class LiveHeapSampler {
     }
 
     /**
-     * Collects garbage and returns the heap usage afterwards.
+     * Collects garbage and returns the heap usage afterwards. The result is empty if no collection ran: the Serial and
+     * Parallel collectors skip an explicit one while native code, such as a decompressor, accesses an array.
      *
      * <p>The launcher configures G1 to run an explicit collection concurrently, because the pause of a full collection could cause
      * an election. A concurrent cycle only finds the garbage in the old generation. G1 frees it in the following collections, which
@@ -70,7 +72,8 @@ final class LiveHeapSampler {
      *
      * @param enoughBytes a heap usage that is low enough to stop collecting
      */
-    long collect(long enoughBytes) {
+    OptionalLong collect(long enoughBytes) {
+        var fullBefore = fullCollectionCount();
         System.gc();
         var sample = sample();
         if (collectors.stream().anyMatch(collector -> collector.getName().equals(G1_YOUNG_COLLECTOR))) {
@@ -80,8 +83,18 @@ final class LiveHeapSampler {
                 sample = sample();
             }
             garbage = null;
+        } else if (fullBefore.isPresent() && fullBefore.equals(fullCollectionCount())) {
+            return OptionalLong.empty();
         }
-        return sample.bytes();
+        return OptionalLong.of(sample.bytes());
+    }
+
+    /** Returns the number of full collections, or empty if the collector has none. */
+    private OptionalLong fullCollectionCount() {
+        return collectors.stream()
+                .filter(collector -> FULL_COLLECTORS.contains(collector.getName()))
+                .mapToLong(GarbageCollectorMXBean::getCollectionCount)
+                .findFirst();
     }
 
     private long collectionCount() {

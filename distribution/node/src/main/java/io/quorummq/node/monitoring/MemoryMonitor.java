@@ -84,7 +84,7 @@ public final class MemoryMonitor implements AutoCloseable {
         if (!alarm.needsMeasurement()) {
             lowAtNanos = now;
         } else if (now - lowAtNanos >= graceNanos && now - nextCollectionNanos >= 0) {
-            alarm.measured(heap.collect(alarm.clearBytes()));
+            heap.collect(alarm.clearBytes()).ifPresent(alarm::measured);
             var end = nanoTicker.getAsLong();
             nextCollectionNanos =
                     end + Math.max(COLLECTION_INTERVAL_MIN.toNanos(), (end - now) * INTERVAL_PER_COLLECTION_TIME);

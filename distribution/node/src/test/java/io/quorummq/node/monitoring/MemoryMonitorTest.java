@@ -12,7 +12,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.zip.Deflater;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +71,7 @@ final class MemoryMonitorTest {
             fill();
             System.gc();
             freeEveryOtherChunk();
+            blockCollectionsBriefly();
             try (var watch = new MemoryMonitor(alarm, System::nanoTime)) {
                 watch.start();
                 await("garbage is collected")
@@ -86,6 +89,23 @@ final class MemoryMonitorTest {
                 freeEveryOtherChunk();
                 await("the alarm clears").atMost(PATIENCE).until(() -> !alarm.isRaised());
             }
+        }
+
+        /**
+         * Compresses an array in the background. Native code pins the array meanwhile, so the Serial and Parallel
+         * collectors skip explicit collections.
+         */
+        private static void blockCollectionsBriefly() {
+            var input = new byte[128 << 10];
+            var output = new byte[input.length];
+            var random = new Random(1);
+            for (var i = 0; i < input.length; i++) {
+                input[i] = (byte) random.nextInt(2); // Such input is the slowest to compress.
+            }
+            var deflater = new Deflater(Deflater.BEST_COMPRESSION);
+            deflater.setInput(input);
+            deflater.finish();
+            new Thread(() -> deflater.deflate(output)).start();
         }
 
         private static void fill() {

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.system;
 
-import jakarta.jms.Session;
 import static io.quorummq.system.TestCluster.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,6 +12,7 @@ import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.LocalNode;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
+import jakarta.jms.Session;
 import java.net.ConnectException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,7 +40,8 @@ final class RelayFailureIT {
         });
     }
 
-    private static void followersRefuseClientsUntilTheFirewallAllowsTheRelayPort(LocalCluster cluster) throws Exception {
+    private static void followersRefuseClientsUntilTheFirewallAllowsTheRelayPort(LocalCluster cluster)
+            throws Exception {
         for (var node : cluster.nodes()) {
             node.network().blockPort(node.socketAddress(Port.RELAY).getPort());
         }
@@ -56,7 +57,7 @@ final class RelayFailureIT {
             node.network().heal();
         }
         for (var node : cluster.nodes()) {
-            await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> connect(cluster, node).close());
+            awaitConnection(cluster, node).close();
         }
     }
 
@@ -83,14 +84,16 @@ final class RelayFailureIT {
     private static void bothEndsGiveUpTheConnectionsOfACutOffFollower(LocalCluster cluster) throws Exception {
         var leader = cluster.awaitLeader(PATIENCE);
         var follower = cluster.followers().get(0);
-        try (var stranded = connect(cluster, follower);
+        try (var stranded = awaitConnection(cluster, follower);
                 var other = connect(cluster, leader)) {
             var failure = failureOf(stranded);
             assertThat(receiveWithoutAcknowledging(stranded)).isEqualTo("order");
 
             follower.network().isolateFromPeers();
 
-            assertThat(receiveWithoutAcknowledging(other)).as("released by the leader").isEqualTo("order");
+            assertThat(receiveWithoutAcknowledging(other))
+                    .as("released by the leader")
+                    .isEqualTo("order");
             assertThat(failure).succeedsWithin(NOTICED_MAX);
             await().atMost(PATIENCE).until(() -> !follower.isReady());
             assertRefuses(cluster, follower);
@@ -103,6 +106,10 @@ final class RelayFailureIT {
                 .createConnection(login.secretId(), login.secretKey());
         connection.start();
         return connection;
+    }
+
+    private static Connection awaitConnection(LocalCluster cluster, LocalNode node) {
+        return await().atMost(PATIENCE).ignoreExceptions().until(() -> connect(cluster, node), connection -> true);
     }
 
     private static void assertRefuses(LocalCluster cluster, LocalNode node) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.gateway;
 
+import java.util.List;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
@@ -152,7 +153,7 @@ final class GatewayAcceptor extends NettyAcceptor {
     /** Closes the connections that the given node relays, and returns their number. */
     int closeRelayedFrom(String nodeId) {
         var count = 0;
-        for (var channel : relayed.keySet()) {
+        for (var channel : List.copyOf(relayed.keySet())) {
             if (relayed.remove(channel, nodeId)) {
                 Network.abort(channel);
                 count++;
@@ -209,5 +210,9 @@ final class GatewayAcceptor extends NettyAcceptor {
         public @Nullable String getHostname() {
             return name;
         }
+
+        /** Does not start the timer with which Netty closes a connection that sends no TLS handshake. */
+        @Override
+        public void handlerAdded(ChannelHandlerContext context) {}
     }
 }

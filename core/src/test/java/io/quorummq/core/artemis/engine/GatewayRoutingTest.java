@@ -8,6 +8,7 @@ import static io.quorummq.core.artemis.engine.GatewayCluster.eventually;
 import static io.quorummq.core.artemis.engine.GatewayCluster.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.netty.channel.Channel;
 import io.quorummq.core.artemis.gateway.ConnectionCounts;
@@ -28,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -146,6 +148,33 @@ final class GatewayRoutingTest {
             assertThatThrownBy(() -> new GatewayClient(cluster.follower(), "all"))
                     .isInstanceOf(ConnectException.class);
             assertThat(cluster.follower().isListening()).isFalse();
+        }
+    }
+
+    /** Each step of a handshake has a timer of 10 s, which must not outlive that step. */
+    @Test
+    @Tag("slow")
+    void connectionsOutliveTheHandshakeTimeouts() throws Exception {
+        var authority = new TestAuthority("test");
+        var store = TestAuthority.write(authority.issue("broker"), home.resolve("broker.jks"));
+        var tls = "sslEnabled=true;keyStorePath=" + store + ";keyStorePassword=" + TestAuthority.PASSWORD;
+        var context = authority.context(authority.trustStore());
+        try (var cluster = new GatewayCluster(home, authority, acceptor("tls", tls)).serve()) {
+            var clients = new ArrayList<GatewayClient>();
+            for (var gateway : List.of(cluster.leader(), cluster.follower())) {
+                clients.add(new GatewayClient(gateway, "all").login());
+                clients.add(new GatewayClient(gateway, "tls").startTls(context).login());
+            }
+            cluster.advance(Duration.ofMinutes(1));
+
+            await().during(Duration.ofMillis(10_500))
+                    .atMost(GatewayCluster.PATIENCE)
+                    .until(() -> cluster.leader().connections().equals(new ConnectionCounts(2, 2, 0, 0)));
+
+            for (var client : clients) {
+                requireServed(client);
+                client.close();
+            }
         }
     }
 

@@ -46,7 +46,7 @@ public final class AcceptorChecks {
         for (var acceptor : configuration.artemis().getAcceptorConfigurations()) {
             var opened = remoting.getAcceptor(acceptor.getName());
             if (opened == null || (opened.isAutoStart() && !opened.isStarted())) {
-                throw new AcceptorProbe(acceptor)
+                throw AcceptorProbe.of(acceptor)
                         .failure()
                         .map(ConfigurationException::new)
                         .orElseGet(() -> acceptorError(acceptor, "failed to start; see the log for the cause"));

@@ -213,13 +213,6 @@ public final class BrokerConfiguration {
                 .toList();
     }
 
-    /** Returns one probe per acceptor, for testing whether the acceptor can be opened. */
-    public List<AcceptorProbe> acceptorProbes() {
-        return artemis.getAcceptorConfigurations().stream()
-                .map(AcceptorProbe::new)
-                .toList();
-    }
-
     /** Returns, as text, the entries of {@code broker.properties} that must be the same on all nodes of a cluster. */
     public String clusterWideProperties() {
         return properties.clusterWide();

@@ -2,27 +2,20 @@
 package io.quorummq.core.artemis.configuration;
 
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.artemis.tls.AcceptorTlsSource;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.apache.activemq.artemis.core.remoting.impl.netty.TransportConstants;
 
 /** Finds the files that a broker configuration refers to: includes, key stores, trust stores and revocation lists. */
 public final class ReferencedFiles {
-    /** The transport options that name a file. */
-    static final List<String> TLS_OPTIONS = List.of(
-            TransportConstants.KEYSTORE_PATH_PROP_NAME,
-            TransportConstants.TRUSTSTORE_PATH_PROP_NAME,
-            TransportConstants.CRL_PATH_PROP_NAME);
-
     private static final Pattern TLS_FILE =
-            Pattern.compile("(?:" + String.join("|", TLS_OPTIONS) + ")=(?:file:)?([^;&]+)");
+            Pattern.compile("(?:" + String.join("|", AcceptorTlsSource.FILE_OPTIONS) + ")=(?:file:)?([^;&]+)");
 
     private ReferencedFiles() {}
 

@@ -58,8 +58,8 @@ public final class SecurityReview {
         var transport = new Transport(Kind.ACCEPTOR, String.valueOf(acceptor.getName()));
         tlsOptions(transport, acceptor);
         proxyOptions(transport, acceptor);
-        new AcceptorProbe(acceptor)
-                .failureIncludingHandshake()
+        var probe = AcceptorProbe.of(acceptor);
+        probe.failure()
                 .ifPresent(failure -> findings.add(ConfigFinding.mistake(
                         place(transport, TransportConstants.KEYSTORE_PATH_PROP_NAME) + ": " + failure)));
         var options = acceptor.getCombinedParams();

@@ -5,6 +5,7 @@ import static org.apache.activemq.artemis.core.remoting.impl.netty.TransportCons
 import static org.apache.activemq.artemis.core.remoting.impl.netty.TransportConstants.ALLOWABLE_CONNECTOR_KEYS;
 import static org.apache.activemq.artemis.core.remoting.impl.netty.TransportConstants.SSL_ENABLED_PROP_NAME;
 
+import io.quorummq.core.artemis.tls.AcceptorTlsSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -50,7 +51,7 @@ final class TlsOptions {
             }
         });
         if (mistakes.isEmpty() && !params.containsKey(SSL_ENABLED_PROP_NAME)) {
-            Stream.concat(ReferencedFiles.TLS_OPTIONS.stream(), Stream.of("needClientAuth"))
+            Stream.concat(AcceptorTlsSource.FILE_OPTIONS.stream(), Stream.of("needClientAuth"))
                     .filter(option -> params.containsKey(option) && !"false".equals(params.get(option)))
                     .findFirst()
                     .ifPresent(option -> mistakes.put(

@@ -86,16 +86,21 @@ final class MigrationCheckTest {
     }
 
     @Test
-    void acceptsValidTlsOptionsAndReportsSslAutoReloadAsIgnored() throws Exception {
+    void acceptsValidTlsOptions() throws Exception {
         var masked =
                 PasswordMaskingUtil.wrap(PasswordMaskingUtil.getDefaultCodec().encode("storeSecret"));
         old.withCore(ACCEPTOR.formatted("sslEnabled=true;keyStorePath=s.p12;keyStorePassword=" + masked
                 + ";sslAutoReload=true;saslMechanisms=PLAIN;amqpCredits=1000"));
 
-        assertThat(old.check(0).lines())
-                .satisfiesExactly(
-                        line -> assertThat(line).startsWith("passed over: ").contains("line 2", "sslAutoReload"),
-                        line -> assertThat(line).startsWith("No errors"));
+        assertThat(old.check(0).lines()).singleElement().asString().startsWith("No errors");
+    }
+
+    @Test
+    void warnsAboutKeyStoreThatLoadsButHasNoUsableKey() {
+        old.withCore(ACCEPTOR.formatted(
+                "sslEnabled=true;keyStorePath=s.p12;keyStorePassword=storeSecret;keyStoreAlias=other"));
+
+        assertThat(old.check(0)).containsPattern("warning: .*line 2: acceptor 'a': .*no private key .* alias 'other'");
     }
 
     @Test

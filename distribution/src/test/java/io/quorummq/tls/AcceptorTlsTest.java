@@ -34,10 +34,10 @@ import org.apache.activemq.artemis.utils.PasswordMaskingUtil;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests which certificate real TLS clients get while the files of an acceptor are replaced. */
-@ResourceLock("the log of the monitors")
+@Isolated("captures the log")
 final class AcceptorTlsTest {
     private static final String PKCS12 = "keyStorePath=DIR/s.p12;keyStorePassword=" + PASSWORD;
     private static final String PEM = "keyStoreType=PEM;keyStorePath=DIR/s.pem";
@@ -193,7 +193,7 @@ final class AcceptorTlsTest {
     void acceptorWithoutUsableKeyStoreRecoversOnceItIsRepaired() throws Exception {
         write("s.p12", first.keyStore("server", "otherSecret"));
         listen(PKCS12);
-        assertThat(monitor.warnings()).singleElement().asString().endsWith("keystore password was incorrect");
+        assertThat(monitor.loadFailures()).singleElement().asString().endsWith("keystore password was incorrect");
         assertThatThrownBy(() -> authority.presentedAt(port)).isInstanceOf(IOException.class);
 
         write("s.p12", first.keyStore());

@@ -11,7 +11,7 @@ import org.apache.logging.log4j.core.appender.AbstractAppender;
 import org.apache.logging.log4j.core.config.Configurator;
 import org.apache.logging.log4j.core.config.Property;
 
-/** Captures the warnings of the node's monitors, including those of other tests that run at the same time. */
+/** Captures the warnings of the node's monitors. */
 final class TlsLogCapture implements AutoCloseable {
     private static final String MONITORS = "io.quorummq.node.monitoring";
 

@@ -80,6 +80,12 @@ public final class TlsReloader<T> {
         return failure;
     }
 
+    /** Returns the listener's name and the cause if it has no material at all, and so rejects every connection. */
+    public Optional<String> loadFailure() {
+        var reason = failure;
+        return inUse == null ? reason.map(text -> name() + ": " + text) : Optional.empty();
+    }
+
     /**
      * Loads the files if they have changed and then stayed the same since the previous call, because a partly written
      * PEM file can be valid. Must be called about once per second.

@@ -255,6 +255,10 @@ public final class ClusterMember implements AutoCloseable {
      * @throws ConfigurationException if this node must not start
      */
     void open() {
+        // A member of a cluster starts without its TLS files, because the others may need its vote.
+        if (cluster.others().isEmpty() && !tlsMonitor.loadFailures().isEmpty()) {
+            throw new ConfigurationException(String.join("; ", tlsMonitor.loadFailures()));
+        }
         try {
             identity.determine();
             if (!cluster.others().isEmpty()) {
@@ -389,6 +393,7 @@ public final class ClusterMember implements AutoCloseable {
         acceptors.bindTo(metrics.registry());
         new GatewayMeters(gateway, router).bindTo(metrics.registry());
         certificateWatch.bindTo(metrics.registry());
+        gateway.tls().forEach(tls -> tlsMonitor.watch(tls.reloader(), metrics.registry()));
     }
 
     /** Returns descriptions of this node's current problems. */

@@ -324,7 +324,8 @@ public final class Node implements AutoCloseable {
     private final class NodeHealth implements Health {
         @Override
         public boolean isReady() {
-            return Node.this.isReady();
+            // Keeps a load balancer and a rolling update away from a node that rejects its TLS clients.
+            return Node.this.isReady() && member.tlsMonitor().loadFailures().isEmpty();
         }
 
         @Override

@@ -62,14 +62,10 @@ public final class SecurityReview {
         probe.failure()
                 .ifPresent(failure -> findings.add(ConfigFinding.mistake(
                         place(transport, TransportConstants.KEYSTORE_PATH_PROP_NAME) + ": " + failure)));
+        probe.defect()
+                .ifPresent(defect -> findings.add(ConfigFinding.warning(
+                        describe(transport, TransportConstants.KEYSTORE_PATH_PROP_NAME, defect))));
         var options = acceptor.getCombinedParams();
-        var autoReload = TransportConstants.SSL_AUTO_RELOAD_PROP_NAME;
-        if (Boolean.parseBoolean(String.valueOf(options.get(autoReload)))) {
-            findings.add(ConfigFinding.ignored(describe(
-                    transport,
-                    autoReload,
-                    "sslAutoReload has no effect: a node loads its key stores each time it becomes the leader")));
-        }
         for (var option : List.of("securityDomain", "saslLoginConfigScope")) {
             if (options.containsKey(option)) {
                 findings.add(ConfigFinding.warning(describe(

@@ -25,18 +25,13 @@ public final class AcceptorTls {
 
     /**
      * Loads the TLS files of a Netty acceptor, or returns empty if it does not use TLS. Files that cannot be loaded
-     * cause no exception; see {@link #isLoaded}.
+     * cause no exception; see {@link TlsReloader#loadFailure}.
      */
     public static Optional<AcceptorTls> of(TransportConfiguration acceptor) {
         return ConfigurationHelper.getBooleanProperty(
                         TransportConstants.SSL_ENABLED_PROP_NAME, false, acceptor.getParams())
                 ? Optional.of(new AcceptorTls(acceptor))
                 : Optional.empty();
-    }
-
-    /** Returns whether the files have been loaded at least once. Once true, it stays true. */
-    public boolean isLoaded() {
-        return reloader.current().isPresent();
     }
 
     /**

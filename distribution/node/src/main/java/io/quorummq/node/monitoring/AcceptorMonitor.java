@@ -8,12 +8,13 @@ import io.quorummq.core.artemis.configuration.BrokerConfiguration.Acceptor;
 import io.quorummq.core.artemis.gateway.Gateway;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Monitors whether this node can listen on the ports of its acceptors. Another program can take a port while the gateway
- * is closed.
+ * is closed, and a key store may be unusable when the node starts.
  */
 public final class AcceptorMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(AcceptorMonitor.class);
@@ -35,7 +36,8 @@ public final class AcceptorMonitor {
 
     /** Checks the acceptors and logs any change. Must be called periodically. */
     public void check() {
-        var now = takenPorts();
+        var unloaded = gateway.tls().stream().flatMap(tls -> tls.reloader().loadFailure().stream());
+        var now = Stream.concat(unloaded, takenPorts().stream()).toList();
         if (!now.equals(blocked)) {
             blocked = now;
             problem()

@@ -66,6 +66,13 @@ public final class TlsMonitor {
                 .toList();
     }
 
+    /** Returns a description of each listener whose files have not been loaded since the node started. */
+    public List<String> loadFailures() {
+        return listeners.stream()
+                .flatMap(listener -> listener.tls.loadFailure().stream())
+                .toList();
+    }
+
     private final class Listener {
         private final TlsReloader<?> tls;
         private final ExpiryWarning expiry;
@@ -92,8 +99,9 @@ public final class TlsMonitor {
             expiry.logIfDue();
         }
 
+        /** Omits files that have never been loaded, which {@link AcceptorMonitor} reports. */
         Optional<String> failure() {
-            return tls.failure().map(reason -> tls.name() + ": " + reason);
+            return tls.current().flatMap(inUse -> tls.failure()).map(reason -> tls.name() + ": " + reason);
         }
     }
 }

@@ -13,9 +13,11 @@ import io.quorummq.config.InstallationDirectory;
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.Port;
 import io.quorummq.config.PortSettings;
+import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.localcluster.BrokerXmlEditor;
 import io.quorummq.node.Node;
+import io.quorummq.queues.TestNode;
 import io.quorummq.system.ReservedPorts;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -35,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
@@ -76,6 +79,25 @@ final class EveryNodeAcceptsClientsTest {
         refusesClientsWithoutAMajority(follower);
     }
 
+    /** The admin server opens its port after the acceptors' ports were found to be free. */
+    @Test
+    void nodeDoesNotServeAsLeaderWithoutAllOfItsAcceptors(@TempDir Path directory) {
+        var adminPort = Pattern.compile("quorummq.admin.port:(\\d+)");
+        UnaryOperator<String> amqpOnAdminPort = xml -> xml.replaceAll(
+                "quorummq.amqp.port:\\d+",
+                "quorummq.amqp.port:"
+                        + adminPort
+                                .matcher(xml)
+                                .results()
+                                .findFirst()
+                                .orElseThrow()
+                                .group(1));
+
+        assertThatThrownBy(() -> new TestNode(directory, amqpOnAdminPort).close())
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageContaining("acceptor 'amqp': cannot listen on 127.0.0.1");
+    }
+
     private void startWithRelayPortsInUse(Path directory) throws IOException {
         offset = ReservedPorts.offset(3);
         var installation =
@@ -106,8 +128,14 @@ final class EveryNodeAcceptsClientsTest {
                 .containsPattern("warning: n.: other nodes cannot relay client connections to this node");
         assertThat(metrics(follower)).contains("quorummq_gateway_relay_blocked 1");
 
-        freeRelayPorts();
+        try (var squatter = new ServerSocket(port(follower, Port.AMQP), 1, LOOPBACK)) {
+            freeRelayPorts();
 
+            await("the gateway to find its port " + squatter.getLocalPort() + " taken")
+                    .atMost(PATIENCE)
+                    .until(() -> !follower.isReady());
+        }
+        await().atMost(PATIENCE).until(follower::isReady);
         await().atMost(PATIENCE)
                 .untilAsserted(
                         () -> assertThat(command(follower, "cluster", "status")).doesNotContain("relay"));

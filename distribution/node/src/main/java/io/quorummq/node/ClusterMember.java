@@ -297,6 +297,8 @@ public final class ClusterMember implements AutoCloseable {
     /** Creates, but does not start, the broker for a new leadership term. */
     private ActiveBroker broker(LeaderFiles files) throws Exception {
         heap.check(files);
+        router.update(); // Makes the gateway open its ports, if it has not yet.
+        acceptors.requireUsable();
         duties.prepare(files);
         if (configuration.hasPermissions()) {
             credentials.warnAboutUnrestrictedCredentials();

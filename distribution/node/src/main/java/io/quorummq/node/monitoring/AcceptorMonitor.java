@@ -4,6 +4,7 @@ package io.quorummq.node.monitoring;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorummq.cluster.ClusterStatus.ReplicaStatus;
+import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration.Acceptor;
 import io.quorummq.core.artemis.gateway.Gateway;
 import java.util.List;
@@ -35,7 +36,7 @@ public final class AcceptorMonitor {
     }
 
     /** Checks the acceptors and logs any change. Must be called periodically. */
-    public void check() {
+    public synchronized void check() {
         var unloaded = gateway.tls().stream().flatMap(tls -> tls.reloader().loadFailure().stream());
         var now = Stream.concat(unloaded, takenPorts().stream()).toList();
         if (!now.equals(blocked)) {
@@ -44,6 +45,19 @@ public final class AcceptorMonitor {
                     .ifPresentOrElse(
                             problem -> LOG.warn("This node {}", problem),
                             () -> LOG.info("This node is again able to serve JMS and AMQP"));
+        }
+    }
+
+    /**
+     * Checks the acceptors now. A node that cannot open one must not serve as the leader, because the other nodes may be
+     * unable to relay to it, and then no node would serve that acceptor.
+     *
+     * @throws ConfigurationException if a port cannot be bound or a key store has never been loaded
+     */
+    public synchronized void requireUsable() {
+        check();
+        if (!blocked.isEmpty()) {
+            throw new ConfigurationException(String.join("; ", blocked));
         }
     }
 

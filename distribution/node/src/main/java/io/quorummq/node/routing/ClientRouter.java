@@ -97,7 +97,9 @@ public final class ClientRouter implements AutoCloseable {
         route = next;
         problem = policy.problem();
         // A gateway that is closed without a problem is about to open, and a load balancer should wait for that.
-        isReady = readiness.isReady() && (!next.equals(Route.CLOSED) || problem.isPresent());
+        isReady = readiness.isReady()
+                && gateway.portProblems().isEmpty()
+                && (!next.equals(Route.CLOSED) || problem.isPresent());
     }
 
     private Optional<GroupView> group() {
@@ -119,7 +121,7 @@ public final class ClientRouter implements AutoCloseable {
         group().ifPresent(view -> silentMembers.check(shard.lags(), Readiness.silenceMax(view)));
     }
 
-    /** Returns whether this node has caught up and is in contact with a majority. Does not block. */
+    /** Returns whether this node has caught up, is in contact with a majority, and has lost none of its client ports to another program. Does not block. */
     public boolean isReady() {
         return isReady;
     }

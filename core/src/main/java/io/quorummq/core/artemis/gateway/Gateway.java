@@ -177,7 +177,9 @@ public final class Gateway implements AutoCloseable {
         var relay = relayPort;
         if (relay != null) {
             relay.unauthenticated().closeExpired();
+            relay.listener().recheck();
         }
+        ports.values().forEach(port -> port.listener().recheck());
         updateListeners();
     }
 
@@ -203,7 +205,7 @@ public final class Gateway implements AutoCloseable {
         if (relay != null) {
             wanted.add(relay.listener());
         }
-        wanted.removeIf(PortListener::isOpen);
+        wanted.removeIf(listener -> !listener.canOpen());
         if (!isClosed && !wanted.isEmpty()) {
             var reservation = FileDescriptorReservation.reserve();
             try {

@@ -17,14 +17,17 @@ import org.slf4j.LoggerFactory;
  * A connection that has not yet reached an engine. It keeps the client's first bytes and follows the route until it is
  * passed to the local engine, relayed or closed. Its state is confined to the channel's event loop.
  */
-final class PendingConnection extends ChannelInboundHandlerAdapter {
+final class PendingConnection extends ChannelInboundHandlerAdapter implements RelayBuffers.Holder {
     private static final Logger LOG = LoggerFactory.getLogger(PendingConnection.class);
 
     /** Reading continues up to this amount, because NIO notices a disconnect only while it reads. */
     private static final int EARLY_BYTES_PAUSE = 2048;
 
-    /** Epoll reads everything that a client sent before it disconnected, even while reading is paused. */
-    private static final int EARLY_BYTES_MAX = 64 << 10;
+    /**
+     * Data beyond this amount counts toward the {@link RelayBuffers}. Epoll reads everything that a client sent before it
+     * disconnected, even while reading is paused.
+     */
+    private static final int UNCOUNTED_BYTES_MAX = 32 << 10;
 
     /** The behavior in which a connection to a client port differs from one to the relay port. */
     interface Origin {
@@ -146,8 +149,7 @@ final class PendingConnection extends ChannelInboundHandlerAdapter {
 
     /** Ends the wait because the leader has accepted the connection, and returns the bytes that were read so far. */
     ByteBuf detachForRelay() {
-        isSettled = true;
-        router.held().remove(this);
+        stopWaiting();
         if (channel.pipeline().context(this) != null) {
             channel.pipeline().remove(this);
         }
@@ -157,15 +159,11 @@ final class PendingConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         var bytes = (ByteBuf) message;
-        try {
-            if (earlyBytes.readableBytes() + bytes.readableBytes() > EARLY_BYTES_MAX) {
-                earlyBytes.clear();
-                close();
-                return;
-            }
-            earlyBytes.writeBytes(bytes);
-        } finally {
-            bytes.release();
+        var count = bytes.readableBytes();
+        earlyBytes.writeBytes(bytes);
+        bytes.release();
+        if (!isSettled && earlyBytes.readableBytes() > UNCOUNTED_BYTES_MAX) {
+            router.buffers().add(this, count);
         }
         if (earlyBytes.readableBytes() >= EARLY_BYTES_PAUSE) {
             channel.config().setAutoRead(false);
@@ -190,7 +188,8 @@ final class PendingConnection extends ChannelInboundHandlerAdapter {
     }
 
     /** Closes the connection. May be called from any thread. */
-    void abort() {
+    @Override
+    public void abort() {
         Network.execute(channel, this::close);
     }
 
@@ -207,10 +206,15 @@ final class PendingConnection extends ChannelInboundHandlerAdapter {
     /** Stops following the route. */
     void settle() {
         if (!isSettled) {
-            isSettled = true;
-            router.held().remove(this);
+            stopWaiting();
             origin.cancel();
         }
+    }
+
+    private void stopWaiting() {
+        isSettled = true;
+        router.held().remove(this);
+        router.buffers().remove(this, Long.MAX_VALUE);
     }
 
     Channel channel() {
@@ -227,7 +231,8 @@ final class PendingConnection extends ChannelInboundHandlerAdapter {
         hasSpoken = true;
     }
 
-    String clientAddress() {
+    @Override
+    public String clientAddress() {
         var identity = client;
         return identity == null ? String.valueOf(ProxyProtocolUtil.getRemoteAddress(channel)) : identity.address();
     }

@@ -9,6 +9,7 @@ import io.netty.channel.ChannelOption;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
@@ -46,6 +47,7 @@ final class PortListener {
     private final ThrottledLog acceptFailures;
     private final Map<String, Channel> sockets = new ConcurrentHashMap<>();
     private volatile int boundPort;
+    private volatile boolean isRetryDue;
     private volatile Optional<String> problem = Optional.empty();
 
     /**
@@ -68,6 +70,7 @@ final class PortListener {
 
     /** Binds the hosts that are not yet bound. A failure is logged when it first occurs. */
     void open() {
+        isRetryDue = false;
         var failure = Optional.<String>empty();
         var port = boundPort == 0 ? endpoint.port() : boundPort;
         for (var host : endpoint.hosts()) {
@@ -91,11 +94,40 @@ final class PortListener {
         problem = failure;
     }
 
-    private Channel bind(InetSocketAddress address) throws IOException {
+    /** Returns whether {@link #open} has work to do and may succeed. */
+    boolean canOpen() {
+        return !isOpen() && (problem.isEmpty() || isRetryDue);
+    }
+
+    /** Tests whether the cause of a failure is gone. This may wait for a name lookup, and needs no lock. */
+    void recheck() {
+        if (problem.isPresent()) {
+            isRetryDue = endpoint.hosts().stream().anyMatch(host -> !sockets.containsKey(host) && isFree(host));
+        }
+    }
+
+    /** Binds without listening, so that no client can connect. */
+    private boolean isFree(String host) {
+        try (var trial = new Socket()) {
+            var address = new InetSocketAddress(host, boundPort == 0 ? endpoint.port() : boundPort);
+            requireAllowed(address);
+            trial.setReuseAddress(true);
+            trial.bind(address);
+            return true;
+        } catch (IOException | IllegalArgumentException e) {
+            return false;
+        }
+    }
+
+    private void requireAllowed(InetSocketAddress address) throws IOException {
         if (address.isUnresolved()) {
             throw new UnknownHostException("the host name cannot be resolved");
         }
         check.require(address);
+    }
+
+    private Channel bind(InetSocketAddress address) throws IOException {
+        requireAllowed(address);
         var socket = network.newListener();
         socket.config().setOption(ChannelOption.SO_REUSEADDR, true);
         if (endpoint.backlog() != -1) {

@@ -20,7 +20,7 @@ final class RelayAttempts implements PendingConnection.Origin {
     private static final Duration PAUSE_MAX = Duration.ofSeconds(1);
 
     /**
-     * A client that disconnects this soon has not given up, but sends without waiting for responses. Its bytes are kept
+     * A client that disconnects this soon after its first bytes has not given up, but sends without waiting for responses. Its bytes are kept
      * for this long.
      */
     private static final Duration LINGER_TIME = Duration.ofSeconds(1);
@@ -29,7 +29,7 @@ final class RelayAttempts implements PendingConnection.Origin {
     private final AcceptorSettings acceptor;
     private final Router router;
     private final ThrottledLog log;
-    private final long acceptedNanos;
+    private @Nullable Long spokeNanos;
     private Route.@Nullable Relay target;
 
     /** The attempt in progress, or the timer that starts the next one. */
@@ -42,12 +42,14 @@ final class RelayAttempts implements PendingConnection.Origin {
         this.acceptor = acceptor;
         this.router = router;
         this.log = log;
-        this.acceptedNanos = router.nanoTicker().getAsLong();
     }
 
     /** Waits for the client's first bytes, so that a TCP health check does not cost a connection to the leader. */
     @Override
     public void follow(Route route, ClientIdentity client) {
+        if (spokeNanos == null && connection.hasSpoken()) {
+            spokeNanos = router.nanoTicker().getAsLong();
+        }
         if (route.equals(target)) {
             return;
         }
@@ -119,7 +121,9 @@ final class RelayAttempts implements PendingConnection.Origin {
 
     @Override
     public boolean lingers() {
-        if (target == null || router.nanoTicker().getAsLong() - acceptedNanos > LINGER_TIME.toNanos()) {
+        if (target == null
+                || spokeNanos == null
+                || router.nanoTicker().getAsLong() - spokeNanos > LINGER_TIME.toNanos()) {
             return false;
         }
         BackgroundTasks.after(connection.channel().eventLoop(), LINGER_TIME, connection::settle);

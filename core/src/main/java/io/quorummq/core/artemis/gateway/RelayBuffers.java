@@ -9,11 +9,19 @@ import java.util.Map;
  * waited longest is closed. Pausing all connections instead would let a few stalled clients stop the others.
  */
 final class RelayBuffers {
+    /** A connection that has data waiting. */
+    interface Holder {
+        String clientAddress();
+
+        /** Closes the connection. May be called from any thread. */
+        void abort();
+    }
+
     private final long bytesMax;
     private final ThrottledLog log;
 
     /** The waiting bytes of each connection, with the one that has waited longest first. */
-    private final Map<RelayPipe, Long> waiting = new LinkedHashMap<>();
+    private final Map<Holder, Long> waiting = new LinkedHashMap<>();
 
     private long totalBytes;
     private long dropped;
@@ -23,8 +31,8 @@ final class RelayBuffers {
         this.log = log;
     }
 
-    synchronized void add(RelayPipe pipe, long bytes) {
-        waiting.merge(pipe, bytes, Long::sum);
+    synchronized void add(Holder holder, long bytes) {
+        waiting.merge(holder, bytes, Long::sum);
         totalBytes += bytes;
         while (totalBytes > bytesMax) {
             var oldest = waiting.keySet().iterator().next();
@@ -39,13 +47,13 @@ final class RelayBuffers {
         }
     }
 
-    synchronized void remove(RelayPipe pipe, long bytes) {
-        var counted = waiting.getOrDefault(pipe, 0L);
+    synchronized void remove(Holder holder, long bytes) {
+        var counted = waiting.getOrDefault(holder, 0L);
         totalBytes -= Math.min(bytes, counted);
         if (bytes >= counted) {
-            waiting.remove(pipe);
+            waiting.remove(holder);
         } else {
-            waiting.put(pipe, counted - bytes);
+            waiting.put(holder, counted - bytes);
         }
     }
 

@@ -2,11 +2,12 @@
 package io.quorummq.core.artemis.gateway;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
+import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
 import io.quorummq.core.thread.BackgroundTasks;
@@ -16,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -28,17 +30,15 @@ final class RelayClient {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
 
-    /** A connection and the response that it received. Its pipeline has no handler for further data yet. */
+    /** A connection and the response that it received. The last handler of its pipeline discards further data. */
     record Reply(Channel channel, RelayResponse response) {}
 
-    private final String nodeId;
-    private final byte[] proof;
+    private final RelaySettings settings;
     private final RelayTls tls;
     private final Network network;
 
     RelayClient(RelaySettings settings, Network network) {
-        this.nodeId = settings.nodeId();
-        this.proof = RelayRequest.proofOf(settings.clusterId());
+        this.settings = settings;
         this.tls = new RelayTls(settings.tls());
         this.network = network;
     }
@@ -48,7 +48,11 @@ final class RelayClient {
      * There is no timeout for the response, because a leader delays it while its engine is loading.
      */
     Future<Reply> open(EventLoop loop, Route.Relay target, AcceptorSettings acceptor, ClientIdentity client) {
-        return send(loop, target, new RelayRequest(nodeId, "", acceptor.name(), client), acceptor::configureBuffers);
+        return send(
+                loop,
+                target,
+                new RelayRequest(settings.nodeId(), "", acceptor.name(), client),
+                acceptor::configureBuffers);
     }
 
     /** See {@link Gateway#probe}. */
@@ -56,7 +60,7 @@ final class RelayClient {
         var problem = new CompletableFuture<Optional<String>>();
         try {
             var loop = network.nextLoop();
-            var reply = send(loop, target, new RelayRequest(nodeId, "", "", null), channel -> {});
+            var reply = send(loop, target, new RelayRequest(settings.nodeId(), "", "", null), channel -> {});
             var unused = reply.addListener(done -> {
                 if (reply.isSuccess()) {
                     var unusedClose = reply.getNow().channel().close();
@@ -96,7 +100,7 @@ final class RelayClient {
                         .thenAccept(address -> loop.execute(() -> {
                             try {
                                 if (!reply.isDone()) {
-                                    connect(loop, target, address, request.encode(proof), options, reply);
+                                    connect(loop, target, address, request.encode(), options, reply);
                                 }
                             } catch (IOException | CertificateException | RuntimeException e) {
                                 reply.tryFailure(e);
@@ -131,7 +135,7 @@ final class RelayClient {
         options.accept(channel);
         Network.limitReads(channel);
         tls.addClientHandler(channel, target);
-        channel.pipeline().addLast(new ResponseHandler(header, reply));
+        channel.pipeline().addLast(new ResponseHandler(new RelayHandshake(settings, address), header, reply));
         var unusedConnect = channel.connect(address).addListener(connected -> {
             if (!connected.isSuccess()) {
                 reply.tryFailure(connected.cause());
@@ -139,33 +143,45 @@ final class RelayClient {
         });
     }
 
-    /** Sends the header and waits for the response. It stays in the pipeline to swallow late failures. */
-    private static final class ResponseHandler extends ChannelInboundHandlerAdapter {
+    /** Sends the header once the other side has proved to be a member, and waits for the response. */
+    private static final class ResponseHandler extends ByteToMessageDecoder {
+        private final RelayHandshake handshake;
         private final ByteBuf header;
         private final Promise<Reply> reply;
+        private boolean isHeaderSent;
 
-        ResponseHandler(ByteBuf header, Promise<Reply> reply) {
+        ResponseHandler(RelayHandshake handshake, ByteBuf header, Promise<Reply> reply) {
+            this.handshake = handshake;
             this.header = header;
             this.reply = reply;
         }
 
         @Override
         public void channelActive(ChannelHandlerContext context) {
-            var unused = context.writeAndFlush(header).addListener(written -> {
-                if (!written.isSuccess()) {
-                    reply.tryFailure(written.cause());
-                }
-            });
+            send(context, handshake.greeting());
         }
 
         /** Nothing can follow the response, because in every protocol the client speaks first. */
         @Override
-        public void channelRead(ChannelHandlerContext context, Object message) {
-            var bytes = (ByteBuf) message;
-            if (bytes.isReadable()) {
-                reply.trySuccess(new Reply(context.channel(), RelayResponse.of(bytes.readByte())));
+        protected void decode(ChannelHandlerContext context, ByteBuf input, List<Object> output) throws IOException {
+            if (reply.isDone()) {
+                input.skipBytes(input.readableBytes());
+            } else if (isHeaderSent) {
+                reply.trySuccess(new Reply(context.channel(), RelayResponse.of(input.readByte())));
+            } else {
+                handshake.answer(input).ifPresent(proof -> {
+                    isHeaderSent = true;
+                    send(context, Unpooled.wrappedBuffer(proof, header));
+                });
             }
-            bytes.release();
+        }
+
+        private void send(ChannelHandlerContext context, ByteBuf bytes) {
+            var unused = context.writeAndFlush(bytes).addListener(written -> {
+                if (!written.isSuccess()) {
+                    reply.tryFailure(written.cause());
+                }
+            });
         }
 
         @Override

@@ -5,9 +5,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.ssl.SslHandler;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Copies bytes between a client and the leader. One side is read only while the other side's socket accepts everything,
  * so TCP slows down the sender. Both channels use the same event loop, to which all state is confined.
  */
-final class RelayPipe {
+final class RelayPipe implements RelayBuffers.Holder {
     private static final Logger LOG = LoggerFactory.getLogger(RelayPipe.class);
 
     /** Data is flushed when a series of reads ends, or when this much has been read. */
@@ -67,12 +68,19 @@ final class RelayPipe {
         return route;
     }
 
-    String clientAddress() {
+    /** Returns whether neither side has closed. */
+    boolean isOpen() {
+        return client.isOpen() && leader.isOpen();
+    }
+
+    @Override
+    public String clientAddress() {
         return clientAddress;
     }
 
     /** Closes both sides at once and discards unsent data. May be called from any thread. */
-    void abort() {
+    @Override
+    public void abort() {
         Network.abort(client);
         Network.abort(leader);
     }
@@ -146,12 +154,24 @@ final class RelayPipe {
             if (!sink.isOpen()) {
                 return;
             }
-            var unusedClose = sink.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+            var unusedClose = sink.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(drained -> endOutput());
             if (sink.isOpen() && !sink.eventLoop().isShuttingDown()) {
                 var deadline = sink.eventLoop()
                         .schedule(RelayPipe.this::abort, DRAIN_TIME_MAX.toNanos(), TimeUnit.NANOSECONDS);
                 var unused = sink.closeFuture().addListener(closed -> deadline.cancel(false));
             }
+        }
+
+        /**
+         * Sends the end of the stream, and leaves it to the receiver to close. If the socket were closed and the receiver
+         * sent anything, the resulting reset would discard the data that the kernel has not yet delivered.
+         */
+        private void endOutput() {
+            var tls = sink.pipeline().get(SslHandler.class);
+            var notified = tls == null ? sink.newSucceededFuture() : tls.closeOutbound();
+            var unused = notified.addListener(done -> {
+                var unusedShutdown = ((DuplexChannel) sink).shutdownOutput();
+            });
         }
 
         @Override

@@ -7,6 +7,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.quorummq.core.thread.CauseChain;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLException;
@@ -20,7 +21,7 @@ final class RelayPort {
     private static final Logger LOG = LoggerFactory.getLogger(RelayPort.class);
 
     private final RelayTls tls;
-    private final byte[] proof;
+    private final RelaySettings settings;
     private final Map<String, ClientPort> ports;
     private final Network network;
     private final Router router;
@@ -30,7 +31,7 @@ final class RelayPort {
 
     RelayPort(RelaySettings settings, Map<String, ClientPort> ports, Network network, Router router) {
         this.tls = new RelayTls(settings.tls());
-        this.proof = RelayRequest.proofOf(settings.clusterId());
+        this.settings = settings;
         this.ports = ports;
         this.network = network;
         this.router = router;
@@ -61,7 +62,8 @@ final class RelayPort {
         channel.config().setOption(ChannelOption.TCP_NODELAY, true);
         channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
         tls.addServerHandler(channel);
-        channel.pipeline().addLast(new RequestDecoder());
+        channel.pipeline()
+                .addLast(new RequestDecoder(new RelayHandshake(settings, (InetSocketAddress) channel.localAddress())));
         var unused = network.nextLoop().register(channel);
     }
 
@@ -100,7 +102,14 @@ final class RelayPort {
     }
 
     private final class RequestDecoder extends ByteToMessageDecoder {
+        private final RelayHandshake handshake;
+        private boolean isChallenged;
+        private boolean isMember;
         private boolean isDone;
+
+        RequestDecoder(RelayHandshake handshake) {
+            this.handshake = handshake;
+        }
 
         @Override
         public void channelActive(ChannelHandlerContext context) {
@@ -116,12 +125,8 @@ final class RelayPort {
         protected void decode(ChannelHandlerContext context, ByteBuf input, List<Object> output) {
             if (!isDone) {
                 try {
-                    RelayRequest.decode(input, proof).ifPresent(request -> {
-                        isDone = true;
-                        context.pipeline().remove(this);
-                        handle(context.channel(), request);
-                    });
-                } catch (RelayRequest.RejectedException e) {
+                    readNextStep(context, input);
+                } catch (RelayRejectedException e) {
                     isDone = true;
                     reject(context, e.getMessage());
                     e.response().sendAndClose(context.channel());
@@ -130,6 +135,23 @@ final class RelayPort {
             if (isDone) {
                 // A member sends nothing more until it has the response.
                 input.skipBytes(input.readableBytes());
+            }
+        }
+
+        private void readNextStep(ChannelHandlerContext context, ByteBuf input) throws RelayRejectedException {
+            if (!isChallenged) {
+                handshake.challenge(input).ifPresent(challenge -> {
+                    isChallenged = true;
+                    var unused = context.writeAndFlush(challenge);
+                });
+            } else if (!isMember) {
+                isMember = handshake.verify(input);
+            } else {
+                RelayRequest.decode(input).ifPresent(request -> {
+                    isDone = true;
+                    context.pipeline().remove(this);
+                    handle(context.channel(), request);
+                });
             }
         }
 

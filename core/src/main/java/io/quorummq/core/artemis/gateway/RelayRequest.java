@@ -3,7 +3,6 @@ package io.quorummq.core.artemis.gateway;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufInputStream;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -11,25 +10,20 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The header with which a node opens a connection to a relay port. The other node sends one {@link RelayResponse}, and
- * only then do the client's bytes follow.
+ * The header that a node sends to a relay port after the {@link RelayHandshake}. The other node sends one
+ * {@link RelayResponse}, and only then do the client's bytes follow.
  *
- * <p>The header consists of the four bytes {@code QMQR}, a version byte, the SHA-256 digest that proves knowledge of
- * the cluster id, the length of the body, and the body. A reader ignores the end of a body that is longer than it
- * expects, so fields can be appended without a new version.
+ * <p>The header consists of the length of its body, and the body. A reader ignores the end of a body that is longer than
+ * it expects, so fields can be appended without a new version.
  *
  * @param shard the shard that the client wants, or an empty string for the default shard
  * @param client the client, or null for a probe
@@ -42,37 +36,7 @@ record RelayRequest(
     /** Twice the JDK's limit for the TLS message that carries a certificate chain. */
     static final int BODY_BYTES_MAX = 64 << 10;
 
-    private static final int MAGIC = 0x514D5152;
-    private static final int VERSION = 1;
-    private static final int PROOF_BYTES = 32;
-    private static final int PREFIX_BYTES = Integer.BYTES + 1 + PROOF_BYTES + Integer.BYTES;
-
-    /** Thrown for a header that must be rejected. */
-    static final class RejectedException extends Exception {
-        private static final long serialVersionUID = 1;
-
-        private final RelayResponse response;
-
-        RejectedException(RelayResponse response, String reason) {
-            super(reason);
-            this.response = response;
-        }
-
-        RelayResponse response() {
-            return response;
-        }
-    }
-
-    /** Returns the proof of membership. The id itself is not sent, because it also gives access to the Raft port. */
-    static byte[] proofOf(UUID clusterId) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(("relay " + clusterId).getBytes(StandardCharsets.UTF_8));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
-    }
-
-    ByteBuf encode(byte[] proof) throws IOException, CertificateException {
+    ByteBuf encode() throws IOException, CertificateException {
         var body = new ByteArrayOutputStream();
         var out = new DataOutputStream(body);
         out.writeUTF(nodeId);
@@ -82,12 +46,7 @@ record RelayRequest(
         if (client != null) {
             write(client, out);
         }
-        return Unpooled.buffer(PREFIX_BYTES + body.size())
-                .writeInt(MAGIC)
-                .writeByte(VERSION)
-                .writeBytes(proof)
-                .writeInt(body.size())
-                .writeBytes(body.toByteArray());
+        return Unpooled.buffer().writeInt(body.size()).writeBytes(body.toByteArray());
     }
 
     private static void write(ClientIdentity client, DataOutput out) throws IOException, CertificateException {
@@ -109,38 +68,24 @@ record RelayRequest(
         }
     }
 
-    /** Consumes a header, or returns empty if it is incomplete. The body of a non-member is never awaited or parsed. */
-    static Optional<RelayRequest> decode(ByteBuf input, byte[] proof) throws RejectedException {
-        var header = input.slice();
-        if (header.isReadable(Integer.BYTES) && header.readInt() != MAGIC) {
-            throw new RejectedException(
-                    RelayResponse.UNSUPPORTED,
-                    "it does not use the relay protocol. This port is only for the nodes of the cluster");
-        }
-        if (!input.isReadable(PREFIX_BYTES)) {
+    /** Consumes a header, or returns empty if it is incomplete. */
+    static Optional<RelayRequest> decode(ByteBuf input) throws RelayRejectedException {
+        if (!input.isReadable(Integer.BYTES)) {
             return Optional.empty();
         }
-        var version = header.readUnsignedByte();
-        if (version != VERSION) {
-            throw new RejectedException(
-                    RelayResponse.UNSUPPORTED, "it uses version " + version + " of the protocol; allowed: " + VERSION);
-        }
-        if (!MessageDigest.isEqual(proof, ByteBufUtil.getBytes(header.readSlice(PROOF_BYTES)))) {
-            throw new RejectedException(RelayResponse.NOT_A_MEMBER, "it does not know the id of this cluster");
-        }
-        var length = header.readUnsignedInt();
+        var length = input.getUnsignedInt(input.readerIndex());
         if (length > BODY_BYTES_MAX) {
-            throw new RejectedException(
+            throw new RelayRejectedException(
                     RelayResponse.UNSUPPORTED, "its header has " + length + " bytes; allowed: " + BODY_BYTES_MAX);
         }
-        if (!header.isReadable((int) length)) {
+        if (!input.isReadable(Integer.BYTES + (int) length)) {
             return Optional.empty();
         }
-        try (var in = new ByteBufInputStream(input.skipBytes(PREFIX_BYTES).readSlice((int) length))) {
+        try (var in = new ByteBufInputStream(input.skipBytes(Integer.BYTES).readSlice((int) length))) {
             return Optional.of(new RelayRequest(
                     in.readUTF(), in.readUTF(), in.readUTF(), in.readBoolean() ? readClient(in) : null));
         } catch (IOException | CertificateException e) {
-            throw new RejectedException(RelayResponse.UNSUPPORTED, "its header is malformed: " + e.getMessage());
+            throw new RelayRejectedException(RelayResponse.UNSUPPORTED, "its header is malformed: " + e.getMessage());
         }
     }
 

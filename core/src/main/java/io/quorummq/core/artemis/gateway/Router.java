@@ -126,7 +126,7 @@ final class Router {
         return new ConnectionCounts(
                 acceptors().stream().mapToInt(GatewayAcceptor::localCount).sum(),
                 acceptors().stream().mapToInt(GatewayAcceptor::relayedCount).sum(),
-                relayed.size(),
+                (int) relayed.stream().filter(RelayPipe::isOpen).count(),
                 held.size());
     }
 }

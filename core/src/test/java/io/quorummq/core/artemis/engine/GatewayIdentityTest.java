@@ -403,7 +403,7 @@ final class GatewayIdentityTest {
         }
 
         requireRejected(new GatewayClient(port).write(CONNECT));
-        assertThat(WARNINGS).singleElement().asString().contains("does not know the id of this cluster");
+        assertThat(WARNINGS).singleElement().asString().contains("to the relay port: the TLS handshake failed");
     }
 
     @Test

@@ -6,6 +6,7 @@ import static io.quorummq.core.artemis.engine.GatewayCluster.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.netty.channel.epoll.Epoll;
 import io.quorummq.core.artemis.gateway.RelaySettings;
 import io.quorummq.core.artemis.gateway.Route;
 import io.quorummq.core.memory.MemoryBudget;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Random;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -55,16 +57,17 @@ final class GatewayRelayTest {
     }
 
     /** Reads the header of the next relayed connection, without responding. */
-    private Socket nextRequest() throws IOException {
+    private Socket nextRequest() throws Exception {
         var socket = leader.accept();
         socket.setSoTimeout(leader.getSoTimeout());
         var in = new DataInputStream(socket.getInputStream());
-        in.skipNBytes(4 + 1 + 32);
+        RelayWire.challenge(socket, cluster.id(), leader.getLocalPort());
+        in.skipNBytes(32);
         in.skipNBytes(in.readInt());
         return socket;
     }
 
-    private Socket accept(GatewayClient client) throws IOException {
+    private Socket accept(GatewayClient client) throws Exception {
         client.write("!");
         var socket = nextRequest();
         socket.getOutputStream().write('A');
@@ -106,16 +109,60 @@ final class GatewayRelayTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {10, 80_000})
+    void clientThatDoesNotWaitForAResponseIsStillRelayed(int length) throws Exception {
+        var text = "x".repeat(length);
+        try (var client = new GatewayClient(cluster.follower(), "all")) {
+            until(() -> cluster.follower().connections().held() == 1);
+            cluster.advance(Duration.ofSeconds(5));
+            client.write(text);
+            try (var relayed = nextRequest()) {
+                client.socket().shutdownOutput();
+                // Only epoll notices the end of a stream that is not being read.
+                if (length == 10 || Epoll.isAvailable()) {
+                    client.requireClosed();
+                }
+
+                relayed.getOutputStream().write('A');
+
+                assertThat(relayed.getInputStream().readAllBytes().length).isEqualTo(length);
+            }
+        }
+    }
+
     @Test
-    void clientThatDoesNotWaitForAResponseIsStillRelayed() throws Exception {
-        try (var client = new GatewayClient(cluster.follower(), "all").write("everything");
-                var relayed = nextRequest()) {
-            client.socket().shutdownOutput();
-            client.requireClosed();
+    void receiverThatWritesAfterTheSenderHasClosedStillGetsEverything() throws Exception {
+        leader.setReceiveBufferSize(4096);
+        var gateway = cluster.follower();
+        try (var client = new GatewayClient(gateway, "all");
+                var relayed = accept(client)) {
+            TestEngine.now(writeAndClose(client.socket(), new byte[100_000]));
+            until(() -> gateway.connections().relayedOut() == 0);
 
-            relayed.getOutputStream().write('A');
+            relayed.getOutputStream().write('\n');
 
-            assertThat(relayed.getInputStream().readAllBytes()).asString().isEqualTo("everything");
+            assertThat(relayed.getInputStream().readAllBytes().length).isEqualTo(100_000);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void processThatTookTheRelayPortLearnsNothing(boolean passesOnTheProofOfAnotherPort) throws Exception {
+        try (var client = new GatewayClient(cluster.follower(), "all").write(GatewayClient.CONNECT);
+                var impostor = leader.accept()) {
+            impostor.setSoTimeout(leader.getSoTimeout());
+            if (passesOnTheProofOfAnotherPort) {
+                RelayWire.challenge(
+                        impostor, cluster.id(), cluster.leader().relayPort().orElseThrow());
+            } else {
+                RelayWire.challenge(impostor, UUID.randomUUID(), leader.getLocalPort());
+            }
+
+            assertThat(impostor.getInputStream().readAllBytes()).isEmpty();
+            assertThat(cluster.follower().connections().held())
+                    .as(client.address())
+                    .isEqualTo(1);
         }
     }
 

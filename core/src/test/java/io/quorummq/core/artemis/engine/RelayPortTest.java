@@ -8,11 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorummq.core.artemis.gateway.RelaySettings;
 import io.quorummq.core.artemis.gateway.Route;
 import io.quorummq.core.memory.MemoryBudget;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,11 +36,8 @@ final class RelayPortTest {
         cluster.close();
     }
 
-    private static String header(int version, UUID clusterId, int length, String body) throws Exception {
-        var proof =
-                MessageDigest.getInstance("SHA-256").digest(("relay " + clusterId).getBytes(StandardCharsets.UTF_8));
-        var rest = ByteBuffer.allocate(37).put((byte) version).put(proof).putInt(length);
-        return "QMQR" + new String(rest.array(), StandardCharsets.ISO_8859_1) + body;
+    private static String header(int length, String body) {
+        return new String(ByteBuffer.allocate(4).putInt(length).array(), StandardCharsets.ISO_8859_1) + body;
     }
 
     private static String body(String shard) {
@@ -54,9 +49,10 @@ final class RelayPortTest {
         return "\0" + (char) value.length() + value;
     }
 
-    private String responseTo(String request) throws IOException {
-        try (var client = new GatewayClient(port).write(request)) {
-            return client.read();
+    private String responseTo(UUID clusterId, String header) throws Exception {
+        try (var client = new GatewayClient(port)) {
+            return client.write(RelayWire.greet(client.socket(), clusterId) + header)
+                    .read();
         }
     }
 
@@ -66,23 +62,37 @@ final class RelayPortTest {
         var body = body("");
         cluster.leader().route(Route.CLOSED);
 
-        assertThat(responseTo(header(1, id, body.length(), body)))
+        assertThat(responseTo(id, header(body.length(), body)))
                 .as("valid, but not the leader")
                 .isEqualTo("L");
-        assertThat(responseTo(header(1, id, body.length() + 3, body + "new")))
+        assertThat(responseTo(id, header(body.length() + 3, body + "new")))
                 .as("appended field")
                 .isEqualTo("L");
-        assertThat(responseTo(header(1, UUID.randomUUID(), body.length(), body)))
+        assertThat(responseTo(UUID.randomUUID(), header(body.length(), body)))
                 .as("forged")
                 .isEqualTo("M");
         assertThat(List.of(
-                        header(2, id, body.length(), body),
-                        header(1, id, 65_537, ""),
-                        header(1, id, -1, ""),
-                        header(1, id, 5, body),
-                        header(1, id, body("s2").length(), body("s2")),
-                        GatewayClient.CONNECT))
-                .allSatisfy(request -> assertThat(responseTo(request)).isEqualTo("V"));
+                        header(65_537, ""),
+                        header(-1, ""),
+                        header(5, body),
+                        header(body("s2").length(), body("s2"))))
+                .allSatisfy(header -> assertThat(responseTo(id, header)).isEqualTo("V"));
+        for (var greeting : List.of("QMQR\2" + RelayWire.NONCE, GatewayClient.CONNECT)) {
+            try (var client = new GatewayClient(port)) {
+                assertThat(client.write(greeting).read()).isEqualTo("V");
+            }
+        }
+    }
+
+    @Test
+    void proofCannotBeReplayed() throws Exception {
+        try (var member = new GatewayClient(port);
+                var other = new GatewayClient(port)) {
+            var proof = RelayWire.greet(member.socket(), cluster.id());
+            RelayWire.greet(other.socket(), cluster.id());
+
+            assertThat(other.write(proof).read()).isEqualTo("M");
+        }
     }
 
     @Test

@@ -20,7 +20,7 @@ import org.apache.qpid.jms.JmsConnectionFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates JMS connections to a QuorumMQ node, or to the current leader of a cluster.
+ * Creates JMS connections to any node of a QuorumMQ cluster, or to a load balancer in front of it.
  *
  * <p>The URI has the form {@code quorummq://host1:port,host2:port?option=value&...}; use {@code quorummqs://} for TLS.
  * The default port is 5672, or 5671 with TLS. The options are those of Qpid JMS, which implements the connection over

@@ -6,6 +6,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.quorummq.core.thread.BackgroundTasks;
 import java.util.Optional;
 import java.util.function.Function;
 import org.apache.activemq.artemis.utils.ProxyProtocolUtil;
@@ -195,12 +196,14 @@ final class PendingConnection extends ChannelInboundHandlerAdapter implements Re
 
     void close() {
         settle();
-        if (channel.pipeline().context(this) != null) {
-            CoreHandshakeRefusal.responseTo(earlyBytes).ifPresent(response -> {
-                var unused = channel.writeAndFlush(response);
-            });
+        var context = channel.pipeline().context(this);
+        var isCoreClient = context != null && CoreHandshakeRefusal.replace(context, earlyBytes);
+        if (isCoreClient && router.route() == Route.CLOSED) {
+            // The ports are closed, so the connections that stay open a little longer cannot accumulate.
+            BackgroundTasks.after(channel.eventLoop(), CoreHandshakeRefusal.TIME_MAX, () -> Network.abort(channel));
+        } else {
+            channel.unsafe().close(channel.voidPromise());
         }
-        channel.unsafe().close(channel.voidPromise());
     }
 
     /** Stops following the route. */

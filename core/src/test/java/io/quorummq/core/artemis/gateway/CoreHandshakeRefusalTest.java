@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.gateway;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.artemis.engine.FreePort;
@@ -12,9 +15,11 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,7 +45,7 @@ final class CoreHandshakeRefusalTest {
     /** The client's timeouts are far longer than the test's. */
     private static final String NO_TIMEOUTS = "?callTimeout=3600000&connectionTTL=3600000";
 
-    private final ExecutorService application = Executors.newSingleThreadExecutor();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
     private final int gatewayPort = FreePort.next();
     private ServerSocket proxy;
     private BrokerConfiguration configuration;
@@ -60,7 +65,7 @@ final class CoreHandshakeRefusalTest {
 
     @AfterEach
     void stop() throws IOException {
-        application.shutdownNow();
+        threads.shutdownNow();
         proxy.close();
     }
 
@@ -68,7 +73,7 @@ final class CoreHandshakeRefusalTest {
     @Test
     void newConnectionFailsAtOnce() throws Exception {
         try (var factory = new ActiveMQConnectionFactory(url())) {
-            var connecting = application.submit(() -> factory.createContext());
+            var connecting = threads.submit(() -> factory.createContext());
 
             assertThat(giveUpNextConnection()).isEqualTo(PacketImpl.SUBSCRIBE_TOPOLOGY_V2);
 
@@ -82,30 +87,38 @@ final class CoreHandshakeRefusalTest {
     @Test
     void reconnectingClientTriesAgainAtOnce() throws Exception {
         try (var locator = ActiveMQClient.createServerLocator(url() + "&reconnectAttempts=-1&retryInterval=10")) {
-            var connecting = application.submit(() -> locator.createSessionFactory());
-            giveUpNextConnection();
-            assertThat(connecting).succeedsWithin(PATIENCE);
+            var connecting = threads.submit(() -> locator.createSessionFactory().createSession());
+            assertThat(giveUpNextConnection()).isEqualTo(PacketImpl.SUBSCRIBE_TOPOLOGY_V2);
 
             assertThat(giveUpNextConnection()).isEqualTo(PacketImpl.CHECK_FOR_FAILOVER);
 
-            assertThat(giveUpNextConnection()).isEqualTo(PacketImpl.CHECK_FOR_FAILOVER);
+            try (var next = proxy.accept()) {
+                assertThat(copyHandshake(next, OutputStream.nullOutputStream()))
+                        .isEqualTo(PacketImpl.CHECK_FOR_FAILOVER);
+            }
+            assertThat(connecting).isNotDone();
         }
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "",
-                "414d515003010000", // AMQP
-                "415254454d4953", // Only the header
-                "415254454d495300000009fc", // An incomplete packet
-                "415254454d495300000000fc", // An empty packet
-                "415254454d4953fffffffffc" // A negative length
+                "00000000", // An empty packet
+                "ffffffff", // A negative length
+                "7fffff00", // A packet that is too long
+                "0000000171" + "0000000171" // A second request for the topology
             })
-    void otherBytesGetNoResponse(String hex) {
-        var bytes = Unpooled.wrappedBuffer(HexFormat.of().parseHex(hex));
+    void invalidHandshakeIsClosed(String hex) {
+        var last = new ChannelInboundHandlerAdapter();
+        var channel = new EmbeddedChannel(last);
+        var bytes = Unpooled.wrappedBuffer(
+                "ARTEMIS".getBytes(US_ASCII), HexFormat.of().parseHex(hex));
 
-        assertThat(CoreHandshakeRefusal.responseTo(bytes)).isEmpty();
+        assertThat(CoreHandshakeRefusal.replace(channel.pipeline().context(last), bytes))
+                .isTrue();
+
+        assertThat(channel.isOpen()).isFalse();
+        channel.finishAndReleaseAll();
     }
 
     private String url() {
@@ -124,20 +137,26 @@ final class CoreHandshakeRefusalTest {
             gateway.openRelayPort(new RelaySettings("n2", UUID.randomUUID(), "127.0.0.1", 0, null));
             gateway.route(Route.relay("127.0.0.1", frozenLeader.getLocalPort()));
             var handshake = new ByteArrayOutputStream();
-            var request = copyHandshake(new DataInputStream(client.getInputStream()), new DataOutputStream(handshake));
+            var request = copyHandshake(client, handshake);
             try (var node = new Socket(LOOPBACK, gatewayPort)) {
                 handshake.writeTo(node.getOutputStream());
                 try (var relayed = frozenLeader.accept()) {
                     assertThat(relayed.isConnected()).isTrue();
                     gateway.route(Route.CLOSED);
+                    var unused = threads.submit(() -> client.getInputStream().transferTo(node.getOutputStream()));
                     node.getInputStream().transferTo(client.getOutputStream());
+                } catch (SocketException e) {
+                    // The close becomes a reset if a further ping of the client is still unread.
+                    assertThat(e).hasMessageContaining("reset");
                 }
             }
             return request;
         }
     }
 
-    private static byte copyHandshake(DataInputStream in, DataOutputStream out) throws IOException {
+    private static byte copyHandshake(Socket client, OutputStream target) throws IOException {
+        var in = new DataInputStream(client.getInputStream());
+        var out = new DataOutputStream(target);
         out.write(in.readNBytes("ARTEMIS".length()));
         while (true) {
             var packet = in.readNBytes(in.readInt());

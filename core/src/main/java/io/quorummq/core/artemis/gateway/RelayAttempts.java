@@ -126,8 +126,18 @@ final class RelayAttempts implements PendingConnection.Origin {
                 || router.nanoTicker().getAsLong() - spokeNanos > LINGER_TIME.toNanos()) {
             return false;
         }
-        BackgroundTasks.after(connection.channel().eventLoop(), LINGER_TIME, connection::settle);
+        settleAt(router.nanoTicker().getAsLong() + LINGER_TIME.toNanos());
         return true;
+    }
+
+    private void settleAt(long deadlineNanos) {
+        var left = deadlineNanos - router.nanoTicker().getAsLong();
+        if (left > 0) {
+            BackgroundTasks.after(
+                    connection.channel().eventLoop(), Duration.ofNanos(left), () -> settleAt(deadlineNanos));
+        } else {
+            connection.settle();
+        }
     }
 
     @Override

@@ -72,6 +72,7 @@ final class GatewayIdentityTest {
     private static final String PROXY_V2 = binary(V2_SIGNATURE + "2111000c" + "c0000207c0000201" + "1267f0b0");
     private static final String PROXY_LOCAL = binary(V2_SIGNATURE + "20000000");
     private static final List<String> WARNINGS = new CopyOnWriteArrayList<>();
+    private static final List<String> RELAY_PORT_WARNINGS = new CopyOnWriteArrayList<>();
     private static final List<Logger> LOGGERS = Stream.of(
                     Gateway.class.getName(),
                     "io.quorummq.core.artemis.protocol.handshake.DisabledProtocols",
@@ -82,8 +83,12 @@ final class GatewayIdentityTest {
             new AbstractAppender("gateway", null, null, true, Property.EMPTY_ARRAY) {
                 @Override
                 public void append(LogEvent event) {
-                    if (event.getLevel().isMoreSpecificThan(Level.WARN)) {
-                        WARNINGS.add(event.getMessage().getFormattedMessage());
+                    var line = event.getMessage().getFormattedMessage();
+                    // Artemis and the relay port may still report the end of an earlier test's connection.
+                    if (line.contains("to the relay port")) {
+                        RELAY_PORT_WARNINGS.add(line);
+                    } else if (!line.startsWith("AMQ") || line.contains("protocol handshake")) {
+                        WARNINGS.add(line);
                     }
                 }
             };
@@ -126,6 +131,7 @@ final class GatewayIdentityTest {
     @AfterAll
     static void stop() {
         LOGGERS.forEach(logger -> logger.removeAppender(APPENDER));
+        LOGGERS.forEach(logger -> logger.setLevel(LogManager.getRootLogger().getLevel()));
         cluster.close();
     }
 
@@ -134,6 +140,7 @@ final class GatewayIdentityTest {
         awaitNoConnections();
         cluster.advance(Duration.ofMinutes(1));
         WARNINGS.clear();
+        RELAY_PORT_WARNINGS.clear();
     }
 
     private static void awaitNoConnections() {
@@ -403,7 +410,7 @@ final class GatewayIdentityTest {
         }
 
         requireRejected(new GatewayClient(port).write(CONNECT));
-        assertThat(WARNINGS).singleElement().asString().contains("to the relay port: the TLS handshake failed");
+        eventually(() -> assertThat(RELAY_PORT_WARNINGS).anyMatch(line -> line.contains("the TLS handshake failed")));
     }
 
     @Test

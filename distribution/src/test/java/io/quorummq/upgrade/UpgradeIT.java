@@ -1,10 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.upgrade;
 
-import org.apache.qpid.jms.JmsConnectionFactory;
-import io.quorummq.config.Port;
-import jakarta.jms.JMSException;
-import java.net.ConnectException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorummq.cluster.ClusterFeatureLevels;
 import io.quorummq.cluster.ClusterStatus;
 import io.quorummq.config.InstallationDirectory;
+import io.quorummq.config.Port;
 import io.quorummq.localcluster.ClusterSettings;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.LocalNode;
@@ -21,7 +18,9 @@ import io.quorummq.testing.TestSeed;
 import io.quorummq.torture.history.ClientHistory;
 import io.quorummq.torture.load.LoadSettings;
 import io.quorummq.torture.load.TortureLoad;
+import jakarta.jms.JMSException;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -31,6 +30,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -164,7 +164,8 @@ final class UpgradeIT {
     /** A client that lists all nodes must be refused, as by an old follower, so that it moves on to the leader. */
     private void assertUpgradedFollowerRefusesClientsOfOldLeader() {
         await().atMost(PATIENCE).untilAsserted(() -> {
-            assertThat(status()).containsPattern("warning: n1: refuses .* leader n3 runs a version without a relay port");
+            assertThat(status())
+                    .containsPattern("warning: n1: refuses .* leader n3 runs a version without a relay port");
             assertThatThrownBy(() -> connectTo(n1)).hasRootCauseInstanceOf(ConnectException.class);
             assertThat(n1.isReady()).isTrue();
         });

@@ -39,7 +39,9 @@ public final class ReloadingSslContext implements Supplier<SSLContext> {
         try {
             var context = SSLContext.getInstance("TLS");
             context.init(
-                    new KeyManager[] {identity.key()}, new TrustManager[] {new LoggingTrustManager(identity::trust)}, null);
+                    new KeyManager[] {identity.key()},
+                    new TrustManager[] {new LoggingTrustManager(identity::trust)},
+                    null);
             return context;
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this Java runtime does not support TLS", e);

@@ -14,13 +14,13 @@ import javax.net.ssl.TrustManager;
  * until the node's TLS files change.
  */
 public final class ReloadingSslContext implements Supplier<SSLContext> {
-    private final TlsReloader files;
+    private final TlsIdentityReloader files;
     private TlsIdentity identity;
     private SSLContext context;
 
     /** Reads the files. If a later reload fails, the last valid files stay in effect. */
     public ReloadingSslContext(TlsFiles files, LongSupplier nanoTime) throws IOException {
-        this.files = new TlsReloader(files, nanoTime);
+        this.files = new TlsIdentityReloader(files, nanoTime);
         identity = this.files.current();
         context = contextOf(identity);
     }

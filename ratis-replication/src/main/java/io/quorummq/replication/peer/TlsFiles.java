@@ -79,7 +79,7 @@ public record TlsFiles(Path directory) {
      * Returns a configuration for mutual TLS. Only the JDK's TLS provider is used, because it runs on every platform.
      */
     GrpcTlsConfig config() throws IOException {
-        var files = new TlsReloader(this, System::nanoTime);
+        var files = new TlsIdentityReloader(this, System::nanoTime);
         return GrpcTlsConfig.newBuilder()
                 .setKeyManager(new ReloadingKeyManager(() -> files.current().key()))
                 .setTrustManager(new LoggingTrustManager(() -> files.current().trust()))

@@ -266,8 +266,8 @@ final class GrpcPeerClientTest {
         var authority = new PeerTestCertificateAuthority();
         var n1 = authority.filesIn(directory.resolve("n1"));
         var ticks = new AtomicLong();
-        var tls =
-                new TlsReloader(n1, () -> ticks.addAndGet(Duration.ofSeconds(2).toNanos()));
+        var tls = new TlsIdentityReloader(
+                n1, () -> ticks.addAndGet(Duration.ofSeconds(2).toNanos()));
         var before = tls.current().certificate();
         var other = authority.filesIn(directory.resolve("other"));
 

@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
  * Reloads the node's TLS files when they change, so that renewed certificates apply to the next connection without a
  * restart.
  */
-final class TlsReloader {
-    private static final Logger LOG = LoggerFactory.getLogger(TlsReloader.class);
+final class TlsIdentityReloader {
+    private static final Logger LOG = LoggerFactory.getLogger(TlsIdentityReloader.class);
     private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final TlsFiles files;
@@ -26,7 +26,7 @@ final class TlsReloader {
     private long lookedAt;
 
     /** Reads the files. If a later reload fails, the last valid files stay in effect. */
-    TlsReloader(TlsFiles files, LongSupplier nanoTime) throws IOException {
+    TlsIdentityReloader(TlsFiles files, LongSupplier nanoTime) throws IOException {
         this.files = files;
         this.nanoTime = nanoTime;
         read = modificationTimes();

@@ -27,7 +27,7 @@ import java.util.Map;
  *     disk
  * @param delayMax the maximum delay of a message, for all protocols
  * @param ageScan the interval between scans for messages that have exceeded their maximum age
- * @param readCoalescing the interval between reads from a streaming AMQP client, or zero to read immediately
+ * @param readCoalescing the interval between reads from a streaming client, or zero to read immediately
  * @param pushedBytesMax the maximum backlog per HTTP endpoint, in bytes; beyond it, the oldest messages are
  *     discarded
  * @param rewindDiskMax the maximum disk space for consumed messages retained for replay, across all queues

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.gateway;
 
+import io.quorummq.core.artemis.QueuePlugin;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
+import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.artemis.tls.AcceptorTls;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.thread.BackgroundTasks;
@@ -51,7 +53,8 @@ public final class Gateway implements AutoCloseable {
                 .map(AcceptorSettings::new)
                 .toList();
         network = new Network(acceptors.stream().allMatch(AcceptorSettings::allowsEpoll));
-        router = new Router(GatewayLimits.of(budget), nanoTicker);
+        var settings = EngineSettings.of(configuration.pluginSettings(new QueuePlugin()), budget);
+        router = new Router(GatewayLimits.of(settings), nanoTicker);
         acceptors.forEach(acceptor -> ports.put(acceptor.name(), new ClientPort(acceptor, network, router)));
         BackgroundTasks.every(timer, CHECK_INTERVAL, this::check);
     }

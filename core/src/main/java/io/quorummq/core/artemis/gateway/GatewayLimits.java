@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.gateway;
 
+import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.memory.MemoryBudget;
 import java.time.Duration;
 
@@ -10,8 +11,9 @@ import java.time.Duration;
  *
  * @param heldMax the number of client connections that have not yet reached an engine
  * @param bufferedBytesMax the total size of the relayed data that waits for slow receivers
+ * @param readPauseMax the longest pause between two reads from a relayed client that is streaming
  */
-record GatewayLimits(int heldMax, long bufferedBytesMax) {
+record GatewayLimits(int heldMax, long bufferedBytesMax, Duration readPauseMax) {
     static final Duration HOLD_TIME_MAX = Duration.ofSeconds(30);
 
     /** The time in which a connection to the relay port must prove that it comes from a member. */
@@ -25,10 +27,12 @@ record GatewayLimits(int heldMax, long bufferedBytesMax) {
     /** The memory of a held connection with its TLS state and its first bytes. */
     private static final int HELD_BYTES = 32 << 10;
 
-    static GatewayLimits of(MemoryBudget budget) {
+    static GatewayLimits of(EngineSettings settings) {
+        var budget = settings.budget();
         return new GatewayLimits(
                 (int) Math.min(HELD_MAX, budget.count(MemoryBudget.Share.CONNECTIONS, HELD_BYTES)),
-                budget.bytes(MemoryBudget.Share.UNPAGED_MESSAGES));
+                budget.bytes(MemoryBudget.Share.UNPAGED_MESSAGES),
+                settings.readCoalescing());
     }
 
     /** Returns the number of connections to the relay port that have not yet proved membership. */

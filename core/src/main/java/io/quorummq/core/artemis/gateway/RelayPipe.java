@@ -10,6 +10,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.ssl.SslHandler;
 import java.time.Duration;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,6 +34,9 @@ final class RelayPipe implements RelayBuffers.Holder {
     private final Route.Relay route;
     private final String clientAddress;
     private final Router router;
+    private final RelayReadPacer pacer;
+    private final Direction upstream;
+    private final Direction downstream;
 
     RelayPipe(Channel client, Channel leader, Route.Relay route, String clientAddress, Router router) {
         this.client = client;
@@ -40,13 +44,16 @@ final class RelayPipe implements RelayBuffers.Holder {
         this.route = route;
         this.clientAddress = clientAddress;
         this.router = router;
+        pacer = new RelayReadPacer(
+                router.limits().readPauseMax(), router.nanoTicker().getAsLong());
+        upstream = new Direction(client, leader);
+        downstream = new Direction(leader, client);
     }
 
     /** Starts copying, beginning with the bytes that the client has already sent. */
     void start(ByteBuf earlyBytes) {
-        var upstream = new Direction(client, leader);
         leader.pipeline().removeLast();
-        leader.pipeline().addLast(new Direction(leader, client));
+        leader.pipeline().addLast(downstream);
         // After a failed write, the data that the peer sent before it closed must still be read.
         leader.config().setAutoClose(false);
         router.add(this);
@@ -85,6 +92,17 @@ final class RelayPipe implements RelayBuffers.Holder {
         Network.abort(leader);
     }
 
+    private void afterRead(Direction direction, int bytes) {
+        var now = router.nanoTicker().getAsLong();
+        if (direction == upstream) {
+            upstream.pauseFor(pacer.pauseNanosAfterRead(bytes, now));
+        } else {
+            // The client may have been waiting for this data, so its reaction must not be delayed.
+            pacer.recordResponse(now);
+            upstream.endPause();
+        }
+    }
+
     private final class Direction extends ChannelInboundHandlerAdapter {
         private final Channel source;
         private final Channel sink;
@@ -94,6 +112,12 @@ final class RelayPipe implements RelayBuffers.Holder {
         /** The number of flushes that the sink has not yet accepted completely. */
         private int stalledFlushes;
 
+        /** The bytes of the current series of reads. */
+        private int readBytes;
+
+        /** The end of the pause that {@link RelayReadPacer} has asked for, if one is in progress. */
+        private @Nullable Future<?> pauseEnd;
+
         Direction(Channel source, Channel sink) {
             this.source = source;
             this.sink = sink;
@@ -101,7 +125,9 @@ final class RelayPipe implements RelayBuffers.Holder {
 
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
-            write((ByteBuf) message);
+            var bytes = (ByteBuf) message;
+            readBytes += bytes.readableBytes();
+            write(bytes);
             if (unflushedBytes >= FLUSH_BYTES) {
                 flush();
             }
@@ -110,6 +136,29 @@ final class RelayPipe implements RelayBuffers.Holder {
         @Override
         public void channelReadComplete(ChannelHandlerContext context) {
             flush();
+            if (readBytes > 0) {
+                afterRead(this, readBytes);
+                readBytes = 0;
+            }
+        }
+
+        void pauseFor(long nanos) {
+            if (nanos > 0 && pauseEnd == null && !source.eventLoop().isShuttingDown()) {
+                pauseEnd = source.eventLoop().schedule(this::endPause, nanos, TimeUnit.NANOSECONDS);
+                updateReading();
+            }
+        }
+
+        void endPause() {
+            if (pauseEnd != null) {
+                pauseEnd.cancel(false);
+                pauseEnd = null;
+                updateReading();
+            }
+        }
+
+        private void updateReading() {
+            source.config().setAutoRead(stalledFlushes == 0 && pauseEnd == null);
         }
 
         void write(ByteBuf bytes) {
@@ -134,13 +183,12 @@ final class RelayPipe implements RelayBuffers.Holder {
 
         private void pauseUntil(ChannelFuture written, int bytes) {
             stalledFlushes++;
-            source.config().setAutoRead(false);
+            updateReading();
             router.buffers().add(RelayPipe.this, bytes);
             var unused = written.addListener(done -> {
                 router.buffers().remove(RelayPipe.this, bytes);
-                if (--stalledFlushes == 0) {
-                    source.config().setAutoRead(true);
-                }
+                stalledFlushes--;
+                updateReading();
             });
         }
 

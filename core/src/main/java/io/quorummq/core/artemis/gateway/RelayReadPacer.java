@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.gateway;
+
+import java.time.Duration;
+
+/**
+ * Decides when a relay pauses its reads from a client, so that one read collects several of the client's writes. The
+ * relay does not decode the protocol, so it cannot know whether the client is waiting for a response. It therefore
+ * pauses only after several writes without a response, and only for a fraction of the usual time between responses.
+ */
+final class RelayReadPacer {
+    /** The pause follows this read, so a client that waits after at most this many writes is never delayed. */
+    private static final int UNANSWERED_READS_MIN = 3;
+
+    /** A pause lasts at most this fraction (one in N) of the average time between responses. */
+    private static final int PARTS_OF_INTERVAL = 4;
+
+    /** A shorter pause costs more than the reads that it saves. */
+    private static final long PAUSE_NANOS_MIN = 500_000;
+
+    /** A connection that has had no response for this long is not streaming. */
+    private static final long IDLE_NANOS = 100_000_000;
+
+    private static final int AVERAGED_INTERVALS = 8;
+
+    private final long pauseNanosMax;
+    private long lastResponseNanos;
+    private long intervalNanos;
+    private int unansweredReads;
+
+    RelayReadPacer(Duration pauseMax, long nowNanos) {
+        pauseNanosMax = pauseMax.toNanos();
+        lastResponseNanos = nowNanos;
+    }
+
+    /** Records that the leader has sent data to the client. */
+    void recordResponse(long nowNanos) {
+        var interval = nowNanos - lastResponseNanos;
+        intervalNanos = interval > IDLE_NANOS ? 0 : intervalNanos + (interval - intervalNanos) / AVERAGED_INTERVALS;
+        lastResponseNanos = nowNanos;
+        unansweredReads = 0;
+    }
+
+    /** Records a read from the client, and returns the time to wait before the next one, or 0. */
+    long pauseNanosAfterRead(int bytes, long nowNanos) {
+        unansweredReads = Math.min(UNANSWERED_READS_MIN, unansweredReads + 1);
+        var pause = Math.min(pauseNanosMax, intervalNanos / PARTS_OF_INTERVAL);
+        // After a full read, a pause would only limit the throughput.
+        var isWorthwhile = pause >= PAUSE_NANOS_MIN && bytes < GatewayLimits.READ_BYTES_MAX;
+        var isStreaming = unansweredReads == UNANSWERED_READS_MIN && nowNanos - lastResponseNanos <= IDLE_NANOS;
+        return isWorthwhile && isStreaming ? pause : 0;
+    }
+}

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorummq.testing.TestSeed;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -184,7 +185,11 @@ final class SnapshotImportCrashTest {
             first.suspend();
 
             var second = SnapshotImport.begin(disk, export.manifest(), SnapshotImport.LocalFiles.IN_USE);
-            assertThat(second.missing()).isNotEmpty().containsExactlyElementsOf(missing);
+            // A gap in a staged file reads as zeros, so a block of zeros may already be in place.
+            var needed = missing.stream()
+                    .filter(block -> !isZeros(export.read(block)))
+                    .toList();
+            assertThat(second.missing()).isSubsetOf(missing).containsAll(needed);
             second.missing().forEach(block -> second.accept(block, export.read(block)));
             second.complete(export.redoUntil());
         }
@@ -291,6 +296,10 @@ final class SnapshotImportCrashTest {
         assertThatThrownBy(() -> export.read(block))
                 .isInstanceOf(DamageException.class)
                 .hasMessageContaining("data/" + block.file() + " ");
+    }
+
+    private static boolean isZeros(ByteBuffer bytes) {
+        return bytes.equals(ByteBuffer.allocate(bytes.remaining()));
     }
 
     /**

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -169,7 +170,15 @@ final class FileBackedCluster implements AutoCloseable {
     }
 
     void assertReplicasIdentical() {
-        await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> {
+        assertIdentical(states, PATIENCE);
+    }
+
+    /** Waits until the replicas hold the same data. All writes must have been acknowledged before this call. */
+    static void assertIdentical(Collection<StoreState> states, Duration patience) {
+        await().atMost(patience).ignoreExceptions().untilAsserted(() -> {
+            // Hashing a replica that is still applying writes would cache the metadata of a partly changed file.
+            assertThat(states.stream().map(state -> state.store().applied()).distinct())
+                    .hasSize(1);
             var hashes = new HashSet<String>();
             for (var state : states) {
                 hashes.add(state.store().applied() + " "

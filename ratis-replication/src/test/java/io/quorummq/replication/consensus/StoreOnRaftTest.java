@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
@@ -67,14 +66,7 @@ final class StoreOnRaftTest {
             writeRandomly(again, random, acks, 10);
             again.barrier().get(30, TimeUnit.SECONDS);
 
-            await().atMost(TestCluster.PATIENCE).ignoreExceptions().untilAsserted(() -> {
-                var hashes = new HashSet<String>();
-                for (var state : states.values()) {
-                    hashes.add(state.store().applied() + " "
-                            + state.store().tableHash().get());
-                }
-                assertThat(hashes).hasSize(1);
-            });
+            FileBackedCluster.assertIdentical(states.values(), TestCluster.PATIENCE);
             assertThat(acks.failed).isEmpty();
         }
     }

@@ -266,7 +266,14 @@ public final class ClusterMember implements AutoCloseable {
             }
             router.start();
             var node = new LocalNodeContext(
-                    identity.self(), home.data(), settings.raft(), port, peers, System::nanoTime, disk.halt());
+                    identity.self(),
+                    home.data(),
+                    disk.space(),
+                    settings.raft(),
+                    port,
+                    peers,
+                    System::nanoTime,
+                    disk.halt());
             shard.open(node, identity.initialMembers(), identity.formation());
             disk.start();
             identity.markStarted();

@@ -2,6 +2,7 @@
 package io.quorummq.replication.consensus;
 
 import io.quorummq.replication.identity.Member;
+import io.quorummq.replication.installation.DiskSpace;
 import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerPort;
 import io.quorummq.replication.ratis.FollowerLag;
@@ -20,6 +21,7 @@ import org.apache.ratis.util.ExitUtils;
  * This node's identity, which is the same in all shards (Raft groups), and the resources that its shards share.
  *
  * @param data the node's data directory
+ * @param space the free space on the disk that contains the data directory
  * @param port the peer port, which serves other services alongside Raft
  * @param peers the client for calls to other nodes
  * @param nanoTicker a monotonic clock in nanoseconds
@@ -27,6 +29,7 @@ import org.apache.ratis.util.ExitUtils;
 public record LocalNodeContext(
         Member self,
         Path data,
+        DiskSpace space,
         RaftSettings settings,
         PeerPort port,
         PeerClient peers,

@@ -1,13 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.consensus;
 
+import io.quorummq.replication.installation.DiskSpace;
 import io.quorummq.replication.installation.LogHolds;
-import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Purges the Raft log up to the last checkpoint or a slightly older one. Entries are retained while they are needed by
@@ -15,13 +13,11 @@ import org.slf4j.LoggerFactory;
  * would purge too rarely and too little.
  */
 final class LogPurger {
-    private static final Logger LOG = LoggerFactory.getLogger(LogPurger.class);
-
-    private final String shard;
     private final LongConsumer log;
     private final LongSupplier checkpointIndex;
     private final int keptCheckpoints;
     private final LogHolds holds;
+    private final DiskSpace space;
     private final RatisCommittedLog entries;
     /** The end indexes of the most recent checkpoints, oldest first. */
     private final ArrayDeque<Long> checkpoints = new ArrayDeque<>();
@@ -38,17 +34,17 @@ final class LogPurger {
      *     is enough disk space
      */
     LogPurger(
-            String shard,
             LongConsumer log,
             LongSupplier checkpointIndex,
             int keptCheckpoints,
             LogHolds holds,
+            DiskSpace space,
             RatisCommittedLog entries) {
-        this.shard = shard;
         this.log = log;
         this.checkpointIndex = checkpointIndex;
         this.keptCheckpoints = keptCheckpoints;
         this.holds = holds;
+        this.space = space;
         this.entries = entries;
     }
 
@@ -60,12 +56,7 @@ final class LogPurger {
     /** Purges the entries that are no longer needed. Must be called periodically and after each checkpoint. */
     synchronized void purge() {
         var checkpoint = targetIndex();
-        try {
-            if (kept || checkpoint <= purgedIndex || !entries.canPurge()) {
-                return;
-            }
-        } catch (IOException e) {
-            LOG.warn("Shard {}: failed to purge the Raft log, will retry", shard, e);
+        if (kept || checkpoint <= purgedIndex || !entries.canPurge()) {
             return;
         }
         var index = holds.limit(checkpoint);
@@ -83,7 +74,7 @@ final class LogPurger {
         if (checkpoints.size() > keptCheckpoints + 1) {
             checkpoints.removeFirst();
         }
-        if (holds.isDiskSpaceLow()) {
+        if (space.isLow()) {
             return newest;
         }
         return checkpoints.size() > keptCheckpoints ? checkpoints.getFirst() : -1;

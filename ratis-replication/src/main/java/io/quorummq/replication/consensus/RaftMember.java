@@ -43,6 +43,9 @@ public final class RaftMember implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftMember.class);
     private static final Duration FOR_EVER = Duration.ofDays(10_000);
 
+    /** How long a lagging member stays closed while no node sends its files. It must return so that it can vote. */
+    private static final Duration CLOSED_RETRY_TIME = Duration.ofSeconds(5);
+
     private final LocalNodeContext node;
     private final ShardId shard;
     private final GroupDirectory directory;
@@ -298,6 +301,26 @@ public final class RaftMember implements AutoCloseable {
                 }
                 forgetDamage();
                 openAgain(open.again());
+            }
+        }
+
+        @Override
+        public void closeForTransfer(RunningMember last, long indexMin) {
+            synchronized (RaftMember.this) {
+                if (!(standing instanceof Open open) || open.member() != last) {
+                    return;
+                }
+                var others = last.installation().others();
+                var reach = Math.max(indexMin, last.installation().indexBeforeLog());
+                try {
+                    closeNow();
+                } catch (IOException e) {
+                    halt("could not be closed for a snapshot transfer", e);
+                    return;
+                }
+                BackgroundTasks.logFailure(
+                        transferSnapshotWhileClosed(open.again(), others, reach, CLOSED_RETRY_TIME),
+                        "receiving a snapshot from another node");
             }
         }
 

@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.consensus;
 
+import io.quorummq.replication.installation.DiskSpace;
 import io.quorummq.replication.store.ApplyResult;
 import io.quorummq.replication.store.Entry;
 import io.quorummq.replication.store.LogPosition;
 import io.quorummq.replication.store.Store;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -18,24 +17,22 @@ import org.slf4j.LoggerFactory;
 /** Reads committed entries from the Ratis log, and prevents them from being purged while they are needed. */
 final class RatisCommittedLog implements CommittedLog {
     private static final Logger LOG = LoggerFactory.getLogger(RatisCommittedLog.class);
-    /** With less free disk space than this, holds on the log are ignored. */
-    private static final long FREE_BYTES_MIN = 512L << 20;
 
     private final Supplier<RaftLog> log;
-    private final Path directory;
+    private final DiskSpace space;
     private final AtomicInteger holds = new AtomicInteger();
 
-    RatisCommittedLog(Supplier<RaftLog> log, Path directory) {
+    RatisCommittedLog(Supplier<RaftLog> log, DiskSpace space) {
         this.log = log;
-        this.directory = directory;
+        this.space = space;
     }
 
     /** Returns whether the log may be purged, because there is no hold on it or the disk is too full to retain it. */
-    boolean canPurge() throws IOException {
+    boolean canPurge() {
         if (holds.get() == 0) {
             return true;
         }
-        var isShort = Files.getFileStore(directory).getUsableSpace() < FREE_BYTES_MIN;
+        var isShort = space.isLow();
         if (isShort) {
             LOG.warn(
                     "No longer retaining the Raft log for a running backup because the disk is nearly full; the backup may fail");

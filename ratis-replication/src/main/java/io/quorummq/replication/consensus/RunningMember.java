@@ -77,6 +77,9 @@ final class RunningMember {
         /** Closes and reopens the member after a snapshot from another node has been put in place. */
         void reopen(RunningMember last, DownloadedSnapshot snapshot);
 
+        /** Closes the member, transfers a snapshot that reaches at least the given entry, and reopens the member. */
+        void closeForTransfer(RunningMember last, long indexMin);
+
         /** Closes the member after Ratis has closed the group because this node does not belong to it. */
         void leave(RunningMember last, boolean wasMember);
     }
@@ -113,22 +116,16 @@ final class RunningMember {
         leaderRole = newLeaderRole();
         unsound = new DamagedLeaderMonitor(shard, leaderRole, state::damaged);
         checkpoints = new CheckpointScheduler(shard, node.settings(), machine.checkpoints(), client, ticker);
-        entries = new RatisCommittedLog(division::getRaftLog, node.data());
+        entries = new RatisCommittedLog(division::getRaftLog, node.space());
         purge = new LogPurger(
-                shard,
                 this::purgeLog,
                 machine.checkpoints()::index,
                 node.settings().keptCheckpoints(),
                 lasting.holds(),
+                node.space(),
                 entries);
         installation = new SnapshotTransferHandler(
-                state,
-                division,
-                machine,
-                checkpoints,
-                purge,
-                lasting.installer(),
-                snapshot -> ending.reopen(this, snapshot));
+                state, division, machine, checkpoints, purge, lasting.installer(), new TransferLifecycle());
         ticks = Executors.newSingleThreadScheduledExecutor(new DaemonThreadFactory("raft-ticks-" + shard));
         lookups = Executors.newSingleThreadScheduledExecutor(new DaemonThreadFactory("raft-lookups-" + shard));
     }
@@ -322,6 +319,18 @@ final class RunningMember {
                 division.getRaftLog().getFlushIndex(),
                 machine.checkpoints().index(),
                 machine.requestedSnapshotIndex());
+    }
+
+    private final class TransferLifecycle implements SnapshotTransferHandler.Lifecycle {
+        @Override
+        public void reopen(DownloadedSnapshot snapshot) {
+            ending.reopen(RunningMember.this, snapshot);
+        }
+
+        @Override
+        public void closeForTransfer(long indexMin) {
+            ending.closeForTransfer(RunningMember.this, indexMin);
+        }
     }
 
     /** Handles the events of the state machine. No event arrives before the member is started. */

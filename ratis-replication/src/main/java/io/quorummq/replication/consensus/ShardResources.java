@@ -25,12 +25,6 @@ record ShardResources(
         SnapshotService snapshots,
         LeaderFailureDetector leaderWatch,
         Optional<SnapshotReceiver> installer) {
-    /**
-     * The minimum free disk space for serving snapshot transfers. Below it, this node neither retains log entries for
-     * others nor sends them files, because it needs the remaining space itself.
-     */
-    private static final long SNAPSHOT_FREE_BYTES_MIN = 512L << 20;
-
     private static final int SNAPSHOT_THREADS_MAX = 2;
 
     static ShardResources of(
@@ -42,8 +36,8 @@ record ShardResources(
             LeadershipHandler handler) {
         var name = shard.name();
         var self = node.self().id();
-        var holds =
-                new LogHolds(node.nanoTicker(), () -> node.data().toFile().getUsableSpace(), SNAPSHOT_FREE_BYTES_MIN);
+        var holds = new LogHolds(
+                node.nanoTicker(), node.space().freeBytes(), node.space().transferMinFreeBytes());
         return new ShardResources(
                 node,
                 shard,
@@ -61,6 +55,12 @@ record ShardResources(
                 new LeaderFailureDetector(name, self, node.peers()),
                 state.replica()
                         .map(replica -> new SnapshotReceiver(
-                                name, self, replica, directory::adoptConfiguration, node.peers(), node.nanoTicker())));
+                                name,
+                                self,
+                                replica,
+                                node.space(),
+                                directory::adoptConfiguration,
+                                node.peers(),
+                                node.nanoTicker())));
     }
 }

@@ -12,7 +12,6 @@ import io.quorummq.replication.store.SnapshotExport;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -29,14 +28,18 @@ final class SnapshotTransferHandler implements SnapshotSource, SnapshotReceiver.
     private final CheckpointScheduler checkpoints;
     private final LogPurger purge;
     private final Optional<SnapshotReceiver> installer;
-    private final Consumer<DownloadedSnapshot> reopen;
+    private final Lifecycle lifecycle;
     private volatile @Nullable NodeAddress askedBy;
 
-    /**
-     * Creates the handler.
-     *
-     * @param reopen closes the Raft group on this node and opens it again
-     */
+    /** Closes the Raft group on this node for a snapshot transfer. */
+    interface Lifecycle {
+        /** Closes the group and opens it again with the snapshot that has been put in place. */
+        void reopen(DownloadedSnapshot snapshot);
+
+        /** Closes the group, transfers a snapshot that reaches at least the given entry, and opens the group again. */
+        void closeForTransfer(long indexMin);
+    }
+
     SnapshotTransferHandler(
             ReplicatedState state,
             RaftServer.Division division,
@@ -44,14 +47,14 @@ final class SnapshotTransferHandler implements SnapshotSource, SnapshotReceiver.
             CheckpointScheduler checkpoints,
             LogPurger purge,
             Optional<SnapshotReceiver> installer,
-            Consumer<DownloadedSnapshot> reopen) {
+            Lifecycle lifecycle) {
         this.state = state;
         this.division = division;
         this.machine = machine;
         this.checkpoints = checkpoints;
         this.purge = purge;
         this.installer = installer;
-        this.reopen = reopen;
+        this.lifecycle = lifecycle;
     }
 
     @Override
@@ -141,6 +144,11 @@ final class SnapshotTransferHandler implements SnapshotSource, SnapshotReceiver.
 
     @Override
     public void reopen(DownloadedSnapshot snapshot) {
-        reopen.accept(snapshot);
+        lifecycle.reopen(snapshot);
+    }
+
+    @Override
+    public void closeForTransfer(long indexMin) {
+        lifecycle.closeForTransfer(indexMin);
     }
 }

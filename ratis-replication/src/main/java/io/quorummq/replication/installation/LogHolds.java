@@ -76,7 +76,7 @@ public final class LogHolds {
     }
 
     /** Returns whether disk space is too low to retain log entries that only other nodes need. */
-    public boolean isDiskSpaceLow() {
+    boolean isDiskSpaceLow() {
         return freeBytes.getAsLong() < freeBytesMin;
     }
 }

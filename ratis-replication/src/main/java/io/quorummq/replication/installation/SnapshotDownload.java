@@ -44,6 +44,7 @@ public final class SnapshotDownload {
     private final String shard;
     private final UUID target;
     private final Disk disk;
+    private final DiskSpace space;
     private final SnapshotImport.LocalFiles localFiles;
     private final ConfigurationStore configurations;
     private volatile boolean cancelled;
@@ -77,6 +78,7 @@ public final class SnapshotDownload {
             String shard,
             UUID target,
             Disk disk,
+            DiskSpace space,
             SnapshotImport.LocalFiles localFiles,
             ConfigurationStore configurations) {
         this.peers = peers;
@@ -84,6 +86,7 @@ public final class SnapshotDownload {
         this.shard = shard;
         this.target = target;
         this.disk = disk;
+        this.space = space;
         this.localFiles = localFiles;
         this.configurations = configurations;
     }
@@ -103,6 +106,7 @@ public final class SnapshotDownload {
      * @param indexMin the lowest acceptable log index of the snapshot
      * @param stillWanted checked as the last step, with the position of the snapshot
      * @throws PeerRejectedException if the source currently has nothing to send
+     * @throws InsufficientSpaceException if the local disk has no room for the snapshot
      * @throws IOException if the source was unreachable or died
      * @throws StoreFailureException if the local disk failed
      */
@@ -121,6 +125,7 @@ public final class SnapshotDownload {
                 TimeUnit.SECONDS);
         try {
             var manifest = manifest(source, offer);
+            requireSpace(source, manifest);
             var arriving = SnapshotImport.begin(disk, manifest, localFiles);
             var ended = false;
             try {
@@ -151,6 +156,24 @@ public final class SnapshotDownload {
         } finally {
             renewing.cancel(false);
         }
+    }
+
+    /** Fails before anything is written if the transfer would fill the disk, and releases the source's export. */
+    private void requireSpace(NodeAddress source, ByteBuffer manifest)
+            throws InsufficientSpaceException, InterruptedException {
+        var available = space.transferBytesMax();
+        var needed = SnapshotImport.bytesNeeded(disk, manifest, localFiles);
+        if (needed <= available) {
+            return;
+        }
+        try {
+            call(source, SnapshotCall.END.request(shard, target));
+        } catch (PeerRejectedException | IOException e) {
+            LOG.debug("Shard {}: node {} keeps its export until the lease expires", shard, source, e);
+        }
+        var neededWhileClosed = SnapshotImport.bytesNeeded(disk, manifest, SnapshotImport.LocalFiles.AT_REST);
+        var fitsWhileClosed = neededWhileClosed <= available;
+        throw new InsufficientSpaceException(fitsWhileClosed ? needed : neededWhileClosed, available, fitsWhileClosed);
     }
 
     /** Asks nodes to retain their logs after the given index for the duration of a lease. They may decline. */

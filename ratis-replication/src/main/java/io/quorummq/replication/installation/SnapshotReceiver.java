@@ -51,6 +51,7 @@ public final class SnapshotReceiver {
     private final String shard;
     private final UUID self;
     private final Replica replica;
+    private final DiskSpace space;
     private final ConfigurationStore configurations;
     private final PeerClient peers;
     private final LongSupplier nanoTicker;
@@ -83,18 +84,23 @@ public final class SnapshotReceiver {
 
         /** Closes and reopens the member. Does nothing if it was closed in the meantime. */
         void reopen(DownloadedSnapshot snapshot);
+
+        /** Closes the member, and starts a transfer of a snapshot that reaches at least the given entry. */
+        void closeForTransfer(long indexMin);
     }
 
     public SnapshotReceiver(
             String shard,
             UUID self,
             Replica replica,
+            DiskSpace space,
             ConfigurationStore configurations,
             PeerClient peers,
             LongSupplier nanoTicker) {
         this.shard = shard;
         this.self = self;
         this.replica = replica;
+        this.space = space;
         this.configurations = configurations;
         this.peers = peers;
         this.nanoTicker = nanoTicker;
@@ -149,6 +155,7 @@ public final class SnapshotReceiver {
     }
 
     private void install(long indexMin, LaggingMember part) {
+        var mustClose = false;
         part.keepLog(true);
         try {
             var fetched = attempt(
@@ -157,6 +164,13 @@ public final class SnapshotReceiver {
                 catchUpIndex = fetched.redoUntil();
                 part.reopen(fetched);
             }
+        } catch (InsufficientSpaceException e) {
+            mustClose = e.fitsWhileClosed();
+            warnOnce(
+                    mustClose
+                            ? "leaving replication until the snapshot has arrived, so that unchanged files can stay in place"
+                            : "cannot receive a snapshot",
+                    e);
         } catch (CancellationException e) {
             LOG.info("Shard {}: {}", shard, e.getMessage());
         } catch (RuntimeException | Error e) {
@@ -169,6 +183,9 @@ public final class SnapshotReceiver {
             part.keepLog(false);
             done();
         }
+        if (mustClose) {
+            part.closeForTransfer(indexMin);
+        }
     }
 
     /**
@@ -179,7 +196,8 @@ public final class SnapshotReceiver {
             Supplier<List<NodeAddress>> others,
             LocalFiles localFiles,
             long indexMin,
-            Predicate<LogPosition> stillWanted) {
+            Predicate<LogPosition> stillWanted)
+            throws InsufficientSpaceException {
         DownloadedSnapshot fetched = null;
         try {
             fetched = downloadFromAny(others.get(), localFiles, indexMin, stillWanted);
@@ -200,9 +218,11 @@ public final class SnapshotReceiver {
     }
 
     private @Nullable DownloadedSnapshot downloadFromAny(
-            List<NodeAddress> sources, LocalFiles localFiles, long indexMin, Predicate<LogPosition> stillWanted) {
+            List<NodeAddress> sources, LocalFiles localFiles, long indexMin, Predicate<LogPosition> stillWanted)
+            throws InsufficientSpaceException {
         for (var source : sources) {
-            var fetch = new SnapshotDownload(peers, timer, shard, self, replica.disk(), localFiles, configurations);
+            var fetch =
+                    new SnapshotDownload(peers, timer, shard, self, replica.disk(), space, localFiles, configurations);
             synchronized (this) {
                 if (stopped) {
                     throw new CancellationException("the snapshot transfer was stopped");
@@ -223,8 +243,10 @@ public final class SnapshotReceiver {
                         source,
                         fetched.blocks());
                 return fetched;
+            } catch (InsufficientSpaceException e) {
+                throw e;
             } catch (PeerRejectedException | IOException e) {
-                warnOnce(source, e);
+                warnOnce("could not get a snapshot from " + source, e);
             } catch (InterruptedException e) {
                 throw new CancellationException("the snapshot transfer was interrupted");
             } catch (CancellationException e) {
@@ -245,8 +267,8 @@ public final class SnapshotReceiver {
      * Logs each distinct failure as a warning only once, because the transfer is retried every few seconds while the
      * other nodes are down.
      */
-    private void warnOnce(NodeAddress source, Exception failure) {
-        var line = "could not get a snapshot from " + source + ": " + failure.getMessage();
+    private void warnOnce(String what, Exception failure) {
+        var line = what + ": " + failure.getMessage();
         boolean fresh;
         synchronized (this) {
             fresh = warned.size() < WARNED_MAX && warned.add(line);
@@ -330,10 +352,14 @@ public final class SnapshotReceiver {
     private @Nullable DownloadedSnapshot transferWhileClosed(
             Supplier<List<NodeAddress>> others, long indexMin, long untilNanos) {
         while (true) {
-            var fetched = attempt(others, LocalFiles.AT_REST, indexMin, position -> true);
-            if (fetched != null) {
-                catchUpIndex = fetched.redoUntil();
-                return fetched;
+            try {
+                var fetched = attempt(others, LocalFiles.AT_REST, indexMin, position -> true);
+                if (fetched != null) {
+                    catchUpIndex = fetched.redoUntil();
+                    return fetched;
+                }
+            } catch (InsufficientSpaceException e) {
+                warnOnce("cannot receive a snapshot", e);
             }
             if (nanoTicker.getAsLong() - untilNanos >= 0) {
                 return null;

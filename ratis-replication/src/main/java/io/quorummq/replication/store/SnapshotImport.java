@@ -96,6 +96,28 @@ public final class SnapshotImport {
         }
     }
 
+    /**
+     * Estimates the disk space that an import would add to the staging directory, from file sizes alone. With
+     * {@link LocalFiles#AT_REST}, it needs more if a file has the right size but different contents.
+     */
+    public static long bytesNeeded(Disk disk, ByteBuffer manifest, LocalFiles localFiles) {
+        var planned = new SnapshotImport(disk, Manifest.decode("the source's manifest", manifest.duplicate()));
+        try {
+            long bytes = 0;
+            for (var file : planned.manifest.files()) {
+                if (localFiles == LocalFiles.IN_USE || planned.local.size(file.id()) != file.length()) {
+                    bytes += Math.max(0, file.length() - planned.side.size(file.id()));
+                }
+            }
+            return bytes;
+        } catch (IOException e) {
+            throw new StoreFailureException("measuring the local files for a snapshot transfer", e);
+        } finally {
+            planned.side.close();
+            planned.local.close();
+        }
+    }
+
     /** Returns the position of the entry whose state will be installed. */
     public LogPosition position() {
         return manifest.position();

@@ -8,6 +8,7 @@ import io.quorummq.replication.consensus.RaftMember;
 import io.quorummq.replication.consensus.RaftSettings;
 import io.quorummq.replication.consensus.ShardId;
 import io.quorummq.replication.identity.Member;
+import io.quorummq.replication.installation.DiskSpace;
 import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.leadership.Leadership;
 import io.quorummq.replication.leadership.LeadershipHandler;
@@ -90,6 +91,7 @@ public final class SingleNodeStorage implements Storage, AutoCloseable {
             var host = new LocalNodeContext(
                     self,
                     data,
+                    new DiskSpace(() -> Long.MAX_VALUE, 0),
                     RaftSettings.defaults().withElectionTimeouts(Duration.ofMillis(50), Duration.ofMillis(100)),
                     new PeerPort(new PeerServiceRegistry(SHARD.groupId(), ForkJoinPool.commonPool()), null),
                     (other, service, request, limit) -> CompletableFuture.failedFuture(

@@ -3,8 +3,8 @@ package io.quorummq.replication.consensus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.replication.installation.DiskSpace;
 import io.quorummq.replication.installation.LogHolds;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,19 +13,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 final class LogPurgerTest {
     private static final UUID TARGET = new UUID(1, 1);
-
-    @TempDir
-    Path directory;
 
     private final AtomicLong nanos = new AtomicLong();
     private final AtomicLong checkpoint = new AtomicLong(-1);
     private long free = Long.MAX_VALUE;
     private final List<Long> purged = new ArrayList<>();
     private final LogHolds holds = new LogHolds(nanos::get, () -> free, 1_000);
+    private final DiskSpace space = new DiskSpace(() -> free, 256L << 20);
     private RatisCommittedLog entries;
     private LogPurger purge;
 
@@ -35,12 +32,12 @@ final class LogPurgerTest {
                 () -> {
                     throw new IllegalStateException("nobody reads here");
                 },
-                directory);
+                space);
         purge = purge(0);
     }
 
     private LogPurger purge(int keptCheckpoints) {
-        return new LogPurger("0", purged::add, checkpoint::get, keptCheckpoints, holds, entries);
+        return new LogPurger(purged::add, checkpoint::get, keptCheckpoints, holds, space, entries);
     }
 
     @Test
@@ -69,7 +66,7 @@ final class LogPurgerTest {
         purge.purge();
         assertThat(purged).containsExactly(100L, 150L);
 
-        free = 999;
+        free = (512L << 20) - 1;
         purge.purge();
         assertThat(purged).containsExactly(100L, 150L, 170L);
     }
@@ -99,6 +96,20 @@ final class LogPurgerTest {
         }
 
         purge.purge();
+
+        assertThat(purged).containsExactly(40L);
+    }
+
+    @Test
+    void lowDiskEndsRetentionForBackupButNotForCatchingUpReplica() throws Exception {
+        holds.hold(TARGET, 40, Duration.ofSeconds(30));
+        checkpoint.set(100);
+        free = (512L << 20) - 1;
+
+        try (var held = entries.hold()) {
+            assertThat(held).isNotNull();
+            purge.purge();
+        }
 
         assertThat(purged).containsExactly(40L);
     }

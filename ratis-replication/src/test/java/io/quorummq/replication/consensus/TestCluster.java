@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorummq.replication.FreePort;
 import io.quorummq.replication.identity.Member;
+import io.quorummq.replication.installation.DiskSpace;
 import io.quorummq.replication.leadership.Leadership;
 import io.quorummq.replication.leadership.RecordingLeadershipHandler;
 import io.quorummq.replication.peer.GrpcPeerClient;
@@ -38,6 +39,9 @@ import org.jspecify.annotations.Nullable;
 /** A cluster of Raft nodes in this JVM that communicate over real loopback sockets and can be partitioned. */
 public final class TestCluster implements AutoCloseable {
     public static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    /** The free disk space below which a node would reject producers. */
+    public static final long MIN_FREE_BYTES = 256L << 20;
 
     private static final List<String> INCOMING =
             List.of("RaftServerImpl.appendEntries", "RaftServerImpl.requestVote", "RaftServerImpl.startLeaderElection");
@@ -80,6 +84,8 @@ public final class TestCluster implements AutoCloseable {
         public final RaftMember raft;
         /** How far the node's wall clock is ahead of this machine's. */
         public volatile Duration wallAhead = Duration.ZERO;
+        /** The free disk space that the node sees. */
+        public volatile long freeBytes = Long.MAX_VALUE;
 
         Node(
                 ShardId shard,
@@ -100,6 +106,7 @@ public final class TestCluster implements AutoCloseable {
             var node = new LocalNodeContext(
                     member,
                     data,
+                    new DiskSpace(() -> freeBytes, MIN_FREE_BYTES),
                     settings,
                     new PeerPort(services, tls),
                     calls,

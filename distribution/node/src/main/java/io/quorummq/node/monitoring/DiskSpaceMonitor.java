@@ -12,6 +12,7 @@ import io.quorummq.replication.consensus.HaltHandler;
 import io.quorummq.replication.disk.DiskGuard;
 import io.quorummq.replication.disk.LowDiskActions;
 import io.quorummq.replication.disk.ReserveFile;
+import io.quorummq.replication.installation.DiskSpace;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.PeerPort;
 import io.quorummq.replication.peer.StandalonePort;
@@ -126,6 +127,10 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, AutoCloseable 
      */
     static long pauseMillis(long spareBytes) {
         return Math.max(PAUSE_MILLIS_MIN, Math.min(PAUSE_MILLIS_MAX, spareBytes / BYTES_PER_MILLI_MAX));
+    }
+
+    public DiskSpace space() {
+        return new DiskSpace(freeBytes, minFreeBytes);
     }
 
     /** Returns a description of the current disk problem, if any. */

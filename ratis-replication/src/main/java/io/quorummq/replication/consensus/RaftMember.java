@@ -306,8 +306,14 @@ public final class RaftMember implements AutoCloseable {
 
         @Override
         public void closeForTransfer(RunningMember last, long indexMin) {
+            // Otherwise another notice from the leader could start a transfer while the member is closing.
+            installer.ifPresent(SnapshotReceiver::stop);
             synchronized (RaftMember.this) {
-                if (!(standing instanceof Open open) || open.member() != last) {
+                if (!(standing instanceof Open open)) {
+                    return;
+                }
+                if (open.member() != last) {
+                    installer.ifPresent(SnapshotReceiver::start);
                     return;
                 }
                 var others = last.installation().others();

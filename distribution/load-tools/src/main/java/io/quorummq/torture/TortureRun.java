@@ -116,6 +116,7 @@ public final class TortureRun {
     private ClusterSettings clusterSettings() {
         return ClusterSettings.plain(InstallationDirectory.ofThisProcess(), settings.directory())
                 .withNeeds(needs())
+                .withDisksOf(settings.diskMegabytes())
                 .withJavaOptions("-Xmx" + settings.heap() + (settings.usesOptimizingCompiler() ? "" : SHORT_LIVED))
                 .withProperties(Map.of(
                         "quorummq.raft.election.timeout.millis",

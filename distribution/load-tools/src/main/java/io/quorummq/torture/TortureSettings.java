@@ -36,7 +36,28 @@ record TortureSettings(
         String heap,
         boolean usesOptimizingCompiler,
         int electionTimeoutMillis) {
+    private static final int DISK_MEGABYTES_MIN = 1 << 10;
+    private static final int DISK_MEGABYTES_MAX = 256 << 10;
+    /** A message can be in the files, the Raft log and a snapshot transfer at the same time. */
+    private static final int COPIES_PER_DISK = 3;
+    /** The allowance for a message's headers, journal records and trace events. */
+    private static final int MESSAGE_OVERHEAD_BYTES = 1024;
+
+    private static final Duration TYPICAL_FAULT_TIME = Duration.ofSeconds(20);
+
     TortureSettings {
         faults = List.copyOf(faults);
+    }
+
+    /**
+     * Returns the size of each node's disk, which must be full only when a fault fills it. The load's messages count
+     * too, because they are retained for the replay at the end of the run.
+     */
+    int diskMegabytes() {
+        var duration = time.isZero() ? TYPICAL_FAULT_TIME.multipliedBy((long) rounds * faults.size()) : time;
+        var loadBytes = (double) duration.toSeconds() * messagesPerSecond * (bodyLength + MESSAGE_OVERHEAD_BYTES);
+        var backlogBytes = faults.stream().mapToLong(Fault::backlogBytes).max().orElse(0);
+        var megabytes = COPIES_PER_DISK * (loadBytes + (double) backlogBytes) / (1 << 20);
+        return (int) Math.min(DISK_MEGABYTES_MAX, DISK_MEGABYTES_MIN + megabytes);
     }
 }

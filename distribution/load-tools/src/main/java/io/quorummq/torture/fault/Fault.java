@@ -15,6 +15,11 @@ public interface Fault {
     /** Returns the capabilities that the fault requires of the machine. */
     Set<FaultPrerequisite> prerequisites();
 
+    /** Returns the total size of the message bodies that the fault stores, if that can be set by an option. */
+    default long backlogBytes() {
+        return 0;
+    }
+
     /**
      * Returns whether the fault can be combined with any other, because it takes no node down and checks nothing that
      * another fault could prevent.

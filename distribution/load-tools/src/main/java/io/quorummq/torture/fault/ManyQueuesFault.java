@@ -53,6 +53,11 @@ final class ManyQueuesFault implements Fault {
     }
 
     @Override
+    public long backlogBytes() {
+        return size.bytes();
+    }
+
+    @Override
     public void inject(FaultContext ground) throws Exception {
         requireDiskSpace(ground);
         var disks = DiskUsageSnapshot.of(ground);

@@ -74,12 +74,14 @@ public final class CmqQueueService {
         return as(secretId, Optional.empty());
     }
 
-    /** Returns the view of the given credential. An operator may request the view of a tenant other than its own. */
+    /**
+     * Returns the view of the given credential. An operator may request the view of a tenant other than its own. Throws
+     * {@link io.quorummq.core.tenant.MisroutedException} if another shard owns the tenant.
+     */
     public CmqQueueService as(String secretId, Optional<TenantName> asked) {
-        var acting = active.get()
-                .flatMap(Broker::tenants)
-                .map(tenants -> tenants.actingFor(secretId, asked))
-                .orElse(TenantName.DEFAULT);
+        var tenants = active.get().flatMap(Broker::tenants);
+        var acting = tenants.map(all -> all.actingFor(secretId, asked)).orElse(TenantName.DEFAULT);
+        tenants.ifPresent(all -> all.ownership().requireRoutedCorrectly(acting));
         return new CmqQueueService(active, limits, changes, Optional.of(secretId), acting);
     }
 

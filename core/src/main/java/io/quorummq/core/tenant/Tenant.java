@@ -9,14 +9,20 @@ import java.util.Map;
  *
  * @param createdMillis the creation time on the cluster clock; older data under the same name belongs to a previous
  *     tenant
+ * @param shard the number of the shard that owns the tenant
  */
-public record Tenant(TenantName name, Map<Quota, Long> limits, long createdMillis) {
+public record Tenant(TenantName name, Map<Quota, Long> limits, long createdMillis, int shard) {
     public Tenant {
         limits = Map.copyOf(limits);
     }
 
     public Tenant(TenantName name, Map<Quota, Long> limits) {
-        this(name, limits, 0);
+        this(name, limits, 0, 0);
+    }
+
+    /** Returns a copy that the given shard owns. */
+    public Tenant onShard(int owner) {
+        return new Tenant(name, limits, createdMillis, owner);
     }
 
     /** Returns the limit for a quota, or {@link Quota#NONE} if none was set. */
@@ -30,6 +36,6 @@ public record Tenant(TenantName name, Map<Quota, Long> limits, long createdMilli
         var after = new HashMap<>(limits);
         after.putAll(changes);
         after.values().removeIf(limit -> limit == Quota.NONE);
-        return new Tenant(name, after, createdMillis);
+        return new Tenant(name, after, createdMillis, shard);
     }
 }

@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 public interface Tenants {
     /**
      * Returns the credential's own tenant, or the tenant that it asks to act for. Only an operator may act for another
-     * tenant; other callers fail with 4000/10461.
+     * tenant; other callers fail with 4000/10461. The tenant may live on another shard.
      */
     TenantName actingFor(String account, Optional<TenantName> asked);
 
@@ -24,15 +24,19 @@ public interface Tenants {
     /** Counts a request against the tenant's rate limit, or rejects it with 4480/10460. */
     void admit(TenantName tenant, TrafficClass traffic);
 
+    /** Returns whether this shard has a record of the tenant. Shard 0 has a record of every tenant. */
     boolean exists(TenantName name);
 
     /** Returns the tenant, or fails with 4000/10110 if it does not exist. */
     Tenant get(TenantName name);
 
-    /** Returns the statistics of the matching tenants, including the default tenant, ordered by name. */
+    /** Returns the statistics of the matching tenants that this shard owns, including the default tenant, ordered by name. */
     List<TenantStatistics> statistics(Predicate<TenantName> wanted);
 
-    /** Creates a tenant. Fails if the name is taken or is the first word of an existing address. */
+    /**
+     * Creates a tenant on shard 0. Fails if the name is taken or is the first word of an existing address. If another
+     * shard is to own the tenant, only the record is stored.
+     */
     CompletionStage<Void> create(Tenant tenant);
 
     /** Changes the given limits and keeps the others. */
@@ -40,6 +44,11 @@ public interface Tenants {
 
     /** Deletes a tenant. Fails while it has credentials, queues, topics or dead letters. */
     CompletionStage<Void> delete(TenantName name);
+
+    /** Fails as {@link #delete} would, without deleting anything. */
+    void requireDeletable(TenantName name);
+
+    TenantOwnership ownership();
 
     /**
      * A tenant's current usage of every quota except the rates, and how many requests its rate limits have rejected

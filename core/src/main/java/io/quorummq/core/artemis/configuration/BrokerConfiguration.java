@@ -40,6 +40,7 @@ public final class BrokerConfiguration {
     private final BrokerXml xml;
     private final BrokerProperties properties;
     private final Path home;
+    private final int shard;
     private final Configuration artemis;
     private final List<PluginSettings> ours;
     private final List<String> ignoredProtocols;
@@ -49,6 +50,7 @@ public final class BrokerConfiguration {
             BrokerXml xml,
             BrokerProperties properties,
             Path home,
+            int shard,
             Configuration artemis,
             List<PluginSettings> ours,
             List<String> ignoredProtocols,
@@ -56,6 +58,7 @@ public final class BrokerConfiguration {
         this.xml = xml;
         this.properties = properties;
         this.home = home;
+        this.shard = shard;
         this.artemis = artemis;
         this.ours = List.copyOf(ours);
         this.ignoredProtocols = List.copyOf(ignoredProtocols);
@@ -90,7 +93,25 @@ public final class BrokerConfiguration {
      * is needed because an engine modifies the configuration that it is given.
      */
     public BrokerConfiguration freshCopy() {
-        return of(xml, properties, home);
+        return forShard(shard);
+    }
+
+    /**
+     * Returns a {@linkplain #freshCopy() fresh copy} for the engine of the given shard. The engines of all shards can run
+     * in one process.
+     */
+    public BrokerConfiguration forShard(int number) {
+        var copy = of(xml, properties, home);
+        if (number != 0) {
+            DataShardSettings.applyTo(copy.artemis, number);
+        }
+        return new BrokerConfiguration(
+                xml, properties, home, number, copy.artemis, copy.ours, copy.ignoredProtocols, copy.propertyFindings);
+    }
+
+    /** Returns the number of the shard whose engine this configuration is for. */
+    public int shard() {
+        return shard;
     }
 
     /**
@@ -115,7 +136,7 @@ public final class BrokerConfiguration {
         if (ours.isEmpty()) {
             AcceptorOverrides.ofThisProcess().applyTo(artemis);
         }
-        return new BrokerConfiguration(xml, properties, home, artemis, ours, ignoredProtocols, propertyFindings);
+        return new BrokerConfiguration(xml, properties, home, 0, artemis, ours, ignoredProtocols, propertyFindings);
     }
 
     /**

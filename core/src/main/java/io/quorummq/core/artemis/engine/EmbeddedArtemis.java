@@ -13,6 +13,7 @@ import io.quorummq.core.artemis.feature.half.HalfMessageEngine;
 import io.quorummq.core.artemis.feature.management.ManagementEngine;
 import io.quorummq.core.artemis.feature.push.PushQueues;
 import io.quorummq.core.artemis.feature.rewind.RewindEngine;
+import io.quorummq.core.artemis.feature.tenant.ForeignAddressGuard;
 import io.quorummq.core.artemis.feature.tenant.TenantEngine;
 import io.quorummq.core.artemis.feature.topic.TopicEngine;
 import io.quorummq.core.artemis.feature.trace.TraceEngine;
@@ -115,7 +116,10 @@ public final class EmbeddedArtemis implements AutoCloseable {
         new AcceptorSecurity(random).applyTo(configuration.artemis(), credentials.haveHashes());
         OpenWireDefaults.applyTo(configuration.artemis());
         this.security = new CredentialSecurityManager(
-                credentials, new AuthorizationPolicy(configuration.artemis(), this::server), clock, random);
+                credentials,
+                new AuthorizationPolicy(configuration.artemis(), configuration.shard(), this::server),
+                clock,
+                random);
         configuration.artemis().getIncomingInterceptorClassNames().add(CoreSelectorInterceptor.class.getName());
         var sendLimits = settings.sendLimits(new MemoryAlarmRule(alarm, System::nanoTime));
         this.server = new EngineServer(configuration.artemis(), security, storage, context, sendLimits);
@@ -150,7 +154,8 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new MqttEngine(server, context, security, credentials, incomingFlow.frameBytesMax()),
                 new ClientStateLimits(server, context.budget()),
                 new BlockedGroupMonitor(server, queues::all),
-                new MessageAgeScanner(server, queues, settings.ageScan()));
+                new MessageAgeScanner(server, queues, settings.ageScan()),
+                new ForeignAddressGuard(server, security.owners()));
     }
 
     /**

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.engine;
 
 import io.quorummq.core.artemis.feature.rewind.RewindEngine;
+import io.quorummq.core.artemis.feature.tenant.ForeignAddressGuard;
 import io.quorummq.core.artemis.feature.tenant.TenantEngine;
 import io.quorummq.core.artemis.feature.tenant.TenantResolver;
 import io.quorummq.core.artemis.feature.topic.TopicEngine;
@@ -45,6 +46,7 @@ import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.config.Configuration;
+import org.apache.activemq.artemis.core.config.DivertConfiguration;
 import org.apache.activemq.artemis.core.io.SequentialFileFactory;
 import org.apache.activemq.artemis.core.journal.RecordInfo;
 import org.apache.activemq.artemis.core.paging.PagingManager;
@@ -54,6 +56,7 @@ import org.apache.activemq.artemis.core.security.SecurityAuth;
 import org.apache.activemq.artemis.core.server.ActivateCallback;
 import org.apache.activemq.artemis.core.server.ActiveMQMessageBundle;
 import org.apache.activemq.artemis.core.server.BindingQueryResult;
+import org.apache.activemq.artemis.core.server.Divert;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.NodeManager;
 import org.apache.activemq.artemis.core.server.Queue;
@@ -317,6 +320,12 @@ final class EngineServer extends TenantSessionServer {
         declared.reconcile(address);
         context.part(TopicEngine.class).preserveTopicRouting(address);
         return super.addOrUpdateAddressInfo(address);
+    }
+
+    /** Deploys a divert, whether it is declared, stored or new, unless it involves another shard. */
+    @Override
+    public @Nullable Divert deployDivert(DivertConfiguration divert) throws Exception {
+        return context.part(ForeignAddressGuard.class).admits(divert) ? super.deployDivert(divert) : null;
     }
 
     @Override

@@ -34,16 +34,18 @@ public final class AuthorizationPolicy {
     private static final Set<CheckType> READS = Set.of(CheckType.CONSUME, CheckType.BROWSE);
 
     private final boolean areSet;
-    private final TenantResolver owners = new TenantResolver();
+    private final TenantResolver owners;
     private final Supplier<ActiveMQServer> server;
     private final TemporaryQueueExemption temporaryQueues;
 
     /**
      * Creates the permissions for a configuration.
      *
+     * @param shard the number of the engine's shard
      * @param server supplies the server when an operation is checked
      */
-    public AuthorizationPolicy(Configuration configuration, Supplier<ActiveMQServer> server) {
+    public AuthorizationPolicy(Configuration configuration, int shard, Supplier<ActiveMQServer> server) {
+        this.owners = new TenantResolver(shard);
         this.areSet = areConfiguredIn(configuration);
         this.server = server;
         this.temporaryQueues = new TemporaryQueueExemption(server);
@@ -111,14 +113,24 @@ public final class AuthorizationPolicy {
 
     /**
      * Returns whether the address is visible to the credential at all, regardless of its roles. A credential sees the
-     * addresses of its own tenant, and an operator sees all addresses.
+     * addresses of its own tenant, and an operator sees all addresses. No credential sees those of a tenant that lives on a different shard.
      */
     boolean isVisibleTo(Credential credential, String address) {
         if (!credential.tenant().isDefault()) {
-            return owners.of(address).equals(credential.tenant());
+            return owners.of(address).equals(credential.tenant()) && !owners.isForeign(credential.tenant());
         }
-        if (!owners.isMultiTenant() || (owners.of(address).isDefault() && !exposesAllTenants(address))) {
+        if (!owners.isMultiTenant()) {
             return true;
+        }
+        var owner = owners.of(address);
+        return owner.isDefault()
+                ? !exposesAllTenants(address) || isOperator(credential)
+                : !owners.isForeign(owner) && isOperator(credential);
+    }
+
+    boolean isOperator(Credential credential) {
+        if (!credential.tenant().isDefault()) {
+            return false;
         }
         var management = server.get().getConfiguration().getManagementAddress().toString();
         return rolesAllow(

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.quorummq.core.credential.RejectionLog;
 import java.security.NoSuchAlgorithmException;
 import java.util.List;
+import java.util.function.Consumer;
 import javax.security.auth.Subject;
 import org.apache.activemq.artemis.protocol.amqp.sasl.scram.SCRAMServerSASL;
 import org.apache.activemq.artemis.protocol.amqp.sasl.scram.ScramServerFunctionality.State;
@@ -27,16 +28,19 @@ final class CredentialScramExchange extends SCRAMServerSASL {
     private final ScramSecrets secrets;
     private final RejectionLog refusals;
     private final String remoteAddress;
+    private final Consumer<String> onUserName;
     private @Nullable String user;
     private List<ScramSecret> known = List.of();
     private @Nullable ClientLogin login;
 
-    CredentialScramExchange(ScramSecrets secrets, RejectionLog refusals, String remoteAddress)
+    CredentialScramExchange(
+            ScramSecrets secrets, RejectionLog refusals, String remoteAddress, Consumer<String> onUserName)
             throws NoSuchAlgorithmException {
         super(SCRAM.SHA256);
         this.secrets = secrets;
         this.refusals = refusals;
         this.remoteAddress = remoteAddress;
+        this.onUserName = onUserName;
     }
 
     /** Processes the client's next SASL message. A missing initial response is rejected like an incorrect one. */
@@ -79,6 +83,7 @@ final class CredentialScramExchange extends SCRAMServerSASL {
     @Override
     protected UserData aquireUserData(String userName) {
         user = userName;
+        onUserName.accept(userName);
         known = secrets.of(userName);
         if (known.isEmpty()) {
             return secrets.decoyFor(userName);

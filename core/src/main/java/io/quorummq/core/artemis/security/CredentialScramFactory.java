@@ -42,7 +42,10 @@ public final class CredentialScramFactory implements ServerSASLFactory {
         }
         try {
             return new CredentialScramExchange(
-                    credentials.scramSecrets(), credentials.loginFailures(), remotingConnection.getRemoteAddress());
+                    credentials.scramSecrets(),
+                    credentials.loginFailures(),
+                    remotingConnection.getRemoteAddress(),
+                    user -> credentials.closeIfMisrouted(user, remotingConnection));
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("this Java runtime does not support " + getMechanism(), e);
         }

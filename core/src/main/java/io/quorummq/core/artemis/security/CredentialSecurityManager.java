@@ -25,6 +25,8 @@ import org.apache.activemq.artemis.spi.core.security.ActiveMQSecurityManager5;
 import org.apache.activemq.artemis.spi.core.security.jaas.UserPrincipal;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Authenticates and authorizes Artemis clients against QuorumMQ's credentials. For every protocol, the secretId is the
@@ -37,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  * so a changed credential also applies to open connections.
  */
 public final class CredentialSecurityManager implements ActiveMQSecurityManager5 {
+    private static final Logger LOG = LoggerFactory.getLogger(CredentialSecurityManager.class);
     private static final Subject INTERNAL = new Subject(
             true, Set.<Principal>of(new UserPrincipal("internal"), new InProcessPrincipal()), Set.of(), Set.of());
 
@@ -74,13 +77,20 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
         }
         var credential = credentials.find(user).orElse(null);
         if (credential == null) {
-            return rejectLogin(user, connection, "there is no such credential");
+            // A data shard gets only logins that the client's node knows, so this node has yet to receive the
+            // credential.
+            return owners().isForeign(TenantName.DEFAULT)
+                    ? rejectMisrouted(user, connection)
+                    : rejectLogin(user, connection, "there is no such credential");
         }
         if (!credential.tenant().isDefault()
                 && connection != null
                 && connection.getProtocolName().startsWith("MQTT")) {
             // MQTT client IDs, and the queues named after them, share one namespace.
             return rejectLogin(user, connection, "MQTT is available only to the default tenant");
+        }
+        if (owners().isForeign(credential.tenant())) {
+            return rejectMisrouted(user, connection);
         }
         var subject = connection == null ? null : connection.getSubject();
         var login = ClientLogin.of(subject);
@@ -156,6 +166,13 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
                         .find(user)
                         .map(credential -> permissions.isVisibleTo(credential, address.toString()))
                         .orElse(true);
+    }
+
+    public boolean isOperator(@Nullable String user) {
+        return Optional.ofNullable(user)
+                .flatMap(credentials::find)
+                .filter(permissions::isOperator)
+                .isPresent();
     }
 
     /**
@@ -236,6 +253,33 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
 
     RejectionLog loginFailures() {
         return refusals;
+    }
+
+    /**
+     * Closes a connection that an outdated layout has routed to this shard. Clients reconnect after losing a connection,
+     * but give up after an authentication failure. Reconnecting would not help a core client that logs in as a second
+     * user on the same connection.
+     */
+    private @Nullable Subject rejectMisrouted(String user, @Nullable RemotingConnection connection) {
+        if (connection == null
+                || userOf(connection).filter(first -> !first.equals(user)).isPresent()) {
+            return rejectLogin(user, connection, "the connection is served by a shard that does not serve this user");
+        }
+        closeIfMisrouted(user, connection);
+        return null;
+    }
+
+    /** Closes the connection unless this shard is responsible for the user. */
+    void closeIfMisrouted(String user, RemotingConnection connection) {
+        if (!owners().isForeign(tenantOf(user))) {
+            return;
+        }
+        LOG.debug(
+                "Closing the connection of {} from {}, because shard {} does not serve this user",
+                user,
+                connection.getRemoteAddress(),
+                owners().shard());
+        connection.getTransportConnection().forceClose();
     }
 
     private @Nullable Subject rejectLogin(

@@ -73,6 +73,7 @@ public final class TestEngine implements AutoCloseable {
             new ConcurrentHashMap<>(Map.of(CREDENTIAL.secretId(), CREDENTIAL));
     private UnaryOperator<String> edit;
     private volatile int featureLevel = Integer.MAX_VALUE;
+    private int shard;
     private Storage storage;
     private EmbeddedArtemis engine;
 
@@ -183,7 +184,7 @@ public final class TestEngine implements AutoCloseable {
             var file = home.resolve("broker.xml");
             Files.writeString(file, edit.apply(BROKER_XML.formatted(port, settings)));
             var started = new EmbeddedArtemis(
-                    BrokerConfiguration.read(file, home),
+                    BrokerConfiguration.read(file, home).forShard(shard),
                     engineSettings,
                     alarm,
                     storage,
@@ -218,6 +219,12 @@ public final class TestEngine implements AutoCloseable {
     void restart(UnaryOperator<String> edited) {
         edit = edited;
         restart();
+    }
+
+    /** Restarts the engine as that of the given shard, which has its own files. */
+    TestEngine asShard(int number) {
+        restart(() -> shard = number);
+        return this;
     }
 
     /** Stops the engine and starts it again after the given time. */

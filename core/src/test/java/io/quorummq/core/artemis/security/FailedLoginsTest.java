@@ -40,7 +40,7 @@ final class FailedLoginsTest {
     private final CredentialSecurityManager securityManager = new CredentialSecurityManager(
             secretId -> Optional.of(new Credential("known", "the-right-key"))
                     .filter(known -> known.secretId().equals(secretId)),
-            new AuthorizationPolicy(new ConfigurationImpl(), () -> null),
+            new AuthorizationPolicy(new ConfigurationImpl(), 0, () -> null),
             now::get,
             new SecureRandom());
 

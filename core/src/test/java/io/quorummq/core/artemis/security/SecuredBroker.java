@@ -45,7 +45,7 @@ final class SecuredBroker {
         var held = new AtomicReference<ActiveMQServerImpl>();
         var securityManager = new CredentialSecurityManager(
                 credentials,
-                new AuthorizationPolicy(configuration, held::get),
+                new AuthorizationPolicy(configuration, 0, held::get),
                 InstantSource.system(),
                 new SecureRandom());
         var server = new ActiveMQServerImpl(configuration, securityManager);

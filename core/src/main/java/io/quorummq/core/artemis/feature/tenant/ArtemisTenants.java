@@ -4,9 +4,11 @@ package io.quorummq.core.artemis.feature.tenant;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.tenant.MisroutedException;
 import io.quorummq.core.tenant.Quota;
 import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;
+import io.quorummq.core.tenant.TenantOwnership;
 import io.quorummq.core.tenant.Tenants;
 import io.quorummq.core.tenant.TrafficClass;
 import io.quorummq.core.thread.FutureExecutor;
@@ -49,15 +51,20 @@ public record ArtemisTenants(
 
     @Override
     public TenantName actingFor(String account, Optional<TenantName> asked) {
-        var own = credentials
-                .find(account)
-                .orElseThrow(() -> CmqError.SECRET_ID_UNKNOWN.because("SecretId", account))
-                .tenant();
+        var own = credentials.find(account).orElseThrow(() -> unknown(account)).tenant();
         var acting = asked.orElse(own);
         if (!acting.equals(own) && !isOperator(account)) {
             throw CmqError.NO_PERMISSION.because("tenant", acting, own.value());
         }
-        return engine.of(acting).name();
+        return engine.owners().isForeign(acting) ? acting : engine.of(acting).name();
+    }
+
+    /** Only shard 0 can tell that a credential does not exist. A data shard's node may not have received it yet. */
+    private RuntimeException unknown(String account) {
+        var shard = engine.owners().shard();
+        return shard == 0
+                ? CmqError.SECRET_ID_UNKNOWN.because("SecretId", account)
+                : new MisroutedException(TenantName.DEFAULT, shard);
     }
 
     @Override
@@ -83,7 +90,7 @@ public record ArtemisTenants(
     @Override
     public List<TenantStatistics> statistics(Predicate<TenantName> wanted) {
         return engine.usages().values().stream()
-                .filter(usage -> wanted.test(usage.name()))
+                .filter(usage -> wanted.test(usage.name()) && !engine.owners().isForeign(usage.name()))
                 .sorted(Comparator.comparing(usage -> usage.name().value()))
                 .map(usage -> statisticsOf(usage, engine.resourcesOf(usage.name())))
                 .toList();
@@ -110,10 +117,12 @@ public record ArtemisTenants(
             // ownership.
             synchronized (server.getPostOffice()) {
                 requireFree(tenant.name());
-                engine.store(new Tenant(tenant.name(), tenant.limits(), clock.millis()));
+                engine.store(new Tenant(tenant.name(), tenant.limits(), clock.millis(), tenant.shard()));
                 queues.configureFor(queues.match());
             }
-            queues.create();
+            if (!engine.owners().isForeign(tenant.name())) {
+                queues.create();
+            }
             return null;
         });
     }
@@ -154,6 +163,7 @@ public record ArtemisTenants(
     public CompletionStage<Void> limit(TenantName name, Map<Quota, Long> changes) {
         return control.call(() -> {
             requireUpgrade(name);
+            ownership().requireRoutedCorrectly(name);
             engine.store(engine.of(name).tenant().with(changes));
             return null;
         });
@@ -162,26 +172,43 @@ public record ArtemisTenants(
     @Override
     public CompletionStage<Void> delete(TenantName name) {
         return control.call(() -> {
-            require(!engine.of(name).name().isDefault(), name, "any tenant except the default tenant");
-            credentials
-                    .anyOf(name)
-                    .ifPresent(credential -> require(
-                            false,
-                            name,
-                            "a tenant without credentials; this one has credential " + credential.secretId()));
-            var left = engine.resourcesOf(name);
-            require(
-                    left.queues() + left.topics() + left.messages() == 0,
-                    name,
-                    "an empty tenant; this one has " + left.queues() + " queues, " + left.topics() + " topics and "
-                            + left.messages() + " messages");
-            server.getAddressSettingsRepository().removeMatch(left.deadLetters().match());
-            for (var address : left.addresses()) {
-                server.removeAddressInfo(address, null, true);
-            }
+            requireDeletable(name);
+            removeAddresses(name);
             engine.remove(name);
             return null;
         });
+    }
+
+    @Override
+    public void requireDeletable(TenantName name) {
+        require(!engine.of(name).name().isDefault(), name, "any tenant except the default tenant");
+        credentials
+                .anyOf(name)
+                .ifPresent(credential -> require(
+                        false, name, "a tenant without credentials; this one has credential " + credential.secretId()));
+        requireEmpty(name);
+    }
+
+    void requireEmpty(TenantName name) {
+        var left = engine.resourcesOf(name);
+        require(
+                left.queues() + left.topics() + left.messages() == 0,
+                name,
+                "an empty tenant; this one has " + left.queues() + " queues, " + left.topics() + " topics and "
+                        + left.messages() + " messages");
+    }
+
+    void removeAddresses(TenantName name) throws Exception {
+        var left = engine.resourcesOf(name);
+        server.getAddressSettingsRepository().removeMatch(left.deadLetters().match());
+        for (var address : left.addresses()) {
+            server.removeAddressInfo(address, null, true);
+        }
+    }
+
+    @Override
+    public TenantOwnership ownership() {
+        return new ArtemisTenantOwnership(this, engine, control);
     }
 
     private void requireUpgrade(TenantName name) {

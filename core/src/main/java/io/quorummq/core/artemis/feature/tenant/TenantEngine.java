@@ -62,7 +62,7 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
     private void put(Tenant tenant) {
         usages.computeIfAbsent(tenant.name(), name -> new TenantUsage(tenant, hidden))
                 .change(tenant);
-        owners.add(tenant.name());
+        owners.add(tenant);
     }
 
     @Override
@@ -80,7 +80,9 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
     public void start() {
         try {
             for (var queues : deadLetterQueues()) {
-                queues.create();
+                if (!owners.isForeign(queues.tenant())) {
+                    queues.create();
+                }
             }
         } catch (Exception e) {
             throw new IllegalStateException(
@@ -123,11 +125,43 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
         put(tenant);
     }
 
+    /**
+     * Changes the owner in a tenant's record, and returns when the change is durable. From then on, this engine serves
+     * the tenant only if it is the new owner. The tenant's queues are left as they are. Other parts may call this while
+     * they are loaded.
+     */
+    public void assign(TenantName name, int shard) throws Exception {
+        read();
+        if (name.isDefault()) {
+            throw new IllegalArgumentException("the default tenant cannot be assigned to shard " + shard);
+        }
+        var tenant = of(name).tenant();
+        if (tenant.shard() != shard) {
+            store(tenant.onShard(shard));
+        }
+    }
+
     void remove(TenantName name) throws Exception {
         records.delete(name);
+        forget(name);
+    }
+
+    /** Removes a tenant from a data shard, which remembers that it must not adopt the tenant again. */
+    void drop(Tenant tenant) throws Exception {
+        records.drop(tenant);
+        forget(tenant.name());
+    }
+
+    boolean wasDropped(Tenant tenant) {
+        return records.wasDropped(tenant);
+    }
+
+    private void forget(TenantName name) {
         owners.remove(name);
-        of(name).delete();
-        usages.remove(name);
+        var usage = usages.remove(name);
+        if (usage != null) {
+            usage.delete();
+        }
         census.forget(name);
     }
 

@@ -5,6 +5,7 @@ import io.quorummq.core.artemis.extension.KeyValueRecords;
 import io.quorummq.core.tenant.Quota;
 import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.OptionalLong;
@@ -14,22 +15,29 @@ import org.apache.activemq.artemis.core.persistence.StorageManager;
 
 /**
  * Stores tenants as text records. A record consists of the format number, {@code created=MILLIS} and one entry such as
- * {@code maxQps=100} per limit, separated by spaces.
+ * {@code maxQps=100} per limit, separated by spaces. It includes {@code shard=NUMBER} unless shard 0 owns the tenant.
  */
-final class TenantRecords {
+public final class TenantRecords {
+    /** The kind under which the records are stored, keyed by tenant name. */
+    public static final String KIND = "quorummq.tenant";
+
     private static final String FORMAT = "1";
     private static final String CREATED = "created";
+    private static final String SHARD = "shard";
     private static final String ENDED = "ended";
+
+    /** The number of dropped tenants that a data shard remembers. */
+    private static final int DROPPED_MAX = 1000;
 
     private final KeyValueRecords records;
 
     TenantRecords(Supplier<StorageManager> storage) {
-        records = new KeyValueRecords("quorummq.tenant", storage);
+        records = new KeyValueRecords(KIND, storage);
     }
 
     List<Tenant> all() {
         return records.all().entrySet().stream()
-                .filter(stored -> !stored.getValue().equals(ENDED))
+                .filter(stored -> !stored.getValue().startsWith(ENDED))
                 .map(stored -> read(
                         new TenantName(stored.getKey()),
                         List.of(stored.getValue().split(" ", -1))))
@@ -45,7 +53,8 @@ final class TenantRecords {
         for (var quota : Quota.values()) {
             number(words, quota.parameter()).ifPresent(limit -> limits.put(quota, limit));
         }
-        return new Tenant(name, limits, number(words, CREATED).orElse(0));
+        var shard = Math.toIntExact(number(words, SHARD).orElse(0));
+        return new Tenant(name, limits, number(words, CREATED).orElse(0), shard);
     }
 
     private static OptionalLong number(List<String> words, String key) {
@@ -55,15 +64,52 @@ final class TenantRecords {
                 .findFirst();
     }
 
+    /** Returns the text of a stored record with another owner, for changing a journal that no engine is using. */
+    public static String withOwner(String stored, int shard) {
+        return format(read(TenantName.DEFAULT, List.of(stored.split(" ", -1))).onShard(shard));
+    }
+
     void store(Tenant tenant) throws Exception {
+        records.store(tenant.name().value(), format(tenant));
+    }
+
+    private static String format(Tenant tenant) {
         var words = new StringJoiner(" ").add(FORMAT).add(CREATED + "=" + tenant.createdMillis());
         tenant.limits().forEach((quota, limit) -> words.add(quota.parameter() + "=" + limit));
-        records.store(tenant.name().value(), words.toString());
+        if (tenant.shard() != 0) {
+            words.add(SHARD + "=" + tenant.shard());
+        }
+        return words.toString();
     }
 
     /** Deletes a tenant durably. A tombstone is stored first, because a deletion alone is not durable on return. */
     void delete(TenantName name) throws Exception {
         records.store(name.value(), ENDED);
         records.delete(name.value());
+    }
+
+    /** Replaces a tenant's record with a tombstone that stays, so that a delayed adoption can be rejected. */
+    void drop(Tenant tenant) throws Exception {
+        records.store(tenant.name().value(), ENDED + " " + CREATED + "=" + tenant.createdMillis());
+        var surplus = records.all().entrySet().stream()
+                .filter(stored -> stored.getValue().startsWith(ENDED))
+                .filter(stored -> !stored.getKey().equals(tenant.name().value()))
+                .sorted(Comparator.comparingLong(stored -> -createdMillis(stored.getValue())))
+                .skip(DROPPED_MAX - 1)
+                .toList();
+        for (var oldest : surplus) {
+            records.delete(oldest.getKey());
+        }
+    }
+
+    /** Returns whether this tenant, or a later one of the same name, was dropped. */
+    boolean wasDropped(Tenant tenant) {
+        return records.find(tenant.name().value())
+                .filter(stored -> stored.startsWith(ENDED) && createdMillis(stored) >= tenant.createdMillis())
+                .isPresent();
+    }
+
+    private static long createdMillis(String stored) {
+        return number(List.of(stored.split(" ", -1)), CREATED).orElse(0);
     }
 }

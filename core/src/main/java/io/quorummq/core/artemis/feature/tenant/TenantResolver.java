@@ -1,16 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.tenant;
 
+import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.storage.message.OpenWire;
+import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
+import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.config.WildcardConfiguration;
 
 /**
  * Resolves the tenant that owns an address. This is the tenant named by the first word of the address if that tenant
- * exists, and otherwise the default tenant.
+ * exists, and otherwise the default tenant. Also knows which tenants belong to this engine's shard.
  */
 public final class TenantResolver {
     /**
@@ -22,6 +26,17 @@ public final class TenantResolver {
 
     private final Set<TenantName> tenants = ConcurrentHashMap.newKeySet();
     private final Map<String, TenantName> temporary = new ConcurrentHashMap<>();
+    private final Set<TenantName> elsewhere = ConcurrentHashMap.newKeySet();
+    private final int shard;
+
+    /** Creates the resolver of the given shard's engine. */
+    public TenantResolver(int shard) {
+        this.shard = shard;
+    }
+
+    public int shard() {
+        return shard;
+    }
 
     public TenantName of(String address) {
         if (tenants.isEmpty()) {
@@ -29,6 +44,30 @@ public final class TenantResolver {
         }
         var named = TenantName.namedBy(address);
         return tenants.contains(named) ? named : temporary.getOrDefault(address, TenantName.DEFAULT);
+    }
+
+    /**
+     * Returns whether another shard is responsible for the tenant. Shard 0 is responsible for the default tenant, and
+     * for reporting that a tenant does not exist.
+     */
+    public boolean isForeign(TenantName tenant) {
+        return elsewhere.contains(tenant) || (shard != 0 && !tenants.contains(tenant));
+    }
+
+    /** Returns whether the address belongs to a tenant of another shard. Every shard has the broker's own addresses. */
+    public boolean isForeign(String address, Configuration configuration) {
+        return isForeign(of(address)) && !isBrokerAddress(address, configuration);
+    }
+
+    /** Returns whether the broker uses the address for its own purposes. */
+    public static boolean isBrokerAddress(String address, Configuration configuration) {
+        return address.startsWith(InternalQueues.PREFIX)
+                || address.startsWith("$")
+                || address.startsWith(OpenWire.ADVISORY_PREFIX)
+                || address.startsWith(configuration.getInternalNamingPrefix())
+                || address.startsWith(configuration.getManagementAddress().toString())
+                || address.equals(
+                        configuration.getManagementNotificationAddress().toString());
     }
 
     /** Returns whether any tenant other than the default tenant exists. */
@@ -56,14 +95,20 @@ public final class TenantResolver {
                 : tenant.addressOf(tenant.nameOf(name).replace("::", ":_"));
     }
 
-    void add(TenantName tenant) {
-        if (!tenant.isDefault()) {
-            tenants.add(tenant);
+    void add(Tenant tenant) {
+        if (tenant.shard() == shard) {
+            elsewhere.remove(tenant.name());
+        } else {
+            elsewhere.add(tenant.name());
+        }
+        if (!tenant.name().isDefault()) {
+            tenants.add(tenant.name());
         }
     }
 
     void remove(TenantName tenant) {
         tenants.remove(tenant);
+        elsewhere.remove(tenant);
     }
 
     boolean claim(String address, TenantName tenant) {

@@ -59,11 +59,21 @@ record SessionNameResolver(
                 : own;
     }
 
+    /** Returns whether the address is on another shard, and the user is an operator, who may know that. */
+    boolean isKnownToBeOnAnotherShard(SimpleString address) {
+        return security.owners().isForeign(security.owners().of(address.toString())) && security.isOperator(user);
+    }
+
     /**
      * Creates the error for a missing address. The error is the same whether the address belongs to another tenant or
-     * does not exist.
+     * does not exist. Only an operator is told that it is on another shard.
      */
     ActiveMQException notFoundError(SimpleString address) {
+        if (isKnownToBeOnAnotherShard(address)) {
+            return new ActiveMQAddressDoesNotExistException("address " + address + " belongs to tenant "
+                    + security.owners().of(address.toString())
+                    + ", which lives on another shard; log in with a credential of that tenant");
+        }
         return new ActiveMQAddressDoesNotExistException("there is no address " + address
                 + (tenant.isDefault() ? "" : "; those of this tenant begin with " + tenant.addressOf("")));
     }

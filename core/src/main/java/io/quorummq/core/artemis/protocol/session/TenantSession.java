@@ -125,6 +125,10 @@ public final class TenantSession extends ServerSessionImpl {
         if (names.isQueueVisible(own)) {
             return super.executeQueueQuery(own);
         }
+        if (names.isKnownToBeOnAnotherShard(own)) {
+            // Told that the queue is missing, a core client would silently use one with the prefix "jms.queue.".
+            throw names.notFoundError(own);
+        }
         var missing = QueueConfiguration.of(own);
         QueueConfigurationUtils.applyDynamicDefaults(missing, new AddressSettings());
         return new QueueQueryResult(missing, 0, 0, false, false, null);

@@ -5,7 +5,6 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.feature.tenant.TenantResolver;
-import io.quorummq.core.artemis.storage.message.OpenWire;
 import io.quorummq.core.message.NameRules;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.tenant.TenantName;
@@ -69,12 +68,7 @@ public record DestinationNames(Configuration configuration, TenantResolver owner
         }
         var address = tenant.addressOf(name);
         return name.startsWith(InternalQueues.PREFIX)
-                || address.startsWith("$")
-                || address.startsWith(OpenWire.ADVISORY_PREFIX)
-                || address.startsWith(configuration.getInternalNamingPrefix())
-                || address.startsWith(configuration.getManagementAddress().toString())
-                || address.equals(
-                        configuration.getManagementNotificationAddress().toString())
+                || TenantResolver.isBrokerAddress(address, configuration)
                 || configuration.getWildcardConfiguration().isWild(address);
     }
 }

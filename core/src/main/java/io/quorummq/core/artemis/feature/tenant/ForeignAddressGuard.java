@@ -1,0 +1,126 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.tenant;
+
+import io.quorummq.core.artemis.extension.EnginePart;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.ActiveMQIllegalStateException;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.core.config.BridgeConfiguration;
+import org.apache.activemq.artemis.core.config.DivertConfiguration;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.impl.AddressInfo;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerAddressPlugin;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps an engine from creating the addresses, queues, diverts and bridges of tenants that other shards own. Their
+ * declarations in {@code broker.xml} are skipped, and all other attempts are rejected. This part must be loaded after
+ * any part that changes the owner of a tenant.
+ */
+public final class ForeignAddressGuard implements EnginePart, ActiveMQServerAddressPlugin, ActiveMQServerQueuePlugin {
+    private static final Logger LOG = LoggerFactory.getLogger(ForeignAddressGuard.class);
+
+    private final ActiveMQServer server;
+    private final TenantResolver owners;
+    private volatile boolean isLoaded;
+
+    public ForeignAddressGuard(ActiveMQServer server, TenantResolver owners) {
+        this.server = server;
+        this.owners = owners;
+    }
+
+    /** Removes the declarations of other shards, which Artemis would deploy next. */
+    @Override
+    @SuppressWarnings("deprecation") // Artemis has no other way to remove a queue that is declared without an address.
+    public void load() {
+        var configuration = server.getConfiguration();
+        // The bridges come first, because they are found through the declarations of their queues.
+        configuration.getBridgeConfigurations().removeIf(this::isForeign);
+        configuration.getAddressConfigurations().removeIf(address -> isForeign(address.getName()));
+        configuration.getQueueConfigurations().removeIf(queue -> isForeign(queue.getAddress()));
+        isLoaded = true;
+    }
+
+    private boolean isForeign(BridgeConfiguration bridge) {
+        var name = bridge.getQueueName();
+        if (name == null) {
+            return owners.shard() != 0; // Shard 0 reports the mistake.
+        }
+        var configuration = server.getConfiguration();
+        var declared = Stream.concat(
+                configuration.getQueueConfigs().stream(),
+                configuration.getAddressConfigurations().stream()
+                        .flatMap(address -> address.getQueueConfigs().stream()));
+        return isForeign(declared.filter(queue -> name.equals(queue.getName().toString()))
+                .map(queue -> queue.getAddress().toString())
+                .findFirst()
+                .or(() -> Optional.ofNullable(server.locateQueue(name))
+                        .map(queue -> queue.getAddress().toString()))
+                .orElse(name));
+    }
+
+    private boolean isForeign(String address) {
+        return owners.isForeign(owners.of(address));
+    }
+
+    /**
+     * Returns whether a divert is to be deployed on this shard. A divert to another shard would lose its messages, so
+     * it is never deployed.
+     *
+     * @throws ActiveMQException if a client asks for a divert that involves another shard
+     */
+    public boolean admits(DivertConfiguration divert) throws ActiveMQException {
+        if (divert.getAddress() == null || divert.getForwardingAddress() == null) {
+            return owners.shard() == 0; // Shard 0 reports the mistake.
+        }
+        var foreign = Stream.concat(
+                        Stream.of(divert.getAddress()),
+                        Arrays.stream(divert.getForwardingAddress().split(",", -1)))
+                .map(String::strip)
+                .filter(this::isForeign)
+                .findFirst();
+        if (foreign.isEmpty()) {
+            return true;
+        }
+        if (server.isStarted()) {
+            throw rejection("divert " + divert.getName(), foreign.get());
+        }
+        if (!isForeign(divert.getAddress())) {
+            LOG.error(
+                    "Divert {} is not deployed, because its forwarding address {} is on another shard than its address"
+                            + " {}. Keep the divert within one tenant",
+                    divert.getName(),
+                    foreign.get(),
+                    divert.getAddress());
+        }
+        return false;
+    }
+
+    @Override
+    public void beforeAddAddress(AddressInfo address, boolean reload) throws ActiveMQException {
+        if (!reload) {
+            requireOwn("an address", address.getName().toString());
+        }
+    }
+
+    @Override
+    public void beforeCreateQueue(QueueConfiguration queue) throws ActiveMQException {
+        requireOwn("queue " + queue.getName(), queue.getAddress().toString());
+    }
+
+    private void requireOwn(String created, String address) throws ActiveMQException {
+        if (isLoaded && owners.isForeign(address, server.getConfiguration())) {
+            throw rejection(created, address);
+        }
+    }
+
+    private static ActiveMQException rejection(String created, String address) {
+        return new ActiveMQIllegalStateException(
+                "Cannot create " + created + ": address " + address + " belongs to a tenant on another shard");
+    }
+}

@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.tenant;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * One shard's records of which shard owns a tenant. A shard serves a tenant only if its own record names it as the
+ * owner. Shard 0 has a record of every tenant. Two tenants that had the same name at different times are told apart by
+ * {@link Tenant#createdMillis()}. No method blocks, and a stage that completes normally means that the effect is
+ * durable.
+ */
+public interface TenantOwnership {
+    /** Returns all records, including those of the default tenant and of tenants that other shards own. */
+    List<Tenant> records();
+
+    Optional<Tenant> find(TenantName name);
+
+    /** Throws {@link MisroutedException} if the tenant lives on another shard, or is unknown on a data shard. */
+    void requireRoutedCorrectly(TenantName name);
+
+    /**
+     * Makes this data shard the owner of a new tenant, unless it already has a record of that tenant or has dropped it.
+     * The call may be repeated, and may arrive late.
+     *
+     * @return this shard's record, which names another shard if the tenant has moved, or empty if it was dropped
+     */
+    CompletionStage<Optional<Tenant>> adopt(Tenant tenant);
+
+    /**
+     * Deletes a tenant from this data shard, and prevents it from being adopted again. The call may be repeated, and
+     * may arrive late. Fails as {@link Tenants#delete} does, and with {@link MisroutedException} if the tenant has
+     * moved.
+     */
+    CompletionStage<Void> drop(Tenant tenant);
+
+    /** Changes the owner in a tenant's record. The tenant's queues are left as they are. */
+    CompletionStage<Void> assign(TenantName name, int shard);
+}

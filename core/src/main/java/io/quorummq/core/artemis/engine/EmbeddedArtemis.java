@@ -206,14 +206,19 @@ public final class EmbeddedArtemis implements AutoCloseable {
         load();
     }
 
+    /** Starts the engine of shard 0 behind a gateway. */
+    public void start(Gateway gateway) {
+        start(gateway, 0);
+    }
+
     /**
-     * Loads the stored state and then serves the connections of the gateway until this engine stops. The TCP acceptors
+     * Loads the stored state and then serves the gateway's connections for a shard until this engine stops. The TCP acceptors
      * bind no ports and load no key stores.
      *
      * @throws ConfigurationException if a configured component cannot be loaded
      */
-    public void start(Gateway gateway) {
-        var acceptors = gateway.installIn(server.getServiceRegistry());
+    public void start(Gateway gateway, int shard) {
+        var acceptors = gateway.installIn(server.getServiceRegistry(), shard);
         load();
         acceptors.open();
     }

@@ -29,21 +29,31 @@ final class ClientPort {
 
     /** Only the leader knows whether an acceptor was started or stopped through management. */
     boolean shouldListen() {
-        var local = router.localAcceptor(settings.name());
-        return router.route() != Route.CLOSED && (local == null ? settings.startsAutomatically() : local.isOpen());
+        return router.shards().stream().anyMatch(this::isServedBy);
+    }
+
+    private boolean isServedBy(ShardRouter shard) {
+        var local = shard.localAcceptor(settings.name());
+        return shard.route() != Route.CLOSED && (local == null ? settings.startsAutomatically() : local.isOpen());
     }
 
     /** On the leader, a connection starts on the engine's thread, so that it need not be moved there. */
     private void accept(Channel channel) {
         settings.configure(channel);
-        var local = router.localAcceptor(settings.name());
+        var shard = router.shard(0);
+        var local = shard.localAcceptor(settings.name());
         var loop = local == null ? null : local.nextLoop();
         if (loop == null) {
             loop = network.nextLoop();
             Network.limitReads(channel);
         }
         var connection = new PendingConnection(
-                channel, settings, network, router, pending -> new RelayAttempts(pending, settings, router, log));
+                channel,
+                settings,
+                network,
+                router,
+                shard,
+                pending -> new RelayAttempts(pending, settings, router, log));
         channel.pipeline().addLast(new ClientHandshake(settings, log, connection::identified), connection);
         var unused = loop.register(channel);
     }

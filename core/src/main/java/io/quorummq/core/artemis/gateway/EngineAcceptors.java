@@ -22,11 +22,11 @@ import org.apache.activemq.artemis.utils.actors.OrderedExecutor;
 public final class EngineAcceptors implements AcceptorFactory {
     private final Map<String, ClientPort> ports;
     private final Network network;
-    private final Router router;
+    private final ShardRouter router;
     private final Runnable onChange;
     private final List<GatewayAcceptor> created = new CopyOnWriteArrayList<>();
 
-    EngineAcceptors(Map<String, ClientPort> ports, Network network, Router router, Runnable onChange) {
+    EngineAcceptors(Map<String, ClientPort> ports, Network network, ShardRouter router, Runnable onChange) {
         this.ports = ports;
         this.network = network;
         this.router = router;

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Owns the ports of the TCP acceptors in {@code broker.xml} from the start of a node to its stop, and treats their
- * connections as the current {@link Route} says. TLS and the PROXY protocol end here. The class is thread-safe.
+ * connections as the current {@link Route} of their shard says. TLS and the PROXY protocol end here. The class is thread-safe.
  */
 public final class Gateway implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Gateway.class);
@@ -43,7 +43,7 @@ public final class Gateway implements AutoCloseable {
     private boolean isClosed;
 
     /**
-     * Creates a gateway with the route {@link Route#CLOSED}. This loads the acceptors' key stores, but binds no port.
+     * Creates a gateway in which every shard has the route {@link Route#CLOSED}. This loads the acceptors' key stores, but binds no port.
      *
      * @throws ConfigurationException if an acceptor's list of trusted proxies is invalid
      */
@@ -59,21 +59,37 @@ public final class Gateway implements AutoCloseable {
         BackgroundTasks.every(timer, CHECK_INTERVAL, this::check);
     }
 
+    /** Sets the route of shard 0. */
+    public void route(Route route) {
+        route(0, route);
+    }
+
     /**
-     * Sets the route, and returns when the ports have been opened or closed. A new route closes the connections that
-     * were relayed to another node, but never those of the local engine. An equal route has no effect. A port that
-     * cannot be bound is retried every second and reported by {@link #portProblems}.
+     * Sets the route of a shard, and returns when the ports have been opened or closed. They are closed while the routes
+     * of all shards are {@link Route#CLOSED}. A new route closes the shard's connections that were relayed to another
+     * node, but never those of a local engine. An equal route has no effect. A port that cannot be bound is retried every
+     * second and reported by {@link #portProblems}.
      */
-    public synchronized void route(Route route) {
-        if (isClosed || route.equals(router.route())) {
+    public synchronized void route(int shard, Route route) {
+        var changed = router.shard(shard);
+        if (isClosed || route.equals(changed.route())) {
             return;
         }
-        if (route == Route.CLOSED) {
+        if (router.shards().stream().allMatch(each -> (each == changed ? route : each.route()) == Route.CLOSED)) {
             // Clients reconnect at once when they are disconnected, and must then be refused.
-            ports.values().forEach(port -> port.listener().close());
+            closeClientPorts();
         }
-        router.route(route);
+        changed.route(route);
         updateListeners();
+    }
+
+    private void closeClientPorts() {
+        ports.values().forEach(port -> port.listener().close());
+    }
+
+    /** Routes new connections to the shard of their login. Until this is called, they all go to shard 0. */
+    public void routeByLogin(LoginRouting routing) {
+        router.routeByLogin(routing);
     }
 
     /**
@@ -110,12 +126,17 @@ public final class Gateway implements AutoCloseable {
                 : client.probe(new Route.Relay(host, port));
     }
 
+    /** Closes the connections that the given node relays to the local engine of shard 0. */
+    public void closeRelayedFrom(String nodeId) {
+        closeRelayedFrom(0, nodeId);
+    }
+
     /**
-     * Closes the connections that the given node relays to the local engine, which releases the messages that their
+     * Closes the connections that the given node relays to a shard's local engine, which releases the messages that their
      * clients have prefetched. Meant for a node that has stopped responding, and cheap enough to be called repeatedly.
      */
-    public void closeRelayedFrom(String nodeId) {
-        var closed = router.acceptors().stream()
+    public void closeRelayedFrom(int shard, String nodeId) {
+        var closed = router.shard(shard).acceptors().stream()
                 .mapToInt(acceptor -> acceptor.closeRelayedFrom(nodeId))
                 .sum();
         if (closed > 0) {
@@ -124,11 +145,11 @@ public final class Gateway implements AutoCloseable {
     }
 
     /**
-     * Makes an engine that has not started create acceptors that bind no port. They receive connections once
+     * Makes the engine of a shard that has not started create acceptors that bind no port. They receive connections once
      * {@link EngineAcceptors#open} has been called, and until the engine stops.
      */
-    public EngineAcceptors installIn(ServiceRegistry engine) {
-        var acceptors = new EngineAcceptors(Map.copyOf(ports), network, router, this::updateListenersSoon);
+    public EngineAcceptors installIn(ServiceRegistry engine, int shard) {
+        var acceptors = new EngineAcceptors(Map.copyOf(ports), network, router.shard(shard), this::updateListenersSoon);
         ports.keySet().forEach(name -> engine.addAcceptorFactory(name, acceptors));
         return acceptors;
     }
@@ -219,13 +240,14 @@ public final class Gateway implements AutoCloseable {
         }
     }
 
-    /** Closes all ports, and all connections except those of the local engine. */
+    /** Closes all ports, and all connections except those of the local engines. */
     @Override
     public synchronized void close() {
         if (isClosed) {
             return;
         }
-        route(Route.CLOSED);
+        closeClientPorts();
+        router.shards().forEach(shard -> shard.route(Route.CLOSED));
         isClosed = true;
         timer.shutdownNow();
         var relay = relayPort;

@@ -49,7 +49,7 @@ final class GatewayAcceptor extends NettyAcceptor {
             MetricsManager metrics) {}
 
     private final ClientPort port;
-    private final Router router;
+    private final ShardRouter router;
     private final Runnable onChange;
     private final Set<Channel> local = ConcurrentHashMap.newKeySet();
 
@@ -66,7 +66,11 @@ final class GatewayAcceptor extends NettyAcceptor {
      * @param onChange called when the acceptor starts or stops
      */
     GatewayAcceptor(
-            EngineServices engine, Map<String, Object> options, ClientPort port, Router router, Runnable onChange) {
+            EngineServices engine,
+            Map<String, Object> options,
+            ClientPort port,
+            ShardRouter router,
+            Runnable onChange) {
         super(
                 port.settings().name(),
                 engine.clusterConnection(),

@@ -14,6 +14,8 @@ import java.time.Duration;
  * @param readPauseMax the longest pause between two reads from a relayed client that is streaming
  */
 record GatewayLimits(int heldMax, long bufferedBytesMax, Duration readPauseMax) {
+    static final int SHARDS_MAX = 16;
+
     static final Duration HOLD_TIME_MAX = Duration.ofSeconds(30);
 
     /** The time in which a connection to the relay port must prove that it comes from a member. */

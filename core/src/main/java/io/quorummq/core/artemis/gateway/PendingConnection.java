@@ -52,6 +52,7 @@ final class PendingConnection extends ChannelInboundHandlerAdapter implements Re
     private final String acceptorName;
     private final Network network;
     private final Router router;
+    private final ShardRouter shard;
     private final Origin origin;
     private final ByteBuf earlyBytes = Unpooled.buffer(0);
     private volatile @Nullable ClientIdentity client;
@@ -63,18 +64,20 @@ final class PendingConnection extends ChannelInboundHandlerAdapter implements Re
             AcceptorSettings acceptor,
             Network network,
             Router router,
+            ShardRouter shard,
             Function<PendingConnection, Origin> origin) {
         this.channel = channel;
         this.acceptorName = acceptor.name();
         this.network = network;
         this.router = router;
+        this.shard = shard;
         this.origin = origin.apply(this);
     }
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
         router.held().add(this);
-        if (router.route() == Route.CLOSED) {
+        if (shard.route() == Route.CLOSED) {
             dispatchLater();
         }
     }
@@ -95,8 +98,8 @@ final class PendingConnection extends ChannelInboundHandlerAdapter implements Re
             return;
         }
         var identity = client;
-        var route = router.route();
-        var acceptor = router.localAcceptor(acceptorName);
+        var route = shard.route();
+        var acceptor = shard.localAcceptor(acceptorName);
         if (identity == null) {
             if (route == Route.CLOSED) {
                 close();
@@ -113,7 +116,7 @@ final class PendingConnection extends ChannelInboundHandlerAdapter implements Re
 
     private void passTo(GatewayAcceptor acceptor, ClientIdentity identity) {
         var loop = acceptor.nextLoop();
-        if (loop == null && router.localAcceptor(acceptorName) != acceptor) {
+        if (loop == null && shard.localAcceptor(acceptorName) != acceptor) {
             // The engine has just begun to stop.
             dispatch();
             return;
@@ -198,7 +201,7 @@ final class PendingConnection extends ChannelInboundHandlerAdapter implements Re
         settle();
         var context = channel.pipeline().context(this);
         var isCoreClient = context != null && CoreHandshakeRefusal.replace(context, earlyBytes);
-        if (isCoreClient && router.route() == Route.CLOSED) {
+        if (isCoreClient && router.isClosed()) {
             // The ports are closed, so the connections that stay open a little longer cannot accumulate.
             BackgroundTasks.after(channel.eventLoop(), CoreHandshakeRefusal.TIME_MAX, () -> Network.abort(channel));
         } else {
@@ -218,6 +221,10 @@ final class PendingConnection extends ChannelInboundHandlerAdapter implements Re
         isSettled = true;
         router.held().remove(this);
         router.buffers().remove(this, Long.MAX_VALUE);
+    }
+
+    ShardRouter shard() {
+        return shard;
     }
 
     Channel channel() {

@@ -66,7 +66,7 @@ final class RelayAttempts implements PendingConnection.Origin {
 
     private void attempt(RelayClient relayClient, Route.Relay relay, ClientIdentity client) {
         var loop = connection.channel().eventLoop();
-        var reply = relayClient.open(loop, relay, acceptor, client);
+        var reply = relayClient.open(loop, relay, connection.shard(), acceptor, client);
         step = reply;
         var unused = reply.addListener(done -> {
             if (step != reply) {
@@ -85,8 +85,9 @@ final class RelayAttempts implements PendingConnection.Origin {
     /** Acts on a response, and returns false if the client must still be held. */
     private boolean isFinal(RelayClient.Reply reply, Route.Relay relay, ClientIdentity client) {
         var response = reply.response();
-        if (response == RelayResponse.ACCEPTED && relay.equals(router.route())) {
-            new RelayPipe(connection.channel(), reply.channel(), relay, client.address(), router)
+        if (response == RelayResponse.ACCEPTED
+                && relay.equals(connection.shard().route())) {
+            new RelayPipe(connection.channel(), reply.channel(), relay, client.address(), router, connection.shard())
                     .start(connection.detachForRelay());
             return true;
         }

@@ -47,11 +47,12 @@ final class RelayClient {
      * Asks a node to serve a client. The result completes on the given loop, and canceling it closes the connection.
      * There is no timeout for the response, because a leader delays it while its engine is loading.
      */
-    Future<Reply> open(EventLoop loop, Route.Relay target, AcceptorSettings acceptor, ClientIdentity client) {
+    Future<Reply> open(
+            EventLoop loop, Route.Relay target, ShardRouter shard, AcceptorSettings acceptor, ClientIdentity client) {
         return send(
                 loop,
                 target,
-                new RelayRequest(settings.nodeId(), "", acceptor.name(), client),
+                new RelayRequest(settings.nodeId(), shard.relayName(), acceptor.name(), client),
                 acceptor::configureBuffers);
     }
 

@@ -34,16 +34,19 @@ final class RelayPipe implements RelayBuffers.Holder {
     private final Route.Relay route;
     private final String clientAddress;
     private final Router router;
+    private final ShardRouter shard;
     private final RelayReadPacer pacer;
     private final Direction upstream;
     private final Direction downstream;
 
-    RelayPipe(Channel client, Channel leader, Route.Relay route, String clientAddress, Router router) {
+    RelayPipe(
+            Channel client, Channel leader, Route.Relay route, String clientAddress, Router router, ShardRouter shard) {
         this.client = client;
         this.leader = leader;
         this.route = route;
         this.clientAddress = clientAddress;
         this.router = router;
+        this.shard = shard;
         pacer = new RelayReadPacer(
                 router.limits().readPauseMax(), router.nanoTicker().getAsLong());
         upstream = new Direction(client, leader);
@@ -56,9 +59,9 @@ final class RelayPipe implements RelayBuffers.Holder {
         leader.pipeline().addLast(downstream);
         // After a failed write, the data that the peer sent before it closed must still be read.
         leader.config().setAutoClose(false);
-        router.add(this);
+        shard.add(this);
         var unused = leader.closeFuture()
-                .addListener(first -> client.closeFuture().addListener(second -> router.remove(this)));
+                .addListener(first -> client.closeFuture().addListener(second -> shard.remove(this)));
         if (client.isActive()) {
             client.config().setAutoClose(false);
             client.pipeline().addLast(upstream);

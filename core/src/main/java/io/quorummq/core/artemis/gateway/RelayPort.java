@@ -75,9 +75,10 @@ final class RelayPort {
     private void handle(Channel channel, RelayRequest request) {
         var client = request.client();
         var port = ports.get(request.acceptor());
+        var shard = router.shardNamed(request.shard());
         if (client == null) {
             RelayResponse.ACCEPTED.sendAndClose(channel);
-        } else if (!request.shard().isEmpty()) {
+        } else if (shard.isEmpty()) {
             RelayResponse.UNSUPPORTED.sendAndClose(channel);
         } else if (port == null) {
             log.warn(
@@ -90,7 +91,12 @@ final class RelayPort {
         } else {
             port.settings().configureBuffers(channel);
             var connection = new PendingConnection(
-                    channel, port.settings(), network, router, pending -> new RelayedOrigin(pending, request.nodeId()));
+                    channel,
+                    port.settings(),
+                    network,
+                    router,
+                    shard.get(),
+                    pending -> new RelayedOrigin(pending, request.nodeId()));
             channel.pipeline().addLast(connection);
             connection.spokeElsewhere();
             connection.identified(client);

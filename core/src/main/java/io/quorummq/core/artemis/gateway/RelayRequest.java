@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The header consists of the length of its body, and the body. A reader ignores the end of a body that is longer than
  * it expects, so fields can be appended without a new version.
  *
- * @param shard the shard that the client wants, or an empty string for the default shard
+ * @param shard the number of the client's shard, or an empty string for shard 0
  * @param client the client, or null for a probe
  */
 record RelayRequest(

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.gateway;
 
-/** Tells a {@link Gateway} what to do with client connections. */
+/** Tells a {@link Gateway} what to do with the client connections of a shard. */
 public sealed interface Route {
     /** Passes connections to this node's engine, and holds them while that engine is not open. */
     Route LOCAL = Fixed.LOCAL;
@@ -9,7 +9,7 @@ public sealed interface Route {
     /** Accepts connections and holds them until another route is set. */
     Route HOLD = Fixed.HOLD;
 
-    /** Closes the client ports, so that clients are refused and try another node. */
+    /** Closes new connections, so that clients try another node. If all shards have this route, the ports close. */
     Route CLOSED = Fixed.CLOSED;
 
     /** Relays connections to the given relay port, and holds them while that node does not accept them. */

@@ -1,22 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.gateway;
 
-import java.util.Collection;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The current route and the connections that depend on it. No method blocks, so network threads may call them. */
+/** The routes of all shards and the connections that wait for them. No method blocks, so network threads may call them. */
 final class Router {
     private final GatewayLimits limits;
     private final LongSupplier nanoTicker;
     private final WaitingConnections<PendingConnection> held;
     private final RelayBuffers buffers;
-    private final Map<String, GatewayAcceptor> acceptors = new ConcurrentHashMap<>();
-    private final Set<RelayPipe> relayed = ConcurrentHashMap.newKeySet();
-    private volatile Route route = Route.CLOSED;
+    private final List<ShardRouter> shards = IntStream.range(0, GatewayLimits.SHARDS_MAX)
+            .mapToObj(number -> new ShardRouter(number, this::dispatchHeld))
+            .toList();
+    private volatile @Nullable LoginRouting logins;
     private volatile @Nullable RelayClient relayClient;
 
     Router(GatewayLimits limits, LongSupplier nanoTicker) {
@@ -48,14 +48,38 @@ final class Router {
                 });
     }
 
-    Route route() {
-        return route;
+    ShardRouter shard(int number) {
+        if (number < 0 || number >= shards.size()) {
+            throw new IllegalArgumentException("shard is " + number + "; allowed: 0 to " + (shards.size() - 1));
+        }
+        return shards.get(number);
     }
 
-    void route(Route changed) {
-        route = changed;
-        relayed.stream().filter(pipe -> !pipe.route().equals(changed)).forEach(RelayPipe::abort);
-        dispatchHeld();
+    Optional<ShardRouter> shardNamed(String relayName) {
+        return shards.stream()
+                .filter(shard -> shard.relayName().equals(relayName))
+                .findAny();
+    }
+
+    /** Returns all possible shards. Those that do not exist have the route {@link Route#CLOSED}. */
+    List<ShardRouter> shards() {
+        return shards;
+    }
+
+    /** Returns whether the routes of all shards are {@link Route#CLOSED}. */
+    boolean isClosed() {
+        return shards.stream().allMatch(shard -> shard.route() == Route.CLOSED);
+    }
+
+    void routeByLogin(LoginRouting routing) {
+        logins = routing;
+    }
+
+    /** Returns null while there is only one shard. */
+    @Nullable
+    LoginRouting loginRouting() {
+        var routing = logins;
+        return routing != null && routing.shardCount() > 1 ? routing : null;
     }
 
     void relayWith(RelayClient client) {
@@ -66,36 +90,6 @@ final class Router {
     @Nullable
     RelayClient relayClient() {
         return relayClient;
-    }
-
-    void add(GatewayAcceptor acceptor) {
-        acceptors.put(acceptor.getName(), acceptor);
-        dispatchHeld();
-    }
-
-    void remove(GatewayAcceptor acceptor) {
-        acceptors.remove(acceptor.getName(), acceptor);
-    }
-
-    /** Returns the acceptor to which connections are routed, or null if they are not routed to an open local engine. */
-    @Nullable
-    GatewayAcceptor localAcceptor(String name) {
-        return route == Route.LOCAL ? acceptors.get(name) : null;
-    }
-
-    Collection<GatewayAcceptor> acceptors() {
-        return acceptors.values();
-    }
-
-    void add(RelayPipe pipe) {
-        relayed.add(pipe);
-        if (!pipe.route().equals(route)) {
-            pipe.abort();
-        }
-    }
-
-    void remove(RelayPipe pipe) {
-        relayed.remove(pipe);
     }
 
     private void dispatchHeld() {
@@ -123,10 +117,12 @@ final class Router {
     }
 
     ConnectionCounts counts() {
+        var acceptors =
+                shards.stream().flatMap(shard -> shard.acceptors().stream()).toList();
         return new ConnectionCounts(
-                acceptors().stream().mapToInt(GatewayAcceptor::localCount).sum(),
-                acceptors().stream().mapToInt(GatewayAcceptor::relayedCount).sum(),
-                (int) relayed.stream().filter(RelayPipe::isOpen).count(),
+                acceptors.stream().mapToInt(GatewayAcceptor::localCount).sum(),
+                acceptors.stream().mapToInt(GatewayAcceptor::relayedCount).sum(),
+                shards.stream().mapToInt(ShardRouter::openRelayCount).sum(),
                 held.size());
     }
 }

@@ -90,9 +90,10 @@ final class RelayPacingTest {
     private void relay(Duration pauseMax, Duration interval) {
         var route = new Route.Relay("127.0.0.1", 1);
         var router = new Router(new GatewayLimits(10, 1 << 20, pauseMax), () -> nanos);
-        router.route(route);
+        router.shard(0).route(route);
         client.freezeTime();
-        new RelayPipe(client, leader, route, "client", router).start(Unpooled.wrappedBuffer(new byte[8]));
+        new RelayPipe(client, leader, route, "client", router, router.shard(0))
+                .start(Unpooled.wrappedBuffer(new byte[8]));
         for (var i = 0; i < 100; i++) {
             advance(interval);
             respond();

@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.gateway;
+
+/** Tells a {@link Gateway} which shard serves a login. No method may block, because network threads call them. */
+public interface LoginRouting {
+    /** Returns the number of shards, which may grow. While it is 1, the gateway does not read any login. */
+    int shardCount();
+
+    /** Returns the shard of the user's tenant, or 0 if the user is unknown. */
+    int shardOf(String user);
+
+    /** Returns the Artemis node id of shard 0, which core clients see as the node id of the cluster. */
+    String nodeId();
+}

@@ -12,6 +12,7 @@ import io.quorummq.cli.admin.DefinitionsCommand;
 import io.quorummq.cli.admin.TenantCommand;
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.cluster.ClusterCommand;
+import io.quorummq.cli.cluster.ShardCommand;
 import io.quorummq.cli.instance.BackupCommand;
 import io.quorummq.cli.instance.CheckCommand;
 import io.quorummq.cli.instance.ClassArchiveCommand;
@@ -88,6 +89,7 @@ public final class Main {
         all.put(
                 "cluster",
                 () -> new ClusterCommand(new PeerConnector(), CLOCK, RANDOM, RetrySleeper.real(), System::nanoTime));
+        all.put("shard", () -> new ShardCommand(new PeerConnector(), RetrySleeper.real()));
         if (hasLoadTools()) {
             all.put("bench", () -> new BenchCommand(login(), CLOCK, RANDOM));
             all.put("torture", () -> new TortureCommand(RANDOM, CLOCK, System.getenv(), System::nanoTime));

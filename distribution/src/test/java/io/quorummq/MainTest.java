@@ -54,6 +54,7 @@ final class MainTest {
                         "credential",
                         "tenant",
                         "cluster",
+                        "shard",
                         "backup",
                         "restore",
                         "import",

@@ -17,6 +17,9 @@ public interface FeatureLevel {
     /** The level at which MQTT sessions have owners. Decision 19 lists everything that this level stores. */
     int OWNERSHIP = 4;
 
+    /** The level at which a cluster may have several shards. */
+    int SHARDS = 4;
+
     /** The level of a broker that does not share its data with nodes of another version. */
     FeatureLevel LATEST = needed -> true;
 

@@ -31,6 +31,7 @@ final class ClientCommandsIT {
         cluster status
         cluster verify
         cluster transfer n1
+        shard list
         definitions export all.json
         definitions import all.json
         """;

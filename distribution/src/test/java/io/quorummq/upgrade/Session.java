@@ -55,6 +55,7 @@ final class Session {
             "receive",
             "credential",
             "cluster",
+            "shard",
             "bench",
             "topic",
             "subscription",

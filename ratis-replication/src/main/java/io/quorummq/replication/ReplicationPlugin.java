@@ -8,6 +8,9 @@ import java.util.Map;
 
 /** The broker plugin through which {@link ReplicationSettings} are configured in {@code broker.xml}. */
 public final class ReplicationPlugin extends PluginSettings {
+    /** The key for the number of shards of a new cluster. */
+    public static final String INITIAL_SHARDS = "initial-shards";
+
     static final String RELAY_PORT = "relay-port";
 
     /**

@@ -14,9 +14,24 @@ import java.util.OptionalInt;
  * @param port the port on which this node listens for other nodes, if it differs from the one in
  *     {@code etc/cluster.properties}
  * @param relayPort the port to which other nodes relay client connections, if it differs from the default
+ * @param initialShards the number of shards with which a new cluster begins
+ * @param leaderBalanceDelay how long a node must have been responsive before shards with tenants are transferred to it;
+ *     zero turns the balancing of leaders off
  */
 public record ReplicationSettings(
-        RaftSettings raft, long scrubBytesPerSecond, int rehearsals, OptionalInt port, OptionalInt relayPort) {
+        RaftSettings raft,
+        long scrubBytesPerSecond,
+        int rehearsals,
+        OptionalInt port,
+        OptionalInt relayPort,
+        int initialShards,
+        Duration leaderBalanceDelay) {
+    /** The maximum number of shards, each of which has a replica on every node. */
+    public static final int SHARDS_MAX = 16;
+
+    /** Larger than the number of nodes, whose ports differ by one when they share a machine. */
+    private static final int SHARD_PORT_DISTANCE = 10;
+
     /** Larger than any port offset that the default ports allow, so that nodes on one machine never collide. */
     private static final int RELAY_PORT_DISTANCE = 10_000;
 
@@ -50,8 +65,11 @@ public record ReplicationSettings(
         var rehearsals = read.integer("rehearsals", 3, 0, 10);
         var port = read.integer("port", 0, 1, PORT_MAX);
         var relayPort = read.integer(ReplicationPlugin.RELAY_PORT, 0, 1, PORT_MAX);
+        var initialShards = read.integer(ReplicationPlugin.INITIAL_SHARDS, 1, 1, SHARDS_MAX);
+        var balanceDelay = read.seconds("leader-balance-seconds", Duration.ofMinutes(5), 0, 86_400);
         read.rejectUnknownKeys();
-        return new ReplicationSettings(raft, scrub, rehearsals, ifSet(port), ifSet(relayPort));
+        return new ReplicationSettings(
+                raft, scrub, rehearsals, ifSet(port), ifSet(relayPort), initialShards, balanceDelay);
     }
 
     /** Returns the relay port of a node that has the given peer port and does not set its relay port. */
@@ -59,6 +77,12 @@ public record ReplicationSettings(
         return peerPort + RELAY_PORT_DISTANCE <= PORT_MAX
                 ? peerPort + RELAY_PORT_DISTANCE
                 : peerPort - RELAY_PORT_DISTANCE;
+    }
+
+    /** Returns the port of a shard's replica on a node that has the given peer port. Shard 0 uses the peer port itself. */
+    public static int shardPort(int peerPort, int shard) {
+        var distance = shard == 0 ? 0 : RELAY_PORT_DISTANCE + shard * SHARD_PORT_DISTANCE;
+        return peerPort + distance <= PORT_MAX ? peerPort + distance : peerPort - distance;
     }
 
     private static OptionalInt ifSet(int port) {

@@ -63,8 +63,27 @@ public final class Pusher implements PushListener, AutoCloseable {
 
     @Override
     public void opened(PushQueue queue) {
-        var window = new PushWindow(queue, this::post, timer, clock, random, meters, memory);
+        open(queue, clock);
+    }
+
+    private void open(PushQueue queue, InstantSource queueClock) {
+        var window = new PushWindow(queue, this::post, timer, queueClock, random, meters, memory);
         timer.execute(window::fill);
+    }
+
+    /** Returns a listener for a broker whose queues have another clock. It shares this pusher's connections and memory. */
+    public PushListener withClock(InstantSource queueClock) {
+        return new PushListener() {
+            @Override
+            public void opened(PushQueue queue) {
+                open(queue, queueClock);
+            }
+
+            @Override
+            public void deliveryAbandoned(boolean isKept) {
+                Pusher.this.deliveryAbandoned(isKept);
+            }
+        };
     }
 
     @Override

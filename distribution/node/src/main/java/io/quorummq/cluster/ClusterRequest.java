@@ -32,6 +32,18 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
      * elected and has either started serving or failed to.
      */
     public static final String TRANSFER = "transfer";
+    /**
+     * Works like {@link #TRANSFER} for the shard in {@value #SHARD}. This is a separate command because earlier versions
+     * would ignore the argument and transfer shard 0.
+     */
+    public static final String SHARD_TRANSFER = "shard-transfer";
+
+    /** Lists the shards. The response is a {@link ShardListing}. */
+    public static final String SHARD_LIST = "shard-list";
+
+    /** Adds an empty shard. The response is a {@link ShardAddedResponse}. */
+    public static final String SHARD_ADD = "shard-add";
+
     /** Verifies the replicas. The response is a {@link VerifyReport}. */
     public static final String VERIFY = "verify";
     /**
@@ -75,6 +87,7 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
      */
     public static final String RENEW = "renew";
 
+    public static final String SHARD = "shard";
     public static final String NODE = "node";
     public static final String ADDRESS = "address";
     public static final String DIRECTORY = "directory";
@@ -102,6 +115,11 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
     /** Creates a request without arguments. */
     public static ClusterRequest of(String command) {
         return new ClusterRequest(command, Map.of());
+    }
+
+    /** Creates a request to transfer the leadership of the receiving shard to a node. */
+    public static ClusterRequest transfer(String node) {
+        return of(TRANSFER).with(NODE, node);
     }
 
     /** Creates a request to add the credential, using the oldest command that can express all of its properties. */
@@ -137,7 +155,10 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
      * respond.
      */
     boolean isReadOnly() {
-        return command.equals(STATUS) || command.equals(CREDENTIAL_LIST) || command.equals(VERIFY);
+        return command.equals(STATUS)
+                || command.equals(SHARD_LIST)
+                || command.equals(CREDENTIAL_LIST)
+                || command.equals(VERIFY);
     }
 
     /**

@@ -19,11 +19,27 @@ public record ClusterStatus(String cluster, List<ShardStatus> shards, List<Strin
     /** The value of an index or a lag that is not known. */
     public static final long UNKNOWN = -1;
 
-    /** The status of one shard. The leader is null if the shard has no leader. */
-    public record ShardStatus(String shard, @Nullable String leader, long term, List<ReplicaStatus> replicas) {
+    /**
+     * The status of one shard.
+     *
+     * @param leader null if the shard has no leader
+     * @param tenants the number of tenants that the layout assigns to the shard; {@value #UNKNOWN} for shard 0, which
+     *     has all others
+     */
+    public record ShardStatus(
+            String shard, @Nullable String leader, long term, List<ReplicaStatus> replicas, long tenants) {
         /** Makes a defensive copy of the list. */
         public ShardStatus {
             replicas = List.copyOf(replicas);
+        }
+
+        /** Creates a status without a number of tenants. */
+        public ShardStatus(String shard, @Nullable String leader, long term, List<ReplicaStatus> replicas) {
+            this(shard, leader, term, replicas, UNKNOWN);
+        }
+
+        public ShardStatus withTenants(long count) {
+            return new ShardStatus(shard, leader, term, replicas, count);
         }
 
         public Optional<ReplicaStatus> replica(String label) {
@@ -35,6 +51,9 @@ public record ClusterStatus(String cluster, List<ShardStatus> shards, List<Strin
             members.put("shard", shard);
             members.put("leader", leader);
             members.put("term", term);
+            if (tenants != UNKNOWN) {
+                members.put("tenants", tenants);
+            }
             members.put(
                     "replicas", replicas.stream().map(ReplicaStatus::members).toList());
             return members;
@@ -45,7 +64,8 @@ public record ClusterStatus(String cluster, List<ShardStatus> shards, List<Strin
                     json.text("shard"),
                     json.textOrNull("leader"),
                     json.number("term"),
-                    json.objects("replicas").stream().map(ReplicaStatus::of).toList());
+                    json.objects("replicas").stream().map(ReplicaStatus::of).toList(),
+                    json.number("tenants", UNKNOWN));
         }
     }
 

@@ -4,6 +4,7 @@ package io.quorummq.config;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.credential.CredentialFile;
 import io.quorummq.core.file.XmlFile;
+import io.quorummq.replication.ReplicationPlugin;
 import io.quorummq.replication.identity.BootstrapToken;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.peer.NodeAddress;
@@ -102,7 +103,7 @@ public final class ClusterInitializer {
                         new InstanceSpec(
                                 new ClusterConfiguration(clusterId, label, plan.addresses()),
                                 new BootstrapToken(clusterId, label, members),
-                                homes.brokerXml(node.ports()),
+                                withShards(homes.brokerXml(node.ports()), plan.shards()),
                                 homes.logConfiguration(),
                                 credentials)));
         var authority = plan.isTls() ? CertificateAuthority.create(clusterId, clock, random) : null;
@@ -117,6 +118,13 @@ public final class ClusterInitializer {
             authority.writeKey(made.get(0).tls());
         }
         return made;
+    }
+
+    private static String withShards(String brokerXml, int shards) {
+        var plugin = "\"" + ReplicationPlugin.class.getName() + "\">";
+        var property =
+                "\n        <property key=\"" + ReplicationPlugin.INITIAL_SHARDS + "\" value=\"" + shards + "\"/>";
+        return shards == 1 ? brokerXml : brokerXml.replace(plugin, plugin + property);
     }
 
     private void certify(

@@ -2,6 +2,7 @@
 package io.quorummq.config;
 
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.identity.NodeLabel;
 import io.quorummq.replication.peer.NodeAddress;
@@ -11,10 +12,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The specification of a new cluster: the endpoint of each node and whether the nodes authenticate each other with TLS
- * certificates.
+ * The specification of a new cluster: the endpoint of each node, whether the nodes authenticate each other with TLS
+ * certificates, and the number of shards.
  */
-public record ClusterPlan(Map<String, PlannedNode> nodes, boolean isTls) {
+public record ClusterPlan(Map<String, PlannedNode> nodes, boolean isTls, int shards) {
     private static final String LOOPBACK = "127.0.0.1";
 
     /** The peer endpoint and the other ports of a planned node. */
@@ -25,6 +26,10 @@ public record ClusterPlan(Map<String, PlannedNode> nodes, boolean isTls) {
      * loopback addresses.
      */
     public ClusterPlan {
+        if (shards < 1 || shards > ReplicationSettings.SHARDS_MAX) {
+            throw new ConfigurationException(
+                    "--shards " + shards + "; allowed: 1 to " + ReplicationSettings.SHARDS_MAX);
+        }
         nodes = Collections.unmodifiableMap(new LinkedHashMap<>(nodes));
         var addresses = new LinkedHashMap<NodeAddress, String>();
         nodes.forEach((label, node) -> {
@@ -36,6 +41,15 @@ public record ClusterPlan(Map<String, PlannedNode> nodes, boolean isTls) {
         });
         requireReachable(addresses);
         isTls = isTls || addresses.keySet().stream().anyMatch(address -> !isLoopback(address));
+    }
+
+    /** Plans a cluster with one shard. */
+    public ClusterPlan(Map<String, PlannedNode> nodes, boolean isTls) {
+        this(nodes, isTls, 1);
+    }
+
+    public ClusterPlan withShards(int count) {
+        return new ClusterPlan(nodes, isTls, count);
     }
 
     /** Plans a single node on this machine. */

@@ -9,28 +9,20 @@ import io.quorummq.config.BrokerConfigFingerprint;
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.UserMigration;
 import io.quorummq.core.ConfigurationException;
-import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.gateway.Gateway;
-import io.quorummq.core.artemis.gateway.RelaySettings;
 import io.quorummq.core.file.DurableFile;
 import io.quorummq.core.memory.HeapTooSmallException;
-import io.quorummq.core.memory.MemoryAlarm;
-import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.push.PushListener;
-import io.quorummq.core.thread.DaemonThreadFactory;
 import io.quorummq.node.PeriodicTaskRunner.PeriodicTask;
-import io.quorummq.node.administration.BackupHandler;
 import io.quorummq.node.administration.CertificateRenewalHandler;
 import io.quorummq.node.administration.ClusterCommandHandler;
 import io.quorummq.node.administration.ClusterConfigUpdater;
-import io.quorummq.node.administration.ClusterService;
-import io.quorummq.node.administration.ClusterStatusCollector;
 import io.quorummq.node.administration.CredentialCommandHandler;
 import io.quorummq.node.administration.IdentityService;
 import io.quorummq.node.administration.JoinCoordinator;
 import io.quorummq.node.administration.LocalNodeIdentity;
-import io.quorummq.node.administration.LocalStatusProvider;
-import io.quorummq.node.administration.ReplicaVerifier;
+import io.quorummq.node.layout.LayoutLoginRouting;
+import io.quorummq.node.layout.ReplicatedLayout;
 import io.quorummq.node.metadata.ClusterCredentials;
 import io.quorummq.node.metadata.ClusterFiles;
 import io.quorummq.node.metadata.FeatureLevelMonitor;
@@ -41,94 +33,78 @@ import io.quorummq.node.monitoring.AcceptorMonitor;
 import io.quorummq.node.monitoring.CertificateExpiryMonitor;
 import io.quorummq.node.monitoring.ClockSkewMonitor;
 import io.quorummq.node.monitoring.DiskSpaceMonitor;
-import io.quorummq.node.monitoring.LeaderHeapCheck;
-import io.quorummq.node.monitoring.PeerLivenessLog;
 import io.quorummq.node.monitoring.ReplicationMeters;
 import io.quorummq.node.monitoring.TlsMonitor;
 import io.quorummq.node.routing.ClientRouter;
 import io.quorummq.node.routing.GatewayMeters;
 import io.quorummq.node.routing.RelayPortService;
-import io.quorummq.node.shard.ActiveBroker;
-import io.quorummq.node.shard.LeaderRequestRouter;
 import io.quorummq.node.shard.Shard;
+import io.quorummq.node.shard.ShardCommands;
+import io.quorummq.node.shard.Shards;
+import io.quorummq.node.sharding.ClusterReports;
+import io.quorummq.node.sharding.DataShardMembership;
+import io.quorummq.node.sharding.LeaderBalancer;
+import io.quorummq.node.sharding.MetadataPropagation;
+import io.quorummq.node.sharding.ShardCommandHandler;
+import io.quorummq.node.sharding.ShardPortCheck;
 import io.quorummq.node.warmup.LeaderWarmup;
-import io.quorummq.replication.ReplicationPlugin;
-import io.quorummq.replication.ReplicationSettings;
-import io.quorummq.replication.artemis.ReplicatedStorage;
-import io.quorummq.replication.backup.Backup;
 import io.quorummq.replication.consensus.HaltHandler;
-import io.quorummq.replication.consensus.LocalNodeContext;
-import io.quorummq.replication.consensus.ShardId;
 import io.quorummq.replication.identity.AdmissionService;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.identity.IdentityFiles;
-import io.quorummq.replication.leadership.LeaderFiles;
-import io.quorummq.replication.peer.GrpcPeerClient;
 import io.quorummq.replication.peer.NodeAddress;
-import io.quorummq.replication.peer.PeerPort;
-import io.quorummq.replication.peer.PeerService;
-import io.quorummq.replication.peer.PeerServiceRegistry;
-import io.quorummq.replication.peer.ReloadingSslContext;
-import io.quorummq.replication.peer.TlsFiles;
+import io.quorummq.replication.store.Store;
 import java.io.IOException;
 import java.net.URI;
-import java.security.SecureRandom;
-import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assembles the components that make this node a member of its cluster: its identity, its peer port, its gateway, the disk and clock
- * monitors, and its shard (Raft group). An instance can be opened and closed only once.
+ * Assembles the components that make this node a member of its cluster: its identity, its gateway, the cluster's
+ * metadata, the disk and clock monitors, and a replica of each shard. An instance can be opened and closed only once.
  */
 public final class ClusterMember implements AutoCloseable {
     /** The shard that also stores the cluster's metadata files. */
     public static final String SHARD = "0";
 
-    private static final int THREADS_MAX = 8;
-
+    private final NodeResources node;
     private final InstanceDirectory home;
-    private final BrokerConfiguration configuration;
-    private final MemoryBudget budget;
-    private final MemoryAlarm alarm;
-    private final LeaderHeapCheck heap;
     private final ClusterConfiguration cluster;
-    private final ReplicationSettings settings;
-    private final SecureRandom random;
-    private final ThreadPoolExecutor threads;
-    private final PeerServiceRegistry services;
-    private final PeerPort port;
-    private final GrpcPeerClient peers;
+    private final Shards shards = new Shards();
     private final LocalNodeIdentity identity;
     private final DiskSpaceMonitor disk;
-    private final Shard shard;
+    private final ReplicatedFeatureLevel level;
     private final ClusterCredentials credentials;
+    private final ReplicatedLayout layout;
     private final LeaderInitializer duties;
-    private final JoinCoordinator joinCoordinator;
-    private final ClusterConfigUpdater nodes;
     private final Gateway gateway;
     private final RelayPortService relayPort;
     private final ClientRouter router;
     private final AcceptorMonitor acceptors;
     private final ClockSkewMonitor clockWatch;
-    private final ConfigChangeMonitor configurationWatch;
+    private final DataShardMembership dataMembership = new DataShardMembership(shards);
+    private final ShardReplica metadata;
+    private final ShardPortCheck portCheck;
+    private final DataReplicas dataReplicas;
+    private final MetadataPropagation propagation;
+    private final JoinCoordinator joinCoordinator;
+    private final ClusterReports reports;
+    private final LeaderBalancer balancer;
     private final CertificateExpiryMonitor certificateWatch;
     private final TlsMonitor tlsMonitor;
-    private final ClusterStatusCollector status;
-    private final ReplicatedFeatureLevel level;
     private final FeatureLevelMonitor levelWatch;
-    private final ClusterService commands;
     private final ReplicatedSessionStore sessions;
     private final CmqEndpointDirectory cmqEndpoints;
-    private @Nullable PushListener pusher;
+    private final List<PeriodicTask> nodeTasks;
+    private @Nullable Function<Shard, PushListener> pushers;
     private volatile String console = "";
 
     /**
@@ -136,40 +112,73 @@ public final class ClusterMember implements AutoCloseable {
      *
      * @throws ConfigurationException if the instance's cluster configuration is invalid
      */
-    ClusterMember(
-            InstanceDirectory home,
-            BrokerConfiguration configuration,
-            MemoryBudget budget,
-            MemoryAlarm alarm,
-            InstantSource wall,
-            SecureRandom random) {
-        this.home = home;
-        this.configuration = configuration;
-        this.budget = budget;
-        this.alarm = alarm;
-        heap = new LeaderHeapCheck(budget);
-        this.random = random;
-        cluster = ClusterConfiguration.read(home.cluster());
-        settings = ReplicationSettings.of(ReplicationPlugin.propertiesIn(configuration), budget.heapBytes());
-        threads = threads();
-        services = new PeerServiceRegistry(cluster.clusterId(), threads);
-        port = new PeerPort(services, tls());
-        peers = new GrpcPeerClient(cluster.clusterId(), port.tls(), threads);
-        identity =
-                new LocalNodeIdentity(cluster, address(), new IdentityFiles(home.data()), port, peers, threads, random);
-        shard = new Shard(
-                ShardId.of(cluster.clusterId(), SHARD),
-                home.data(),
-                settings.scrubBytesPerSecond(),
-                wall,
-                this::broker,
-                peers,
-                threads);
-        disk = new DiskSpaceMonitor(shard, port, address(), home.data(), configuration, HaltHandler.process());
-        var files = new ClusterFiles(shard.state()::store);
+    ClusterMember(NodeResources node) {
+        this.node = node;
+        home = node.home();
+        cluster = node.cluster();
+        var configuration = node.configuration();
+        var peers = node.peers();
+        var port = node.newPeerPort();
+        identity = new LocalNodeIdentity(
+                cluster, address(), new IdentityFiles(home.data()), port, peers, node.threads(), node.random());
+        disk = new DiskSpaceMonitor(shards, home.data(), configuration, HaltHandler.process());
+        var files = new ClusterFiles(this::metadataStore);
         level = new ReplicatedFeatureLevel(files, ReplicatedFeatureLevel.OWN);
         credentials = new ClusterCredentials(files, new DurableFile(home.credentials()));
-        duties = new LeaderInitializer(
+        layout = new ReplicatedLayout(files, new DurableFile(home.data().resolve("layout")));
+        duties = leaderInitializer(files);
+        var relay = node.relaySettings();
+        gateway = new Gateway(configuration, node.budget(), System::nanoTime);
+        relayPort = new RelayPortService(gateway, relay, peers);
+        router = new ClientRouter(() -> layout.current().shardCount(), gateway, relayPort, System::nanoTime);
+        acceptors = new AcceptorMonitor(configuration.acceptors(), gateway);
+        clockWatch = new ClockSkewMonitor(
+                cluster.self(), () -> shards.metadata().clock().clockSkewMillis());
+        certificateWatch = new CertificateExpiryMonitor(cluster.self(), node.tls(), node.wall());
+        tlsMonitor = new TlsMonitor(cluster.self(), node.wall());
+        var shared = sharedComponents();
+        metadata = new ShardReplica(0, port, node, shared);
+        var shard = metadata.shard();
+        shards.add(shard);
+        shards.forEachCurrentAndFuture(added -> {
+            added.services().add(relayPort);
+            router.add(added);
+        });
+        gateway.routeByLogin(
+                new LayoutLoginRouting(layout, credentials, shard.id().groupId()));
+        portCheck = new ShardPortCheck(shard, node.newPeerPort(), peers);
+        dataReplicas = new DataReplicas(node, shared, shards, portCheck);
+        propagation = new MetadataPropagation(shard, layout, peers, node.threads(), dataReplicas::openNewShards);
+        joinCoordinator = new JoinCoordinator(shard, peers);
+        reports = new ClusterReports(cluster.self(), shards, layout, metadata.status(), metadata.verifier());
+        balancer = new LeaderBalancer(
+                cluster.self(),
+                shards,
+                layout,
+                reports::status,
+                node.settings().leaderBalanceDelay(),
+                System::nanoTime);
+        levelWatch = new FeatureLevelMonitor(level, this::levelRaiser, metadata.status()::collect);
+        sessions = new ReplicatedSessionStore(files, shard.commands()::execute, node.wall());
+        cmqEndpoints = new CmqEndpointDirectory(address(), shard::otherAddresses, peers);
+        shard.services()
+                .add(new AdmissionService(cluster.clusterId(), joinCoordinator))
+                .add(new IdentityService(identity::uuid))
+                .add(cmqEndpoints);
+        registerClusterCommands(shard.commands());
+        nodeTasks = nodeTasks();
+    }
+
+    private Store metadataStore() {
+        return shards.find(0)
+                .orElseThrow(() -> new IllegalStateException("shard 0 has not been created yet"))
+                .state()
+                .store();
+    }
+
+    private LeaderInitializer leaderInitializer(ClusterFiles files) {
+        var configuration = node.configuration();
+        return new LeaderInitializer(
                 cluster.self(),
                 BrokerConfigFingerprint.of(
                         home.brokerXml(),
@@ -178,79 +187,54 @@ public final class ClusterMember implements AutoCloseable {
                         configuration.journalFileBytes()),
                 files,
                 credentials,
-                new UserMigration(home, random).users(),
+                new UserMigration(home, node.random()).users(),
                 level.maxSupported());
-        joinCoordinator = new JoinCoordinator(shard, peers);
-        nodes = new ClusterConfigUpdater(home.cluster(), cluster, shard);
-        var relay = relaySettings();
-        gateway = new Gateway(configuration, budget, System::nanoTime);
-        relayPort = new RelayPortService(gateway, relay, peers);
-        router = new ClientRouter(shard, gateway, relayPort, System::nanoTime);
-        acceptors = new AcceptorMonitor(configuration.acceptors(), gateway);
-        configurationWatch = new ConfigChangeMonitor(home, configuration.included());
-        clockWatch = new ClockSkewMonitor(cluster.self(), shard.clock()::clockSkewMillis);
-        certificateWatch = new CertificateExpiryMonitor(cluster.self(), port.tls(), wall);
-        tlsMonitor = new TlsMonitor(cluster.self(), wall);
-        var own = new LocalStatusProvider(
-                identity, shard, level, clockWatch, this::machine, this::problems, this::warnings);
-        status = new ClusterStatusCollector(cluster.clusterId(), own, joinCoordinator::pendingAdmissions, peers);
-        levelWatch = new FeatureLevelMonitor(level, this::levelRaiser, status::collect);
-        services.add(new AdmissionService(cluster.clusterId(), joinCoordinator));
-        services.add(new IdentityService(identity::uuid));
-        services.add(relayPort);
-        sessions = new ReplicatedSessionStore(files, this::execute, wall);
-        commands =
-                clusterService(wall, new CredentialCommandHandler(credentials, level, configuration.hasPermissions()));
-        services.add(commands);
-        cmqEndpoints = new CmqEndpointDirectory(address(), shard::otherAddresses, peers);
-        services.add(cmqEndpoints);
     }
 
-    private RelaySettings relaySettings() {
-        var tls = port.tls();
-        try {
-            return new RelaySettings(
-                    cluster.self(),
-                    cluster.clusterId(),
-                    address().host(),
-                    settings.relayPort()
-                            .orElse(ReplicationSettings.defaultRelayPort(
-                                    address().port())),
-                    tls == null ? null : new ReloadingSslContext(tls, System::nanoTime));
-        } catch (IOException e) {
-            throw new ConfigurationException("cannot set up TLS between nodes: " + e.getMessage(), e);
+    private ShardReplica.NodeComponents sharedComponents() {
+        return new ShardReplica.NodeComponents(
+                identity,
+                level,
+                credentials,
+                layout,
+                duties,
+                gateway,
+                router,
+                acceptors,
+                disk,
+                clockWatch,
+                shard ->
+                        Objects.requireNonNull(pushers, "pushTo was not called").apply(shard),
+                this::machine,
+                this::warnings,
+                shard -> shard.number() == 0 ? joinCoordinator.pendingAdmissions() : dataMembership.joining(shard));
+    }
+
+    /** Registers the commands that concern the whole cluster. They are sent to shard 0. */
+    private void registerClusterCommands(ShardCommands commands) {
+        reports.register(commands);
+        dataMembership.register(commands);
+        new ClusterCommandHandler(cluster.self(), shards.metadata(), joinCoordinator, dataMembership, node.peers())
+                .register(commands);
+        new ShardCommandHandler(shards, layout, level, portCheck, propagation, balancer).register(commands);
+        new CredentialCommandHandler(credentials, level, node.configuration().hasPermissions())
+                .register(commands, propagation::awaitAllNodes);
+        var certificates = new CertificateRenewalHandler(
+                cluster.self(),
+                () -> ClusterConfiguration.read(home.cluster()).others(),
+                home.tls(),
+                node.peers(),
+                node.random());
+        commands.onReplica(ClusterRequest.RENEW, certificates::renew);
+        for (var command :
+                List.of(ReplicatedSessionStore.BEGIN, ReplicatedSessionStore.FIND, ReplicatedSessionStore.END)) {
+            commands.onLeader(command, (request, serving) -> sessions.perform(request, serving.files()));
         }
     }
 
-    private ClusterService clusterService(InstantSource wall, CredentialCommandHandler credentialCommands) {
-        var leading = new LeaderRequestRouter(shard, peers);
-        return new ClusterService(
-                leading,
-                status,
-                new ReplicaVerifier(cluster.self(), shard, peers),
-                new ClusterCommandHandler(cluster.self(), shard, joinCoordinator, credentialCommands, peers),
-                new BackupHandler(
-                        shard,
-                        new Backup(
-                                () -> shard.raft().committedLog(),
-                                shard.state(),
-                                cluster.clusterId(),
-                                shard.name(),
-                                wall),
-                        leading,
-                        threads),
-                new CertificateRenewalHandler(
-                        cluster.self(),
-                        () -> ClusterConfiguration.read(home.cluster()).others(),
-                        home.tls(),
-                        peers,
-                        random),
-                sessions);
-    }
-
     /**
-     * Determines this node's identity, waiting for other nodes if necessary, and joins the Raft group. A single node is
-     * serving when this method returns; a multi-node cluster may not have a leader yet.
+     * Determines this node's identity, waiting for other nodes if necessary, and joins the Raft groups. A single node is
+     * serving when this method returns; a multi-node cluster may not have leaders yet.
      *
      * @throws ConfigurationException if this node must not start
      */
@@ -265,24 +249,21 @@ public final class ClusterMember implements AutoCloseable {
                 relayPort.open();
             }
             router.start();
-            var node = new LocalNodeContext(
-                    identity.self(),
-                    home.data(),
-                    disk.space(),
-                    settings.raft(),
-                    port,
-                    peers,
-                    System::nanoTime,
-                    disk.halt());
-            shard.open(node, identity.initialMembers(), identity.formation());
+            var shard = shards.metadata();
+            metadata.open(identity.initialMembers(), identity.formation());
             disk.start();
             identity.markStarted();
             if (shard.isSingleMember()) {
-                shard.leaderBroker().firstActivation().get();
-                levelWatch.check();
-                router.update();
+                awaitServingAlone();
             } else {
-                new LeaderWarmup(home.data(), configuration, shard.clock(), random, settings.rehearsals()).start(shard);
+                dataReplicas.open();
+                new LeaderWarmup(
+                                home.data(),
+                                node.configuration(),
+                                shard.clock(),
+                                node.random(),
+                                node.settings().rehearsals())
+                        .start(shard);
             }
         } catch (IOException e) {
             throw new ConfigurationException("this node cannot join its cluster: " + e.getMessage(), e);
@@ -301,52 +282,29 @@ public final class ClusterMember implements AutoCloseable {
         }
     }
 
-    /** Creates, but does not start, the broker for a new leadership term. */
-    private ActiveBroker broker(LeaderFiles files) throws Exception {
-        heap.check(files);
-        router.update(); // Makes the gateway open its ports, if it has not yet.
-        acceptors.requireUsable();
-        duties.prepare(files);
-        if (configuration.hasPermissions()) {
-            credentials.warnAboutUnrestrictedCredentials();
+    private void awaitServingAlone() throws IOException, ExecutionException, InterruptedException {
+        shards.metadata().leaderBroker().firstActivation().get();
+        levelWatch.check();
+        dataReplicas.open();
+        for (var shard : shards.dataShards()) {
+            if (shard.isSingleMember()) {
+                shard.leaderBroker().firstActivation().get();
+            }
         }
-        var broker = new ActiveBroker(
-                configuration.freshCopy(),
-                budget,
-                alarm,
-                new ReplicatedStorage(files, shard.id().groupId(), home.data()),
-                credentials,
-                shard.queueClock(),
-                random,
-                level);
-        broker.serveBehind(gateway);
-        if (pusher != null) {
-            broker.pushTo(pusher);
-        }
-        return broker;
+        router.update();
     }
 
     /** Returns a function that raises the feature level, or empty if this node is not the leader. */
     private Optional<IntFunction<CompletableFuture<Void>>> levelRaiser() {
-        return shard.serving().map(serving -> next -> duties.raiseLevel(serving.files(), next));
+        return shards.metadata().serving().map(serving -> next -> duties.raiseLevel(serving.files(), next));
     }
 
     /**
-     * Sets the listener that delivers pending messages to HTTP endpoints whenever this node is the leader. Must be
-     * called before {@link #open}.
+     * Sets the listeners that deliver a shard's pending messages to HTTP endpoints whenever this node is its leader.
+     * Must be called before {@link #open}.
      */
-    void pushTo(PushListener listener) {
-        pusher = listener;
-    }
-
-    /** Registers a service on the peer port. Must be called before {@link #open}. */
-    void addService(PeerService service) {
-        services.add(service);
-    }
-
-    /** Executes a cluster request as if it had arrived on the peer port. */
-    CompletableFuture<byte[]> execute(ClusterRequest request) {
-        return CompletableFuture.completedFuture(request.bytes()).thenComposeAsync(commands::call, threads);
+    void pushTo(Function<Shard, PushListener> listeners) {
+        pushers = listeners;
     }
 
     /** Returns the monitor of the TLS ports that clients connect to. */
@@ -371,14 +329,23 @@ public final class ClusterMember implements AutoCloseable {
 
     private MachineInfo machine() {
         var data = home.data().toFile();
-        return new MachineInfo(data.getUsableSpace(), data.getTotalSpace(), console, MemoryStatus.of(alarm));
+        return new MachineInfo(data.getUsableSpace(), data.getTotalSpace(), console, MemoryStatus.of(node.alarm()));
     }
 
-    /** Returns the tasks that must run periodically. */
+    /** Returns the tasks that must run periodically. The list grows when a shard is added. */
     List<PeriodicTask> periodicTasks() {
+        var tasks = new ArrayList<>(metadata.periodicTasks());
+        dataReplicas.all().forEach(replica -> tasks.addAll(replica.periodicTasks()));
+        tasks.addAll(nodeTasks);
+        return tasks;
+    }
+
+    private List<PeriodicTask> nodeTasks() {
+        var configurationWatch =
+                new ConfigChangeMonitor(home, node.configuration().included());
+        var nodes = new ClusterConfigUpdater(home.cluster(), cluster, shards.metadata());
         return List.of(
                 new PeriodicTask("check for removed credentials", credentials::poll),
-                new PeriodicTask("check engine health", shard.leaderBroker()::stepDownIfEngineStopped),
                 new PeriodicTask("check acceptors", acceptors::check),
                 new PeriodicTask("close connections of vanished nodes", router::closeConnectionsOfVanishedMembers),
                 new PeriodicTask("check certificate expiration", certificateWatch::check),
@@ -386,18 +353,22 @@ public final class ClusterMember implements AutoCloseable {
                 new PeriodicTask("check clock skew", clockWatch::check),
                 new PeriodicTask("check for configuration changes", configurationWatch::check),
                 new PeriodicTask("check feature level", levelWatch::check),
-                new PeriodicTask("check peer liveness", new PeerLivenessLog(shard::lags)::check),
                 new PeriodicTask("refresh CMQ endpoints", cmqEndpoints::check),
-                new PeriodicTask("repair replica files", shard::repairFilesIfNeeded),
                 new PeriodicTask("process pending admissions", joinCoordinator::advanceAdmissions),
-                new PeriodicTask("update cluster member list", nodes::check));
+                new PeriodicTask("update cluster member list", nodes::check),
+                new PeriodicTask("save the layout", layout::saveCopy),
+                new PeriodicTask("open new shards", dataReplicas::openNewShards),
+                new PeriodicTask("update the members of data shards", dataMembership::check),
+                new PeriodicTask("balance leaders", balancer::check));
     }
 
     /** Registers the metrics for replication and for the local resources that this node needs to participate. */
     void bindTo(Metrics metrics) {
-        var replication = new ReplicationMeters(shard, System::nanoTime);
-        replication.bindTo(metrics.registry());
-        metrics.beforeScrape(replication::refresh);
+        shards.forEachCurrentAndFuture(shard -> {
+            var replication = new ReplicationMeters(shard, System::nanoTime);
+            replication.bindTo(metrics.registry());
+            metrics.beforeScrape(replication::refresh);
+        });
         disk.bindTo(metrics.registry());
         acceptors.bindTo(metrics.registry());
         new GatewayMeters(gateway, router).bindTo(metrics.registry());
@@ -405,17 +376,10 @@ public final class ClusterMember implements AutoCloseable {
         gateway.tls().forEach(tls -> tlsMonitor.watch(tls.reloader(), metrics.registry()));
     }
 
-    /** Returns descriptions of this node's current problems. */
-    private List<String> problems() {
-        return Stream.of(heap.problem(), acceptors.problem(), shard.activationState(), disk.problem(), shard.damage())
-                .flatMap(Optional::stream)
-                .toList();
-    }
-
     /** Returns warnings about conditions that may cause problems on this node. */
     private List<String> warnings() {
         var warnings = Stream.of(
-                        alarm.warning().map(warning -> cluster.self() + ": " + warning),
+                        node.alarm().warning().map(warning -> cluster.self() + ": " + warning),
                         duties.difference(),
                         clockWatch.warning(),
                         certificateWatch.warning())
@@ -427,15 +391,17 @@ public final class ClusterMember implements AutoCloseable {
 
     /** Returns a description of what this node is waiting for while it is not ready. */
     String startState() {
-        return identity.waitingFor().orElseGet(shard::startState);
+        return identity.waitingFor()
+                .or(() -> shards.dataShards().stream()
+                        .filter(shard -> shards.metadata().knowsLeader() && !shard.knowsLeader())
+                        .map(shard -> "shard " + shard.name() + ": " + shard.startState())
+                        .findFirst())
+                .orElseGet(shards.metadata()::startState);
     }
 
     /** Returns the endpoint of this node's peer port. */
     NodeAddress address() {
-        var configured = cluster.own();
-        return settings.port().isPresent()
-                ? new NodeAddress(configured.host(), settings.port().getAsInt())
-                : configured;
+        return node.address();
     }
 
     /** Returns the cluster's credentials. */
@@ -443,44 +409,33 @@ public final class ClusterMember implements AutoCloseable {
         return credentials;
     }
 
+    ReplicatedLayout layout() {
+        return layout;
+    }
+
+    /** Returns the component with which a change of the metadata waits until all nodes know it. */
+    MetadataPropagation propagation() {
+        return propagation;
+    }
+
     /** Returns the component that routes client connections and knows whether this node is ready. */
     ClientRouter router() {
         return router;
     }
 
-    Shard shard() {
-        return shard;
+    Shards shards() {
+        return shards;
     }
 
-    private @Nullable TlsFiles tls() {
-        try {
-            CertificateRenewalHandler.finishInterruptedRenewal(home.tls());
-            return TlsFiles.in(home.tls()).orElse(null);
-        } catch (IOException e) {
-            throw new ConfigurationException("cannot set up TLS for the peer port: " + e.getMessage(), e);
-        }
-    }
-
-    private static ThreadPoolExecutor threads() {
-        var pool = new ThreadPoolExecutor(
-                THREADS_MAX,
-                THREADS_MAX,
-                30,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                new DaemonThreadFactory("node"));
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
-    }
-
-    /** Transfers leadership if this node is the leader, and stops participating in the cluster. */
+    /** Transfers the leaderships that this node has, and stops participating in the cluster. */
     @Override
     public void close() {
         router.close();
+        dataReplicas.stop();
+        portCheck.close();
         disk.close();
-        shard.close();
+        shards.close();
         gateway.close();
-        peers.close();
-        threads.shutdown();
+        node.close();
     }
 }

@@ -100,10 +100,10 @@ public final class Node implements AutoCloseable {
             var budget = MemoryBudget.ofThisProcess();
             var alarm = memoryAlarm(configuration, budget, isEmbedded);
             memoryWatch = new MemoryMonitor(alarm, System::nanoTime);
-            member = new ClusterMember(home, configuration, budget, alarm, wall, random);
+            member = new ClusterMember(NodeResources.of(home, configuration, budget, alarm, wall, random));
             InstanceValidator.findingsAtStart(home, configuration, random)
                     .forEach(finding -> LOG.warn("{}", finding.text()));
-            shard = member.shard();
+            shard = member.shards().metadata();
             metrics = new Metrics(shard::broker);
             member.bindTo(metrics);
             memoryWatch.bindTo(metrics.registry());
@@ -115,7 +115,7 @@ public final class Node implements AutoCloseable {
                     new JsonResponseCodec(rest.gatewayErrors()),
                     random,
                     metrics.registry());
-            member.addService(new ForwardingService(requests::handleForwarded));
+            shard.services().add(new ForwardingService(requests::handleForwarded));
             cmq = new CmqHttpServer(rest, requests, member.credentials(), wall);
             pusher = new Pusher(
                     rest.push(),
@@ -124,7 +124,7 @@ public final class Node implements AutoCloseable {
                     shard.queueClock(),
                     random,
                     metrics.registry());
-            member.pushTo(pusher);
+            member.pushTo(ofShard -> pusher.withClock(ofShard.queueClock()));
             var adminSettings = AdminSettings.of(configuration.pluginSettings(new AdminPlugin()));
             var logins = new ConsoleAuthenticator(
                     member.credentials(), member.sessions(), adminSettings.session(), wall, random);
@@ -132,7 +132,7 @@ public final class Node implements AutoCloseable {
                     shard.id().groupId(),
                     logins,
                     new ConsoleActionHandler(requests),
-                    new ConsoleClusterHandler(member::execute, configuration.hasPermissions(), random));
+                    new ConsoleClusterHandler(shard.commands()::execute, configuration.hasPermissions(), random));
             admin = new AdminServer(
                     adminSettings,
                     new NodeHealth(),
@@ -140,7 +140,7 @@ public final class Node implements AutoCloseable {
                     request -> metrics.scrapeFor(new BasicAuthAuthenticator(logins).authenticate(request)),
                     console);
             watchTls();
-            housekeeping = new PeriodicTaskRunner(member.periodicTasks());
+            housekeeping = new PeriodicTaskRunner(member::periodicTasks);
             member.credentials().onRemoved(this::closeConnectionsOf);
         } catch (RuntimeException e) {
             lock.close();
@@ -216,8 +216,10 @@ public final class Node implements AutoCloseable {
      * this method returns.
      */
     public void advanceClock(Duration time) {
-        shard.queueClock().advance(time);
-        shard.serving().ifPresent(serving -> serving.broker().catchUp());
+        for (var each : member.shards().all()) {
+            each.queueClock().advance(time);
+            each.serving().ifPresent(serving -> serving.broker().catchUp());
+        }
     }
 
     /** Returns a description of what this node is waiting for while it is not ready. */
@@ -280,7 +282,9 @@ public final class Node implements AutoCloseable {
     }
 
     private void closeConnectionsOf(String secretId) {
-        shard.serving().ifPresent(serving -> serving.broker().closeConnectionsOf(secretId));
+        for (var each : member.shards().all()) {
+            each.serving().ifPresent(serving -> serving.broker().closeConnectionsOf(secretId));
+        }
     }
 
     private void startCmq() {

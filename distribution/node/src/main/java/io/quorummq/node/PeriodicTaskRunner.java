@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,15 +16,15 @@ final class PeriodicTaskRunner implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeriodicTaskRunner.class);
     private static final Duration PERIOD = Duration.ofSeconds(1);
 
-    private final List<PeriodicTask> duties;
+    private final Supplier<List<PeriodicTask>> duties;
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(new DaemonThreadFactory("housekeeping"));
 
     /** A periodic task. Its name is used in log messages. */
     record PeriodicTask(String name, Runnable look) {}
 
-    PeriodicTaskRunner(List<PeriodicTask> duties) {
-        this.duties = List.copyOf(duties);
+    PeriodicTaskRunner(Supplier<List<PeriodicTask>> duties) {
+        this.duties = duties;
     }
 
     void start() {
@@ -31,7 +32,7 @@ final class PeriodicTaskRunner implements AutoCloseable {
     }
 
     private void runTasks() {
-        for (var duty : duties) {
+        for (var duty : duties.get()) {
             try {
                 duty.look().run();
             } catch (RuntimeException | Error e) {

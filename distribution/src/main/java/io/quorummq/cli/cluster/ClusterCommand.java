@@ -209,9 +209,19 @@ public final class ClusterCommand implements Runnable {
             mixinStandardHelpOptions = true,
             description = "Transfer leadership to a node. Clients reconnect to the new leader.")
     int transfer(
-            @Mixin HomeOption home, @Parameters(paramLabel = "ID", description = "ID of the new leader") String label) {
+            @Mixin HomeOption home,
+            @Parameters(paramLabel = "ID", description = "ID of the new leader") String label,
+            @Option(
+                            names = "--shard",
+                            paramLabel = "N",
+                            description = "Shard whose leadership is transferred (default: 0)")
+                    int shard) {
         try (var session = connector.open(home.home())) {
-            var request = ClusterRequest.of(ClusterRequest.TRANSFER).with(ClusterRequest.NODE, label);
+            var request = shard == 0
+                    ? ClusterRequest.transfer(label)
+                    : ClusterRequest.of(ClusterRequest.SHARD_TRANSFER)
+                            .with(ClusterRequest.NODE, label)
+                            .with(ClusterRequest.SHARD, Integer.toString(shard));
             var trouble = send(session, request, CHANGE_MAX, LeadershipTransferResponse::parse)
                     .trouble();
             if (!trouble.isEmpty()) {

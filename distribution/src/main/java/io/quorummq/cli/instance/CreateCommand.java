@@ -60,6 +60,12 @@ public final class CreateCommand implements Runnable {
     private List<String> machines = new ArrayList<>();
 
     @Option(
+            names = "--shards",
+            paramLabel = "N",
+            description = "Number of shards among which the cluster divides its tenants (default: 1)")
+    private int shards = 1;
+
+    @Option(
             names = "--from",
             paramLabel = "INSTANCE",
             description =
@@ -92,12 +98,17 @@ public final class CreateCommand implements Runnable {
             throw new ParameterException(
                     spec.commandLine(), "--nodes (one machine) and --node (separate machines) are mutually exclusive");
         }
+        if (from != null && shards != 1) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--from and --shards are mutually exclusive: add shards with 'quorummq shard add' after the migration");
+        }
         var instance = Optional.ofNullable(from).map(ArtemisInstance::new);
         var maker = new ClusterInitializer(
                 InstallationDirectory.ofThisProcess(), new InitialCredentialProvider(System.getenv(), random), clock);
         var place = directory.toAbsolutePath().normalize();
         var out = spec.commandLine().getOut();
-        var plan = plan();
+        var plan = plan().withShards(shards);
         var isOne = nodes == null && machines.isEmpty();
         var homes = isOne ? List.of(maker.createSingleNode(place, plan)) : maker.create(place, plan);
         instance.ifPresent(old -> homes.forEach(old::copyTo));

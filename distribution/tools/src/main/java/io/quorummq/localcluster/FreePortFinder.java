@@ -2,6 +2,7 @@
 package io.quorummq.localcluster;
 
 import io.quorummq.config.Port;
+import io.quorummq.replication.ReplicationSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -46,7 +47,10 @@ public final class FreePortFinder {
     }
 
     private static IntStream usual() {
-        return Arrays.stream(Port.values()).mapToInt(Port::defaultNumber);
+        return IntStream.concat(
+                Arrays.stream(Port.values()).mapToInt(Port::defaultNumber),
+                IntStream.range(1, ReplicationSettings.SHARDS_MAX)
+                        .map(shard -> ReplicationSettings.shardPort(Port.RAFT.defaultNumber(), shard)));
     }
 
     /** Returns whether all ports of the given number of nodes are free at the given offset. */

@@ -38,14 +38,15 @@ public final class BackupHandler {
     }
 
     /** Returns the position of a log entry that follows all acknowledged writes. Must be called on the leader. */
-    CompletableFuture<byte[]> barrier() {
+    public CompletableFuture<byte[]> barrier() {
         return shard.raft()
                 .verify()
                 .thenApply(position ->
                         new BackupResponse(shard.name(), position.index(), Long.toString(position.term())).bytes());
     }
 
-    CompletableFuture<byte[]> write(ClusterRequest request) throws PeerRejectedException, IOException {
+    /** Writes a backup to the directory that the request names. */
+    public CompletableFuture<byte[]> write(ClusterRequest request) throws PeerRejectedException, IOException {
         var directory = Path.of(request.argument(ClusterRequest.DIRECTORY));
         if (!directory.isAbsolute()) {
             throw new PeerRejectedException("the backup directory must be an absolute path: " + directory);

@@ -65,7 +65,7 @@ public final class CertificateRenewalHandler {
     }
 
     /** Executes one step of a renewal. The response is a {@link CertificateRenewalResponse}. */
-    CompletableFuture<byte[]> renew(ClusterRequest request) throws PeerRejectedException, IOException {
+    public CompletableFuture<byte[]> renew(ClusterRequest request) throws PeerRejectedException, IOException {
         var label = request.argument(ClusterRequest.NODE);
         if (!label.equals(self)) {
             var address = others.get().get(label);

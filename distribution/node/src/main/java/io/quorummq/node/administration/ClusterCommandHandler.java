@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.cluster.AdmissionResponse;
 import io.quorummq.cluster.ClusterRequest;
-import io.quorummq.cluster.LeadershipTransferResponse;
 import io.quorummq.node.shard.LeaderBrokerLifecycle.LeaderContext;
 import io.quorummq.node.shard.Shard;
+import io.quorummq.node.shard.ShardCommands;
 import io.quorummq.replication.identity.AdmissionRecord;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.identity.Member;
@@ -18,48 +18,44 @@ import io.quorummq.replication.peer.PeerRejectedException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 
 /**
- * Executes the administrative commands that only the leader can perform. A {@link PeerRejectedException} means that the command
+ * Executes the commands that add, replace and remove nodes. A {@link PeerRejectedException} means that the command
  * was rejected and had no effect.
  */
 public final class ClusterCommandHandler {
     private static final byte[] DONE = "{}".getBytes(UTF_8);
-    private static final Duration TRANSFER_MAX = Duration.ofSeconds(10);
     private static final Duration QUESTION_MAX = Duration.ofSeconds(2);
-    private static final Executor LATER = CompletableFuture.delayedExecutor(300, TimeUnit.MILLISECONDS);
 
     private final String self;
     private final Shard shard;
     private final JoinCoordinator joinCoordinator;
-    private final CredentialCommandHandler credentials;
+    private final DataShards dataShards;
     private final PeerClient peers;
 
+    /** The shards other than shard 0, whose members follow those of shard 0 a moment later. */
+    public interface DataShards {
+        /** Rejects the removal of a node while another node is still joining or leaving a shard. */
+        void requireReadyToRemove(Member node) throws PeerRejectedException;
+
+        /** Returns a future that completes when no shard has the node as a member any more. */
+        CompletableFuture<Void> awaitRemoved(Member node);
+    }
+
     public ClusterCommandHandler(
-            String self,
-            Shard shard,
-            JoinCoordinator joinCoordinator,
-            CredentialCommandHandler credentials,
-            PeerClient peers) {
+            String self, Shard shard, JoinCoordinator joinCoordinator, DataShards dataShards, PeerClient peers) {
         this.self = self;
         this.shard = shard;
         this.joinCoordinator = joinCoordinator;
-        this.credentials = credentials;
+        this.dataShards = dataShards;
         this.peers = peers;
     }
 
-    CompletableFuture<byte[]> perform(ClusterRequest request, LeaderContext serving)
-            throws PeerRejectedException, IOException {
-        return switch (request.command()) {
-            case ClusterRequest.ADD -> add(request, serving);
-            case ClusterRequest.REPLACE -> replace(request, serving);
-            case ClusterRequest.REMOVE -> remove(request, serving);
-            case ClusterRequest.TRANSFER -> transfer(request);
-            default -> credentials.perform(request, serving);
-        };
+    /** Registers the commands on shard 0. */
+    public void register(ShardCommands commands) {
+        commands.onLeader(ClusterRequest.ADD, this::add);
+        commands.onLeader(ClusterRequest.REPLACE, this::replace);
+        commands.onLeader(ClusterRequest.REMOVE, this::remove);
     }
 
     private CompletableFuture<byte[]> add(ClusterRequest request, LeaderContext serving)
@@ -85,7 +81,7 @@ public final class ClusterCommandHandler {
 
     private CompletableFuture<byte[]> replace(ClusterRequest request, LeaderContext serving)
             throws PeerRejectedException {
-        var old = member(request.argument(ClusterRequest.NODE));
+        var old = shard.requireMember(request.argument(ClusterRequest.NODE));
         if (old.label().equals(self)) {
             throw new PeerRejectedException(
                     "node " + old.label() + " is the leader, so it is running, has its data and needs no replacement");
@@ -121,11 +117,12 @@ public final class ClusterCommandHandler {
         if (gone.isEmpty() && joinCoordinator.of(serving.files(), label).isPresent()) {
             return joinCoordinator.removeAdmission(serving.files(), label).thenApply(forgotten -> DONE);
         }
-        var member = member(label);
+        var member = shard.requireMember(label);
         if (member.label().equals(self)) {
             throw new PeerRejectedException(
                     "node " + label + " is the leader: transfer leadership first with 'quorummq cluster transfer'");
         }
+        dataShards.requireReadyToRemove(member);
         var next = now.stream().filter(one -> !one.equals(member)).toList();
         return group.change(now, next)
                 .thenCompose(changed -> {
@@ -135,29 +132,8 @@ public final class ClusterCommandHandler {
                         return CompletableFuture.failedFuture(e);
                     }
                 })
-                .thenApply(forgotten -> DONE);
-    }
-
-    private CompletableFuture<byte[]> transfer(ClusterRequest request) throws PeerRejectedException {
-        var successor = member(request.argument(ClusterRequest.NODE));
-        if (successor.label().equals(self)) {
-            return CompletableFuture.completedFuture(DONE);
-        }
-        var transfer = new LeadershipTransfer(
-                peers,
-                member -> shard.raft().leaderRole().transferLeadership(member.id(), TRANSFER_MAX),
-                () -> CompletableFuture.runAsync(() -> {}, LATER));
-        return transfer.transferTo(successor).thenApply(LeadershipTransferResponse::bytes);
-    }
-
-    private Member member(String label) throws PeerRejectedException {
-        var members = shard.raft().membership().members();
-        return members.stream()
-                .filter(member -> member.label().equals(label))
-                .findFirst()
-                .orElseThrow(
-                        () -> new PeerRejectedException("there is no node " + label + " in the cluster; its nodes are "
-                                + members.stream().map(Member::label).collect(Collectors.joining(", "))));
+                .thenCompose(forgotten -> dataShards.awaitRemoved(member))
+                .thenApply(removed -> DONE);
     }
 
     private static NodeAddress address(Member member) {

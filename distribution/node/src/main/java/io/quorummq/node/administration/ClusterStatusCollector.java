@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the cluster status by combining this node's own status with the status that each other member reports. */
+/** Collects the status of one shard by combining this node's own status with the status that each other member reports. */
 public final class ClusterStatusCollector {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
     private static final String OWN = "own";
@@ -59,8 +59,14 @@ public final class ClusterStatusCollector {
         this.peers = peers;
     }
 
-    CompletableFuture<byte[]> of(ClusterRequest request) {
-        if (request.arguments().containsKey(OWN)) {
+    /** Returns whether a status request asks for the receiving replica only. */
+    public static boolean isLocalStatusRequest(ClusterRequest request) {
+        return request.arguments().containsKey(OWN);
+    }
+
+    /** Responds to a status request for this shard. */
+    public CompletableFuture<byte[]> of(ClusterRequest request) {
+        if (isLocalStatusRequest(request)) {
             var mine = own.get();
             return CompletableFuture.completedFuture(
                     status(mine, List.of(mine.replica()), mine.warnings()).bytes());

@@ -14,10 +14,12 @@ import io.quorummq.node.metadata.ClusterCredentials;
 import io.quorummq.node.metadata.ClusterFiles;
 import io.quorummq.node.metadata.ReplicatedFeatureLevel;
 import io.quorummq.node.shard.LeaderBrokerLifecycle.LeaderContext;
+import io.quorummq.node.shard.ShardCommands;
 import io.quorummq.replication.peer.PeerRejectedException;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +47,27 @@ public final class CredentialCommandHandler {
         this.hasPermissions = hasPermissions;
     }
 
-    synchronized CompletableFuture<byte[]> perform(ClusterRequest request, LeaderContext serving)
+    /**
+     * Registers the commands on shard 0.
+     *
+     * @param propagation returns a future that completes when the other nodes know a committed change
+     */
+    public void register(ShardCommands commands, Supplier<CompletableFuture<Void>> propagation) {
+        commands.onLeader(ClusterRequest.CREDENTIAL_LIST, this::perform);
+        for (var change : List.of(
+                ClusterRequest.CREDENTIAL_ADD,
+                ClusterRequest.CREDENTIAL_ADD_WITH_ROLES,
+                ClusterRequest.CREDENTIAL_ADD_TO_TENANT,
+                ClusterRequest.CREDENTIAL_SET,
+                ClusterRequest.CREDENTIAL_REMOVE)) {
+            commands.onLeader(
+                    change,
+                    (request, serving) -> perform(request, serving)
+                            .thenCompose(response -> propagation.get().thenApply(known -> response)));
+        }
+    }
+
+    private synchronized CompletableFuture<byte[]> perform(ClusterRequest request, LeaderContext serving)
             throws PeerRejectedException, IOException {
         // Each change rewrites the whole file, so wait for the previous change, which may still be in flight.
         if (!request.command().equals(ClusterRequest.CREDENTIAL_LIST)) {

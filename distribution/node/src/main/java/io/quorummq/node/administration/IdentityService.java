@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  * disk.
  */
 public final class IdentityService implements PeerService {
-    static final String NAME = "identity";
+    public static final String NAME = "identity";
 
     private final Supplier<Optional<UUID>> member;
 

@@ -114,7 +114,7 @@ public final class LocalStatusProvider implements Supplier<ClusterStatusCollecto
         return new ReplicaStatus(
                 self.label(),
                 uuid,
-                self.address().toString(),
+                shard.address().toString(),
                 role,
                 status == null ? ClusterStatus.UNKNOWN : status.appliedIndex(),
                 status == null ? ClusterStatus.UNKNOWN : status.fsyncedIndex(),
@@ -141,7 +141,8 @@ public final class LocalStatusProvider implements Supplier<ClusterStatusCollecto
     private Map<String, ClusterStatusCollector.Peer> configuredPeers() {
         var others = new LinkedHashMap<String, ClusterStatusCollector.Peer>();
         self.others()
-                .forEach((name, where) -> others.put(name, new ClusterStatusCollector.Peer(new UUID(0, 0), where)));
+                .forEach((name, where) ->
+                        others.put(name, new ClusterStatusCollector.Peer(new UUID(0, 0), shard.addressOn(where))));
         return others;
     }
 }

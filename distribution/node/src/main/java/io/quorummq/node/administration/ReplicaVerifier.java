@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class ReplicaVerifier {
     /** The command that requests one node's report at a given log index. */
-    static final String HASH = "hash";
+    public static final String HASH = "hash";
 
     private static final String INDEX = "index";
     private static final Duration HASH_MAX = Duration.ofSeconds(60);
@@ -38,7 +38,7 @@ public final class ReplicaVerifier {
     }
 
     /** Collects the reports of all replicas at one log index. Must be called on the leader. */
-    CompletableFuture<byte[]> verify() {
+    public CompletableFuture<byte[]> verify() {
         return shard.raft().verify().thenCompose(position -> {
             var reports = shard.raft().membership().members().stream()
                     .map(member -> report(member, position.index()))
@@ -69,7 +69,7 @@ public final class ReplicaVerifier {
     }
 
     /** Returns this replica's report at the requested log index. */
-    CompletableFuture<byte[]> hash(ClusterRequest request) {
+    public CompletableFuture<byte[]> hash(ClusterRequest request) {
         var index = Long.parseLong(request.argument(INDEX));
         return localReport(index)
                 .thenApply(report -> combined(index, List.of(report)).bytes());
@@ -91,7 +91,8 @@ public final class ReplicaVerifier {
                 .exceptionally(failure -> failureReport(self, failure));
     }
 
-    private static ReplicaReport failureReport(String label, Throwable failure) {
+    /** Returns the report of a replica that could not be verified. */
+    public static ReplicaReport failureReport(String label, Throwable failure) {
         var cause = FutureFailure.cause(failure);
         var reason = cause.getMessage() == null ? cause.toString() : cause.getMessage();
         return new ReplicaReport(label, "", "no report: " + reason, List.of());

@@ -21,6 +21,9 @@ public final class ClusterFiles {
     public static final FileName CREDENTIALS = new FileName("cluster/credential");
     /** The nodes that have been admitted to join. */
     public static final FileName ADMISSIONS = new FileName("cluster/admissions");
+    /** The shards and their tenants. It exists only in a cluster with several shards. */
+    public static final FileName LAYOUT = new FileName("cluster/layout");
+
     /** The configuration record of the most recent leader. */
     static final FileName CONFIGURATION = new FileName("cluster/configuration");
 
@@ -44,7 +47,7 @@ public final class ClusterFiles {
      * Returns the ID of a file's current contents, which changes with every update. Returns empty while the store is
      * not open.
      */
-    Optional<FileId> version(FileName name) {
+    public Optional<FileId> version(FileName name) {
         try {
             var now = store.get();
             return now.redoing() ? Optional.empty() : now.table().find(name);
@@ -55,7 +58,7 @@ public final class ClusterFiles {
     }
 
     /** Returns the full text of a file version, or empty if that version no longer exists. */
-    Optional<String> text(FileId version) {
+    public Optional<String> text(FileId version) {
         try {
             var now = store.get();
             var bytes = ByteBuffer.allocate(Math.toIntExact(now.table().length(version)));

@@ -56,23 +56,39 @@ public final class LeaderInitializer {
      * if this node's configuration or version could damage them.
      */
     public void prepare(LeaderFiles files) throws IOException {
+        // A cluster that has never had a leader was not created by an earlier version, and its initial credentials have
+        // roles, so it starts at the highest level.
+        var level = recordLeader(files, levelMax);
+        if (importUsers(level) || files.readAll(ClusterFiles.CREDENTIALS).isEmpty()) {
+            BackgroundTasks.logFailure(
+                    files.replace(ClusterFiles.CREDENTIALS, UTF_8.encode(credentials.text())),
+                    "writing the credentials to the replicated files");
+        }
+    }
+
+    /** Works like {@link #prepare} for a shard other than shard 0, which has no credentials. */
+    public void prepareDataShard(LeaderFiles files) throws IOException {
+        recordLeader(files, FeatureLevel.SHARDS);
+    }
+
+    /** Returns whether the files of shard 0 belong to a cluster that has never had a leader. */
+    public static boolean isNewCluster(LeaderFiles files) {
+        return files.find(ClusterFiles.CONFIGURATION).isEmpty();
+    }
+
+    /** Checks the record of the last leader, replaces it with this node's, and returns the shard's feature level. */
+    private int recordLeader(LeaderFiles files, int firstLevel) throws IOException {
         var last = files.readAll(ClusterFiles.CONFIGURATION)
                 .map(bytes -> LastLeaderRecord.of(UTF_8.decode(bytes).toString()));
         last.ifPresent(this::requireKnownLevel);
         last.ifPresent(this::requireSameJournal);
         difference(last).ifPresent(words -> LOG.warn("This node is becoming the leader although {}", words));
-        // A cluster that has never had a leader was not created by an earlier version, and its initial credentials have
-        // roles, so it starts at the highest level.
         var mine = new LastLeaderRecord(
-                self, fingerprint, last.map(LastLeaderRecord::level).orElse(levelMax));
+                self, fingerprint, last.map(LastLeaderRecord::level).orElse(firstLevel));
         if (!last.equals(Optional.of(mine))) {
             BackgroundTasks.logFailure(write(files, mine), "recording the current leader in the replicated files");
         }
-        if (importUsers(mine.level()) || files.readAll(ClusterFiles.CREDENTIALS).isEmpty()) {
-            BackgroundTasks.logFailure(
-                    files.replace(ClusterFiles.CREDENTIALS, UTF_8.encode(credentials.text())),
-                    "writing the credentials to the replicated files");
-        }
+        return mine.level();
     }
 
     /** Imports the Artemis users and returns whether this added credentials that are not replicated yet. */

@@ -8,19 +8,21 @@ import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.CauseChain;
 import io.quorummq.core.thread.DaemonThreadFactory;
 import io.quorummq.node.shard.Shard;
+import io.quorummq.node.shard.Shards;
 import io.quorummq.replication.consensus.HaltHandler;
 import io.quorummq.replication.disk.DiskGuard;
 import io.quorummq.replication.disk.LowDiskActions;
 import io.quorummq.replication.disk.ReserveFile;
 import io.quorummq.replication.installation.DiskSpace;
-import io.quorummq.replication.peer.NodeAddress;
-import io.quorummq.replication.peer.PeerPort;
 import io.quorummq.replication.peer.StandalonePort;
 import io.quorummq.replication.ratis.CloseTimeoutException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -47,9 +49,7 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, AutoCloseable 
     private static final int RESERVE_SHARE = 4;
     private static final String NO_SPACE = "No space left on device";
 
-    private final Shard shard;
-    private final PeerPort port;
-    private final NodeAddress address;
+    private final Shards shards;
     private final BrokerConfiguration configuration;
     private final HaltHandler process;
     private final LongSupplier freeBytes;
@@ -59,7 +59,10 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, AutoCloseable 
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(new DaemonThreadFactory("disk-watch"));
     private volatile Optional<String> trouble = Optional.empty();
-    private @Nullable StandalonePort standalone;
+    private volatile boolean isFull;
+
+    /** The ports on which closed replicas still report their status, by shard. */
+    private final Map<Integer, StandalonePort> standalone = new HashMap<>();
 
     /**
      * Creates the monitor.
@@ -67,17 +70,9 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, AutoCloseable 
      * @param configuration provides the disk limit; the node stops participating below half of its
      *     {@code min-disk-free}
      */
-    public DiskSpaceMonitor(
-            Shard shard,
-            PeerPort port,
-            NodeAddress address,
-            Path data,
-            BrokerConfiguration configuration,
-            HaltHandler process) {
-        this.shard = shard;
+    public DiskSpaceMonitor(Shards shards, Path data, BrokerConfiguration configuration, HaltHandler process) {
+        this.shards = shards;
         this.process = process;
-        this.port = port;
-        this.address = address;
         this.configuration = configuration;
         minFreeBytes = configuration.minDiskFreeBytes();
         var reserve = minFreeBytes / RESERVE_SHARE;
@@ -90,7 +85,7 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, AutoCloseable 
                 this);
     }
 
-    /** Starts monitoring. Must be called after the shard has been opened. */
+    /** Starts monitoring. Must be called after shard 0 has been opened. */
     public void start() {
         timer.execute(this::check);
     }
@@ -138,8 +133,13 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, AutoCloseable 
         return trouble;
     }
 
+    /** Returns whether the replicas are closed because the disk is full. */
+    public boolean isFull() {
+        return isFull;
+    }
+
     /** Returns whether a write to the Raft log or the files failed because the disk is full. */
-    private static boolean isFull(@Nullable Throwable failure) {
+    private static boolean isDiskFull(@Nullable Throwable failure) {
         for (var cause : CauseChain.of(failure)) {
             var message = cause.getMessage();
             if (cause instanceof IOException && message != null && message.contains(NO_SPACE)) {
@@ -164,7 +164,7 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, AutoCloseable 
     static HaltHandler interceptDiskFull(HaltHandler process, Runnable onFull) {
         var toldAt = new AtomicLong(System.nanoTime() - TOLD_NANOS);
         return (exitCode, reason, cause) -> {
-            if (isFull(cause)) {
+            if (isDiskFull(cause)) {
                 var last = toldAt.get();
                 var now = System.nanoTime();
                 // Rate-limit the log message, because every write in progress fails.
@@ -186,12 +186,16 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, AutoCloseable 
      * itself fails.
      */
     private void onDiskFull() {
-        if (shard.member().isPresent()) {
+        if (shards.metadata().member().isPresent()) {
             timer.execute(guard::full);
         }
     }
 
-    private LowDiskActions actions() {
+    private List<Shard> openedShards() {
+        return shards.all().stream().filter(shard -> shard.member().isPresent()).toList();
+    }
+
+    private static LowDiskActions actions(Shard shard) {
         return new LowDiskActions(shard.raft(), reason -> {});
     }
 
@@ -207,34 +211,45 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, AutoCloseable 
 
     @Override
     public void reclaimSpace() throws Exception {
-        actions().reclaimSpace();
+        for (var shard : openedShards()) {
+            actions(shard).reclaimSpace();
+        }
     }
 
     @Override
     public void close(String reason) throws Exception {
         trouble = Optional.of("closed, " + reason);
-        try {
-            actions().close(reason);
-        } catch (CloseTimeoutException stuck) {
-            process.halt(
-                    HaltHandler.LOG_FAILED,
-                    "timed out while stopping this node's Raft member: " + stuck.getMessage(),
-                    stuck);
-        }
-        if (standalone == null) {
-            standalone = port.listen(address);
+        isFull = true;
+        for (var shard : openedShards()) {
+            try {
+                actions(shard).close(reason);
+            } catch (CloseTimeoutException stuck) {
+                process.halt(
+                        HaltHandler.LOG_FAILED,
+                        "timed out while stopping this node's Raft member: " + stuck.getMessage(),
+                        stuck);
+            }
+            if (!standalone.containsKey(shard.number())) {
+                standalone.put(shard.number(), shard.port().listen(shard.address()));
+            }
         }
     }
 
     @Override
     public void open() throws Exception {
-        var listening = standalone;
-        if (listening != null) {
-            listening.close();
-            standalone = null;
+        closeStandalonePorts();
+        for (var shard : openedShards()) {
+            actions(shard).open();
         }
-        actions().open();
+        isFull = false;
         trouble = Optional.of("just opened again");
+    }
+
+    private void closeStandalonePorts() throws IOException {
+        for (var listening : standalone.values()) {
+            listening.close();
+        }
+        standalone.clear();
     }
 
     @Override
@@ -244,10 +259,7 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, AutoCloseable 
             if (!timer.awaitTermination(10, TimeUnit.SECONDS)) {
                 LOG.warn("Timed out waiting for the disk monitor to stop; the node's shutdown continues");
             }
-            var listening = standalone;
-            if (listening != null) {
-                listening.close();
-            }
+            closeStandalonePorts();
         } catch (IOException e) {
             LOG.warn("Failed to close the peer port cleanly; the node's shutdown continues", e);
         } catch (InterruptedException e) {

@@ -28,6 +28,7 @@ public final class ActiveBroker implements AutoCloseable {
     private final EmbeddedArtemis engine;
     private @Nullable PushListener pusher;
     private @Nullable Gateway gateway;
+    private int shard;
 
     /** Creates the broker without starting it. */
     public ActiveBroker(
@@ -61,7 +62,8 @@ public final class ActiveBroker implements AutoCloseable {
      * Makes the broker take its connections from the gateway instead of opening ports. Must be called before the broker
      * is started.
      */
-    public void serveBehind(Gateway nodeGateway) {
+    public void serveBehind(Gateway nodeGateway, int shardNumber) {
+        shard = shardNumber;
         gateway = nodeGateway;
     }
 
@@ -70,7 +72,7 @@ public final class ActiveBroker implements AutoCloseable {
         if (gateway == null) {
             engine.start();
         } else {
-            engine.start(gateway);
+            engine.start(gateway, shard);
         }
         if (pusher != null) {
             engine.pushTo(pusher);

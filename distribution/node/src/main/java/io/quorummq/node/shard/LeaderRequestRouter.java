@@ -27,7 +27,7 @@ public final class LeaderRequestRouter {
         CompletableFuture<byte[]> perform(LeaderContext serving) throws PeerRejectedException, IOException;
     }
 
-    public LeaderRequestRouter(Shard shard, PeerClient peers) {
+    LeaderRequestRouter(Shard shard, PeerClient peers) {
         this.shard = shard;
         this.peers = peers;
     }
@@ -45,7 +45,8 @@ public final class LeaderRequestRouter {
         }
         var leader = shard.otherLeader();
         if (leader.isEmpty() || request.arguments().containsKey(FORWARDED)) {
-            throw new PeerRejectedException("the cluster currently has no leader: try again in a moment");
+            throw new PeerRejectedException((shard.number() == 0 ? "the cluster" : "shard " + shard.name())
+                    + " currently has no leader: try again in a moment");
         }
         return peers.call(
                 new NodeAddress(leader.get().host(), leader.get().port()),

@@ -7,6 +7,7 @@ import io.quorummq.core.queue.Broker;
 import io.quorummq.core.queue.ShardLeader;
 import io.quorummq.core.thread.OffsetClock;
 import io.quorummq.node.shard.LeaderBrokerLifecycle.LeaderContext;
+import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.replication.consensus.LocalNodeContext;
 import io.quorummq.replication.consensus.RaftMember;
 import io.quorummq.replication.consensus.ReplicationMetricsSnapshot;
@@ -15,6 +16,9 @@ import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.leadership.ReplicaLag;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.PeerClient;
+import io.quorummq.replication.peer.PeerPort;
+import io.quorummq.replication.peer.PeerRejectedException;
+import io.quorummq.replication.peer.PeerServiceRegistry;
 import io.quorummq.replication.state.BackgroundScrubber;
 import io.quorummq.replication.state.StoreState;
 import io.quorummq.replication.store.LocalDisk;
@@ -31,6 +35,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +48,9 @@ public final class Shard implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Shard.class);
     private static final Duration SCRUB_REST = Duration.ofHours(1);
 
+    private final ReplicaSpec spec;
     private final ShardId id;
+    private final ShardCommands commands;
     private final StoreState state;
     private final ClusterClock clock;
     private final OffsetClock queueClock;
@@ -52,24 +59,26 @@ public final class Shard implements AutoCloseable {
     private final RaftLeaderAccess leader;
     private final BackgroundScrubber scrubbing;
     private final ReplicaRepair repair;
+    private @Nullable RaftMember created;
     private volatile @Nullable RaftMember member;
 
     /**
      * Creates the shard without opening it.
      *
-     * @param data the node's data directory
      * @param activation creates the broker when this node becomes the leader
      */
     public Shard(
-            ShardId id,
-            Path data,
+            ReplicaSpec spec,
             long scrubBytesPerSecond,
             InstantSource wall,
             LeaderBrokerLifecycle.BrokerPreparer activation,
             PeerClient peers,
             Executor threads) {
-        this.id = id;
-        state = new StoreState(id.name(), disk(id, data), StoreSettings.DEFAULT);
+        this.spec = spec;
+        id = spec.id();
+        commands = new ShardCommands(new LeaderRequestRouter(this, peers), threads);
+        services().add(commands);
+        state = new StoreState(id.name(), disk(id, spec.data()), StoreSettings.DEFAULT);
         clock = new ClusterClock(wall, System::nanoTime);
         queueClock = new OffsetClock(clock);
         change = new ChangeNotifier(threads);
@@ -100,9 +109,12 @@ public final class Shard implements AutoCloseable {
      */
     public void open(LocalNodeContext node, List<Member> firstMembers, RaftMember.StartupMode formation)
             throws IOException {
-        var opened = new RaftMember(node, id, firstMembers, state, clock, leaderBroker);
-        opened.open(formation);
-        member = opened;
+        // A member registers its peer services, so an attempt that follows a failure must use the same one.
+        if (created == null) {
+            created = new RaftMember(node, id, firstMembers, state, clock, leaderBroker);
+        }
+        created.open(formation);
+        member = created;
         scrubbing.start();
     }
 
@@ -113,6 +125,60 @@ public final class Shard implements AutoCloseable {
 
     public String name() {
         return id.name();
+    }
+
+    public int number() {
+        return spec.number();
+    }
+
+    /** Returns the port on which this replica listens for the other nodes. */
+    public PeerPort port() {
+        return spec.port();
+    }
+
+    /** Returns the services of this replica's port. */
+    public PeerServiceRegistry services() {
+        return spec.port().services();
+    }
+
+    public ShardCommands commands() {
+        return commands;
+    }
+
+    /** Returns the endpoint of this replica. */
+    public NodeAddress address() {
+        return addressOn(spec.node());
+    }
+
+    /** Returns the endpoint of this shard's replica on the node with the given peer endpoint. */
+    public NodeAddress addressOn(NodeAddress node) {
+        return replicaAddress(number(), node);
+    }
+
+    /** Returns the endpoint of a shard's replica on the node with the given peer endpoint. */
+    public static NodeAddress replicaAddress(int shard, NodeAddress node) {
+        return new NodeAddress(node.host(), ReplicationSettings.shardPort(node.port(), shard));
+    }
+
+    /** Returns the member that a node of the cluster is in this shard. */
+    public Member replicaOn(Member node) {
+        return new Member(node.id(), node.label(), node.host(), ReplicationSettings.shardPort(node.port(), number()));
+    }
+
+    /** Returns the voting members, or an empty list while this replica is closed or has not joined. */
+    public List<Member> members() {
+        return running().map(here -> here.membership().members()).orElse(List.of());
+    }
+
+    /** Returns the voting member with the given label, or rejects the request that names it. */
+    public Member requireMember(String label) throws PeerRejectedException {
+        var members = raft().membership().members();
+        return members.stream()
+                .filter(one -> one.label().equals(label))
+                .findFirst()
+                .orElseThrow(() -> new PeerRejectedException("there is no node " + label + " in "
+                        + (number() == 0 ? "the cluster" : "shard " + name()) + "; its nodes are "
+                        + members.stream().map(Member::label).collect(Collectors.joining(", "))));
     }
 
     public ShardId id() {
@@ -200,10 +266,7 @@ public final class Shard implements AutoCloseable {
 
     /** Returns the hosts of the group's members. */
     public List<String> hosts() {
-        return running()
-                .map(here ->
-                        here.membership().members().stream().map(Member::host).toList())
-                .orElse(List.of());
+        return members().stream().map(Member::host).toList();
     }
 
     /** Returns whether this node is serving as the leader or knows that another node is the leader. */

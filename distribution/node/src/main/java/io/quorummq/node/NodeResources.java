@@ -1,0 +1,133 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.node;
+
+import io.quorummq.config.InstanceDirectory;
+import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.artemis.configuration.BrokerConfiguration;
+import io.quorummq.core.artemis.gateway.RelaySettings;
+import io.quorummq.core.memory.MemoryAlarm;
+import io.quorummq.core.memory.MemoryBudget;
+import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.node.administration.CertificateRenewalHandler;
+import io.quorummq.replication.ReplicationPlugin;
+import io.quorummq.replication.ReplicationSettings;
+import io.quorummq.replication.consensus.RaftSettings;
+import io.quorummq.replication.identity.ClusterConfiguration;
+import io.quorummq.replication.peer.GrpcPeerClient;
+import io.quorummq.replication.peer.NodeAddress;
+import io.quorummq.replication.peer.PeerPort;
+import io.quorummq.replication.peer.PeerServiceRegistry;
+import io.quorummq.replication.peer.ReloadingSslContext;
+import io.quorummq.replication.peer.TlsFiles;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** The settings, threads and connections that all replicas of a node share. */
+record NodeResources(
+        InstanceDirectory home,
+        BrokerConfiguration configuration,
+        MemoryBudget budget,
+        MemoryAlarm alarm,
+        InstantSource wall,
+        SecureRandom random,
+        ClusterConfiguration cluster,
+        ReplicationSettings settings,
+        ThreadPoolExecutor threads,
+        @Nullable TlsFiles tls,
+        GrpcPeerClient peers)
+        implements AutoCloseable {
+    private static final int THREADS_MAX = 8;
+
+    /**
+     * Reads the node's cluster configuration and TLS files.
+     *
+     * @throws ConfigurationException if they are invalid
+     */
+    static NodeResources of(
+            InstanceDirectory home,
+            BrokerConfiguration configuration,
+            MemoryBudget budget,
+            MemoryAlarm alarm,
+            InstantSource wall,
+            SecureRandom random) {
+        var cluster = ClusterConfiguration.read(home.cluster());
+        var settings = settings(configuration, budget);
+        var threads = newThreads();
+        var tls = readTls(home);
+        var peers = new GrpcPeerClient(cluster.clusterId(), tls, threads);
+        return new NodeResources(
+                home, configuration, budget, alarm, wall, random, cluster, settings, threads, tls, peers);
+    }
+
+    private static ReplicationSettings settings(BrokerConfiguration configuration, MemoryBudget budget) {
+        return ReplicationSettings.of(ReplicationPlugin.propertiesIn(configuration), budget.heapBytes());
+    }
+
+    /** Returns one shard's part of the heap. All parts are equal, because this node may come to lead every shard. */
+    MemoryBudget budgetPerShard(int shardCount) {
+        return new MemoryBudget(budget.heapBytes() / shardCount);
+    }
+
+    /** Returns the Raft settings that keep a replica within its part of the heap. */
+    RaftSettings raftSettings(int shardCount) {
+        return settings(configuration, budgetPerShard(shardCount)).raft();
+    }
+
+    /** Returns the endpoint of this node's peer port. */
+    NodeAddress address() {
+        var configured = cluster.own();
+        return new NodeAddress(configured.host(), settings.port().orElse(configured.port()));
+    }
+
+    /** Creates the peer port of a replica, without services. */
+    PeerPort newPeerPort() {
+        return new PeerPort(new PeerServiceRegistry(cluster.clusterId(), threads), tls);
+    }
+
+    RelaySettings relaySettings() {
+        try {
+            return new RelaySettings(
+                    cluster.self(),
+                    cluster.clusterId(),
+                    address().host(),
+                    settings.relayPort()
+                            .orElse(ReplicationSettings.defaultRelayPort(
+                                    address().port())),
+                    tls == null ? null : new ReloadingSslContext(tls, System::nanoTime));
+        } catch (IOException e) {
+            throw new ConfigurationException("cannot set up TLS between nodes: " + e.getMessage(), e);
+        }
+    }
+
+    private static @Nullable TlsFiles readTls(InstanceDirectory home) {
+        try {
+            CertificateRenewalHandler.finishInterruptedRenewal(home.tls());
+            return TlsFiles.in(home.tls()).orElse(null);
+        } catch (IOException e) {
+            throw new ConfigurationException("cannot set up TLS for the peer port: " + e.getMessage(), e);
+        }
+    }
+
+    private static ThreadPoolExecutor newThreads() {
+        var pool = new ThreadPoolExecutor(
+                THREADS_MAX,
+                THREADS_MAX,
+                30,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                new DaemonThreadFactory("node"));
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
+    }
+
+    @Override
+    public void close() {
+        peers.close();
+        threads.shutdown();
+    }
+}

@@ -1,0 +1,233 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.node;
+
+import io.quorummq.cluster.ClusterRequest;
+import io.quorummq.cluster.MachineInfo;
+import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.artemis.gateway.Gateway;
+import io.quorummq.core.push.PushListener;
+import io.quorummq.node.PeriodicTaskRunner.PeriodicTask;
+import io.quorummq.node.administration.BackupHandler;
+import io.quorummq.node.administration.ClusterStatusCollector;
+import io.quorummq.node.administration.LocalNodeIdentity;
+import io.quorummq.node.administration.LocalStatusProvider;
+import io.quorummq.node.administration.ReplicaVerifier;
+import io.quorummq.node.administration.TransferHandler;
+import io.quorummq.node.layout.ReplicatedLayout;
+import io.quorummq.node.metadata.ClusterCredentials;
+import io.quorummq.node.metadata.LeaderInitializer;
+import io.quorummq.node.metadata.ReplicatedFeatureLevel;
+import io.quorummq.node.monitoring.AcceptorMonitor;
+import io.quorummq.node.monitoring.ClockSkewMonitor;
+import io.quorummq.node.monitoring.DiskSpaceMonitor;
+import io.quorummq.node.monitoring.LeaderHeapCheck;
+import io.quorummq.node.monitoring.PeerLivenessLog;
+import io.quorummq.node.routing.ClientRouter;
+import io.quorummq.node.shard.ActiveBroker;
+import io.quorummq.node.shard.ReplicaSpec;
+import io.quorummq.node.shard.Shard;
+import io.quorummq.replication.artemis.ReplicatedStorage;
+import io.quorummq.replication.backup.Backup;
+import io.quorummq.replication.consensus.LocalNodeContext;
+import io.quorummq.replication.consensus.RaftMember;
+import io.quorummq.replication.identity.AdmissionRecord;
+import io.quorummq.replication.identity.Member;
+import io.quorummq.replication.leadership.LeaderFiles;
+import io.quorummq.replication.peer.PeerPort;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Assembles this node's replica of one shard: its Raft group, its broker, and the commands that every shard has. */
+final class ShardReplica {
+    private final NodeResources node;
+    private final NodeComponents shared;
+    private final Shard shard;
+    private final LeaderHeapCheck heap;
+    private final ClusterStatusCollector status;
+    private final ReplicaVerifier verifier;
+    private final PeerLivenessLog liveness;
+    private volatile Optional<String> openFailure = Optional.empty();
+
+    /**
+     * The components of the node that every replica uses.
+     *
+     * @param pushers supplies the listener that delivers a shard's messages to HTTP endpoints
+     * @param warnings supplies the warnings about the node as a whole, which shard 0 reports
+     * @param joining supplies the nodes that are about to join a shard
+     */
+    record NodeComponents(
+            LocalNodeIdentity identity,
+            ReplicatedFeatureLevel level,
+            ClusterCredentials credentials,
+            ReplicatedLayout layout,
+            LeaderInitializer initializer,
+            Gateway gateway,
+            ClientRouter router,
+            AcceptorMonitor acceptors,
+            DiskSpaceMonitor disk,
+            ClockSkewMonitor clockSkew,
+            Function<Shard, PushListener> pushers,
+            Supplier<MachineInfo> machine,
+            Supplier<List<String>> warnings,
+            Function<Shard, List<AdmissionRecord>> joining) {}
+
+    ShardReplica(int number, PeerPort port, NodeResources node, NodeComponents shared) {
+        this.node = node;
+        this.shared = shared;
+        var cluster = node.cluster();
+        heap = new LeaderHeapCheck(node.budget());
+        shard = new Shard(
+                new ReplicaSpec(number, cluster.clusterId(), node.home().data(), node.address(), port),
+                node.settings().scrubBytesPerSecond() / shardCount(),
+                node.wall(),
+                this::broker,
+                node.peers(),
+                node.threads());
+        var own = new LocalStatusProvider(
+                shared.identity(),
+                shard,
+                shared.level(),
+                shared.clockSkew(),
+                shared.machine(),
+                this::problems,
+                number == 0 ? shared.warnings() : List::of);
+        status = new ClusterStatusCollector(
+                cluster.clusterId(), own, () -> shared.joining().apply(shard), node.peers());
+        verifier = new ReplicaVerifier(cluster.self(), shard, node.peers());
+        liveness = new PeerLivenessLog(shard::lags);
+        registerCommands();
+    }
+
+    private void registerCommands() {
+        var commands = shard.commands();
+        var backups = new BackupHandler(
+                shard,
+                new Backup(
+                        () -> shard.raft().committedLog(),
+                        shard.state(),
+                        node.cluster().clusterId(),
+                        shard.name(),
+                        node.wall()),
+                commands.leader(),
+                node.threads());
+        var transfers = new TransferHandler(shard, node.peers());
+        commands.onReplica(ReplicaVerifier.HASH, verifier::hash);
+        commands.onReplica(ClusterRequest.BACKUP, backups::write);
+        commands.onLeader(ClusterRequest.BARRIER, (request, serving) -> backups.barrier());
+        commands.onLeader(ClusterRequest.TRANSFER, (request, serving) -> transfers.transfer(request));
+        // Shard 0 responds to these two for the whole cluster.
+        if (shard.number() > 0) {
+            commands.onReplica(ClusterRequest.STATUS, status::of);
+            commands.onLeader(ClusterRequest.VERIFY, (request, serving) -> verifier.verify());
+        }
+    }
+
+    private int shardCount() {
+        return shared.layout().current().shardCount();
+    }
+
+    /**
+     * Joins the Raft group. After a failure, the method can be called again.
+     *
+     * @param founders the nodes that form the group, with their peer endpoints; empty if this node joins it later
+     */
+    void open(List<Member> founders, RaftMember.StartupMode mode) throws IOException {
+        var context = new LocalNodeContext(
+                shard.replicaOn(shared.identity().self()),
+                node.home().data(),
+                shared.disk().space(),
+                node.raftSettings(shardCount()),
+                shard.port(),
+                node.peers(),
+                System::nanoTime,
+                shared.disk().halt());
+        try {
+            shard.open(context, founders.stream().map(shard::replicaOn).toList(), mode);
+            openFailure = Optional.empty();
+        } catch (IOException e) {
+            openFailure = Optional.of("cannot be opened: " + e.getMessage());
+            throw e;
+        }
+    }
+
+    /** Creates, but does not start, the broker for a new leadership term. */
+    private ActiveBroker broker(LeaderFiles files) throws Exception {
+        heap.check(files);
+        shared.router().update(); // Makes the gateway open its ports, if it has not yet.
+        shared.acceptors().requireUsable();
+        if (shard.number() == 0) {
+            prepareMetadata(files);
+        } else {
+            shared.initializer().prepareDataShard(files);
+        }
+        var broker = new ActiveBroker(
+                node.configuration().forShard(shard.number()),
+                node.budgetPerShard(shardCount()),
+                node.alarm(),
+                new ReplicatedStorage(files, shard.id().groupId(), node.home().data()),
+                shared.credentials(),
+                shard.queueClock(),
+                node.random(),
+                featureLevel());
+        broker.serveBehind(shared.gateway(), shard.number());
+        broker.pushTo(shared.pushers().apply(shard));
+        return broker;
+    }
+
+    private void prepareMetadata(LeaderFiles files) throws Exception {
+        var initialShards = node.settings().initialShards();
+        if (initialShards > 1 && LeaderInitializer.isNewCluster(files)) {
+            var founders = shared.identity().initialMembers();
+            shared.layout()
+                    .update(files, layout -> layout.withShardCount(initialShards, founders))
+                    .get();
+        }
+        shared.initializer().prepare(files);
+        if (node.configuration().hasPermissions()) {
+            shared.credentials().warnAboutUnrestrictedCredentials();
+        }
+    }
+
+    /** A data shard exists only at the level that has shards, whatever this node's replica of shard 0 has applied. */
+    private FeatureLevel featureLevel() {
+        var level = shared.level();
+        return shard.number() == 0 ? level : needed -> needed <= FeatureLevel.SHARDS || level.allows(needed);
+    }
+
+    /** Returns the tasks that must run periodically. */
+    List<PeriodicTask> periodicTasks() {
+        return List.of(
+                new PeriodicTask("check engine health", shard.leaderBroker()::stepDownIfEngineStopped),
+                new PeriodicTask("check peer liveness", liveness::check),
+                new PeriodicTask("repair replica files", shard::repairFilesIfNeeded));
+    }
+
+    /** Returns descriptions of this replica's current problems. */
+    private List<String> problems() {
+        return Stream.of(
+                        openFailure,
+                        heap.problem(),
+                        shared.acceptors().problem(),
+                        shard.activationState(),
+                        shared.disk().problem(),
+                        shard.damage())
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    Shard shard() {
+        return shard;
+    }
+
+    ClusterStatusCollector status() {
+        return status;
+    }
+
+    ReplicaVerifier verifier() {
+        return verifier;
+    }
+}

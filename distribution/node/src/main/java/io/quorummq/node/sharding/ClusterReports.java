@@ -1,0 +1,122 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.node.sharding;
+
+import io.quorummq.cluster.ClusterRequest;
+import io.quorummq.cluster.ClusterStatus;
+import io.quorummq.cluster.ShardListing;
+import io.quorummq.cluster.VerifyReport;
+import io.quorummq.core.tenant.TenantName;
+import io.quorummq.node.administration.ClusterStatusCollector;
+import io.quorummq.node.administration.ReplicaVerifier;
+import io.quorummq.node.layout.ReplicatedLayout;
+import io.quorummq.node.shard.ShardCommands;
+import io.quorummq.node.shard.Shards;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+/** Combines the status and the verification reports of all shards into those of the cluster. */
+public final class ClusterReports {
+    private final String self;
+    private final Shards shards;
+    private final ReplicatedLayout layout;
+    private final ClusterStatusCollector metadataStatus;
+    private final ReplicaVerifier metadataVerifier;
+
+    /** Creates the reports, given the components that report on shard 0. */
+    public ClusterReports(
+            String self,
+            Shards shards,
+            ReplicatedLayout layout,
+            ClusterStatusCollector metadataStatus,
+            ReplicaVerifier metadataVerifier) {
+        this.self = self;
+        this.shards = shards;
+        this.layout = layout;
+        this.metadataStatus = metadataStatus;
+        this.metadataVerifier = metadataVerifier;
+    }
+
+    /** Registers the commands on shard 0. */
+    public void register(ShardCommands commands) {
+        commands.onReplica(
+                ClusterRequest.STATUS,
+                request -> ClusterStatusCollector.isLocalStatusRequest(request)
+                        ? metadataStatus.of(request)
+                        : status().thenApply(ClusterStatus::bytes));
+        commands.onReplica(ClusterRequest.SHARD_LIST, request -> status().thenApply(this::listing));
+        commands.onLeader(ClusterRequest.VERIFY, (request, serving) -> verify());
+    }
+
+    /** Queries every replica of every shard. */
+    public CompletableFuture<ClusterStatus> status() {
+        var now = layout.current();
+        var others =
+                IntStream.range(1, now.shardCount()).mapToObj(this::statusOf).toList();
+        return metadataStatus.collect().thenCombine(allOf(others), (first, rest) -> {
+            var all = new ArrayList<>(first.shards());
+            rest.forEach(
+                    shard -> all.add(shard.withTenants(now.tenantsOn(all.size()).size())));
+            return new ClusterStatus(first.cluster(), all, first.warnings(), first.level());
+        });
+    }
+
+    private CompletableFuture<ClusterStatus.ShardStatus> statusOf(int shard) {
+        return execute(shard, ClusterRequest.STATUS)
+                .thenApply(response -> ClusterStatus.parse(response).shards().get(0))
+                .exceptionally(failure -> new ClusterStatus.ShardStatus(Integer.toString(shard), null, 0, List.of()));
+    }
+
+    private byte[] listing(ClusterStatus status) {
+        var now = layout.current();
+        return new ShardListing(status.shards().stream()
+                        .map(shard -> {
+                            var number = Integer.parseInt(shard.shard());
+                            var upToDate = shard.replicas().stream()
+                                    .filter(ClusterStatus.ReplicaStatus::isUpToDate)
+                                    .count();
+                            var tenants = now.tenantsOn(number).stream()
+                                    .map(TenantName::value)
+                                    .toList();
+                            return new ShardListing.Entry(
+                                    number, shard.leader(), shard.replicas().size(), (int) upToDate, tenants);
+                        })
+                        .toList())
+                .bytes();
+    }
+
+    private CompletableFuture<byte[]> verify() {
+        var reports = new ArrayList<CompletableFuture<VerifyReport>>();
+        reports.add(metadataVerifier.verify().thenApply(VerifyReport::parse));
+        IntStream.range(1, layout.current().shardCount()).mapToObj(this::verify).forEach(reports::add);
+        return allOf(reports)
+                .thenApply(all -> new VerifyReport(
+                                all.stream().allMatch(VerifyReport::isAgreed),
+                                all.stream()
+                                        .flatMap(report -> report.shards().stream())
+                                        .toList())
+                        .bytes());
+    }
+
+    /** A shard that cannot be verified counts as one whose replicas do not agree. */
+    private CompletableFuture<VerifyReport> verify(int shard) {
+        return execute(shard, ClusterRequest.VERIFY)
+                .thenApply(VerifyReport::parse)
+                .exceptionally(failure -> new VerifyReport(
+                        false,
+                        List.of(new VerifyReport.ShardReport(
+                                Integer.toString(shard),
+                                ClusterStatus.UNKNOWN,
+                                List.of(ReplicaVerifier.failureReport(self, failure))))));
+    }
+
+    private CompletableFuture<byte[]> execute(int shard, String command) {
+        return shards.execute(shard, ClusterRequest.of(command));
+    }
+
+    private static <T> CompletableFuture<List<T>> allOf(List<CompletableFuture<T>> futures) {
+        return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
+                .thenApply(done -> futures.stream().map(CompletableFuture::join).toList());
+    }
+}

@@ -1,0 +1,94 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.node.sharding;
+
+import io.quorummq.cluster.ClusterRequest;
+import io.quorummq.cluster.ShardAddedResponse;
+import io.quorummq.core.FeatureLevel;
+import io.quorummq.node.layout.Layout;
+import io.quorummq.node.layout.ReplicatedLayout;
+import io.quorummq.node.shard.ShardCommands;
+import io.quorummq.node.shard.Shards;
+import io.quorummq.replication.ReplicationSettings;
+import io.quorummq.replication.identity.Member;
+import io.quorummq.replication.leadership.LeaderFiles;
+import io.quorummq.replication.peer.PeerRejectedException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Executes the commands that add a shard and that transfer the leadership of a given shard. */
+public final class ShardCommandHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(ShardCommandHandler.class);
+
+    private final Shards shards;
+    private final ReplicatedLayout layout;
+    private final FeatureLevel level;
+    private final ShardPortCheck portCheck;
+    private final MetadataPropagation propagation;
+    private final LeaderBalancer balancer;
+
+    public ShardCommandHandler(
+            Shards shards,
+            ReplicatedLayout layout,
+            FeatureLevel level,
+            ShardPortCheck portCheck,
+            MetadataPropagation propagation,
+            LeaderBalancer balancer) {
+        this.balancer = balancer;
+        this.shards = shards;
+        this.layout = layout;
+        this.level = level;
+        this.portCheck = portCheck;
+        this.propagation = propagation;
+    }
+
+    /** Registers the commands on shard 0. */
+    public void register(ShardCommands commands) {
+        commands.onLeader(ClusterRequest.SHARD_ADD, (request, serving) -> add(serving.files()));
+        commands.onLeader(ClusterRequest.SHARD_TRANSFER, (request, serving) -> transfer(request));
+    }
+
+    private CompletableFuture<byte[]> add(LeaderFiles files) throws PeerRejectedException {
+        if (!level.allows(FeatureLevel.SHARDS)) {
+            throw new PeerRejectedException("shards need feature level " + FeatureLevel.SHARDS
+                    + ": upgrade all nodes first, and see 'quorummq cluster status'");
+        }
+        var number = layout.current().shardCount();
+        if (number >= ReplicationSettings.SHARDS_MAX) {
+            throw new PeerRejectedException(
+                    "the cluster has " + number + " shards; allowed: at most " + ReplicationSettings.SHARDS_MAX);
+        }
+        var founders = shards.metadata().members();
+        return portCheck
+                .check(number, founders)
+                .thenCompose(checked -> layout.update(files, before -> withShard(before, number, founders)))
+                .thenCompose(added -> {
+                    LOG.info("Added shard {}", number);
+                    return propagation.awaitAllNodes();
+                })
+                .thenApply(known -> new ShardAddedResponse(number).bytes());
+    }
+
+    private Layout withShard(Layout before, int number, List<Member> founders) {
+        var metadata = shards.metadata();
+        if (before.shardCount() != number
+                || metadata.raft().membership().changing()
+                || !metadata.members().equals(founders)) {
+            throw new CompletionException(new PeerRejectedException(
+                    "another change of the cluster's shards or nodes is in progress: try again when it has finished"));
+        }
+        return before.withShard(founders);
+    }
+
+    private CompletableFuture<byte[]> transfer(ClusterRequest request) throws PeerRejectedException {
+        var shard = Integer.parseInt(request.argument(ClusterRequest.SHARD));
+        var count = layout.current().shardCount();
+        if (shard < 0 || shard >= count) {
+            throw new PeerRejectedException("there is no shard " + shard + "; allowed: 0 to " + (count - 1));
+        }
+        balancer.suspend();
+        return shards.execute(shard, ClusterRequest.transfer(request.argument(ClusterRequest.NODE)));
+    }
+}

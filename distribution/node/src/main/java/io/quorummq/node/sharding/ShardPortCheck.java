@@ -1,0 +1,149 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.node.sharding;
+
+import io.quorummq.cluster.ClusterRequest;
+import io.quorummq.cluster.Json;
+import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.node.administration.IdentityService;
+import io.quorummq.node.shard.Shard;
+import io.quorummq.replication.consensus.RaftMember;
+import io.quorummq.replication.identity.Member;
+import io.quorummq.replication.peer.NodeAddress;
+import io.quorummq.replication.peer.PeerClient;
+import io.quorummq.replication.peer.PeerPort;
+import io.quorummq.replication.peer.PeerRejectedException;
+import io.quorummq.replication.peer.StandalonePort;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks, before a shard is added, that every node can listen on that shard's port and reach it on the other nodes. A
+ * shard cannot be removed, so one that is blocked by a firewall would stay without a leader.
+ */
+public final class ShardPortCheck implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ShardPortCheck.class);
+
+    private static final String LISTEN = "shard-port-listen";
+    private static final String CONNECT = "shard-port-connect";
+    private static final Duration CONNECT_MAX = Duration.ofSeconds(3);
+    private static final Duration RESPONSE_MAX = Duration.ofSeconds(10);
+    private static final Duration LISTEN_TIME = RESPONSE_MAX.multipliedBy(3);
+    private static final byte[] DONE = Json.bytes(Map.of());
+
+    private final Shard metadata;
+    private final PeerPort port;
+    private final PeerClient peers;
+    private @Nullable Listener listener;
+
+    private record Listener(int shard, StandalonePort port) {}
+
+    /**
+     * Creates the check and registers its commands on shard 0.
+     *
+     * @param port a port without services, on which this node listens during a check
+     */
+    public ShardPortCheck(Shard metadata, PeerPort port, PeerClient peers) {
+        this.metadata = metadata;
+        this.port = port;
+        this.peers = peers;
+        port.services().add(new IdentityService(() -> metadata.member().map(RaftMember::id)));
+        metadata.commands().onReplica(LISTEN, request -> listen(shardIn(request)));
+        metadata.commands().onReplica(CONNECT, request -> connect(shardIn(request)));
+    }
+
+    private static int shardIn(ClusterRequest request) {
+        return Integer.parseInt(request.argument(ClusterRequest.SHARD));
+    }
+
+    /** Runs the check on all given nodes. The future fails with a {@link PeerRejectedException} that names the node. */
+    public CompletableFuture<Void> check(int shard, List<Member> nodes) {
+        return callAll(nodes, LISTEN, shard).thenCompose(listening -> callAll(nodes, CONNECT, shard));
+    }
+
+    private CompletableFuture<Void> callAll(List<Member> nodes, String command, int shard) {
+        var request = ClusterRequest.of(command).with(ClusterRequest.SHARD, Integer.toString(shard));
+        return forAll(
+                nodes,
+                node -> peers.call(address(node), ClusterRequest.SERVICE, request.bytes(), RESPONSE_MAX),
+                node -> "cannot add shard " + shard + ", because the port check failed on node " + node.label());
+    }
+
+    private synchronized CompletableFuture<byte[]> listen(int shard) throws PeerRejectedException {
+        close();
+        try {
+            var opened = new Listener(shard, port.listen(Shard.replicaAddress(shard, metadata.address())));
+            listener = opened;
+            CompletableFuture.delayedExecutor(LISTEN_TIME.toSeconds(), TimeUnit.SECONDS)
+                    .execute(() -> expire(opened));
+            return CompletableFuture.completedFuture(DONE);
+        } catch (IOException e) {
+            throw new PeerRejectedException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private CompletableFuture<byte[]> connect(int shard) {
+        return forAll(
+                        metadata.members(),
+                        node -> connect(Shard.replicaAddress(shard, address(node))),
+                        node -> "check that the firewall allows " + Shard.replicaAddress(shard, address(node))
+                                + " of node " + node.label())
+                .thenApply(reached -> DONE);
+    }
+
+    /** Tries twice, because the connection may still be waiting to reconnect after an earlier check. */
+    private CompletableFuture<byte[]> connect(NodeAddress address) {
+        Supplier<CompletableFuture<byte[]>> call =
+                () -> peers.call(address, IdentityService.NAME, new byte[0], CONNECT_MAX);
+        return call.get()
+                .exceptionallyComposeAsync(
+                        failure -> call.get(), CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
+    }
+
+    private static CompletableFuture<Void> forAll(
+            List<Member> nodes, Function<Member, CompletableFuture<byte[]>> call, Function<Member, String> onFailure) {
+        return CompletableFuture.allOf(nodes.stream()
+                .map(node -> call.apply(node)
+                        .exceptionallyCompose(failure ->
+                                CompletableFuture.failedFuture(new PeerRejectedException(onFailure.apply(node) + ": "
+                                        + FutureFailure.cause(failure).getMessage()))))
+                .toArray(CompletableFuture[]::new));
+    }
+
+    private static NodeAddress address(Member node) {
+        return new NodeAddress(node.host(), node.port());
+    }
+
+    private synchronized void expire(Listener opened) {
+        if (opened.equals(listener)) {
+            close();
+        }
+    }
+
+    /** Releases the port of a shard, so that its replica can listen on it. */
+    public synchronized void stopListening(int shard) {
+        if (listener != null && listener.shard() == shard) {
+            close();
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        try {
+            if (listener != null) {
+                listener.port().close();
+            }
+        } catch (IOException e) {
+            LOG.warn("Failed to close the port that was opened to check it for a new shard", e);
+        }
+        listener = null;
+    }
+}

@@ -1,0 +1,122 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorummq.cli.option.HomeOption;
+import io.quorummq.cli.option.VersionProvider;
+import io.quorummq.cli.output.CliErrorHandler;
+import io.quorummq.cli.output.TextTable;
+import io.quorummq.cluster.ClusterClient;
+import io.quorummq.cluster.ClusterConnector;
+import io.quorummq.cluster.ClusterRequest;
+import io.quorummq.cluster.ShardAddedResponse;
+import io.quorummq.cluster.ShardListing;
+import io.quorummq.replication.identity.RetrySleeper;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The {@code shard} commands, which manage the Raft groups among which a cluster divides its tenants. */
+@Command(
+        name = "shard",
+        addMethodSubcommands = false,
+        description = "List and add the shards among which a running cluster divides its tenants.",
+        mixinStandardHelpOptions = true,
+        versionProvider = VersionProvider.class)
+public final class ShardCommand implements Runnable {
+    private static final Duration RESPONSE_MAX = Duration.ofSeconds(30);
+    private static final Duration POLL_PERIOD = Duration.ofMillis(200);
+    private static final Duration ELECTION_MAX = Duration.ofMinutes(1);
+    private static final int TENANTS_SHOWN_MAX = 8;
+
+    private final ClusterConnector connector;
+    private final RetrySleeper pause;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    public ShardCommand(ClusterConnector connector, RetrySleeper pause) {
+        this.connector = connector;
+        this.pause = pause;
+    }
+
+    @Override
+    public void run() {
+        throw new ParameterException(spec.commandLine(), "missing subcommand: list or add");
+    }
+
+    @Command(
+            name = "list",
+            mixinStandardHelpOptions = true,
+            description =
+                    "Show the leader, the replicas and the tenants of every shard. Exits with code 1 if a shard has no leader.")
+    int list(@Mixin HomeOption home, @Option(names = "--json", description = "Print JSON") boolean isJson) {
+        try (var session = connector.open(home.home())) {
+            var listing = list(session.client());
+            var out = spec.commandLine().getOut();
+            if (isJson) {
+                out.println(new String(listing.bytes(), UTF_8));
+            } else {
+                var rows = new ArrayList<List<String>>();
+                rows.add(List.of("SHARD", "LEADER", "UP TO DATE", "TENANTS"));
+                listing.shards().forEach(shard -> rows.add(row(shard)));
+                new TextTable(rows).lines(column -> false).forEach(out::println);
+            }
+            return listing.hasLeaders() ? 0 : CliErrorHandler.FAILED;
+        }
+    }
+
+    private static ShardListing list(ClusterClient client) {
+        return client.call(ClusterRequest.of(ClusterRequest.SHARD_LIST), RESPONSE_MAX, ShardListing::parse);
+    }
+
+    private static List<String> row(ShardListing.Entry shard) {
+        return List.of(
+                Integer.toString(shard.shard()),
+                Objects.requireNonNullElse(shard.leader(), "none"),
+                shard.upToDate() + " of " + shard.replicas(),
+                shard.shard() == 0 ? "default, and all not listed below" : abbreviate(shard.tenants()));
+    }
+
+    private static String abbreviate(List<String> tenants) {
+        if (tenants.size() > TENANTS_SHOWN_MAX) {
+            return String.join(", ", tenants.subList(0, TENANTS_SHOWN_MAX)) + " and "
+                    + (tenants.size() - TENANTS_SHOWN_MAX) + " more";
+        }
+        return tenants.isEmpty() ? "-" : String.join(", ", tenants);
+    }
+
+    @Command(
+            name = "add",
+            mixinStandardHelpOptions = true,
+            description =
+                    "Add an empty shard for new tenants, with a replica on every node. All nodes must be running. A shard cannot be removed.")
+    int add(@Mixin HomeOption home) throws InterruptedException {
+        try (var session = connector.open(home.home())) {
+            var added = session.client()
+                    .call(ClusterRequest.of(ClusterRequest.SHARD_ADD), RESPONSE_MAX, ShardAddedResponse::parse)
+                    .shard();
+            spec.commandLine().getOut().println("Added shard " + added);
+            for (var polls = ELECTION_MAX.dividedBy(POLL_PERIOD); polls > 0; polls--) {
+                if (list(session.client()).shards().stream()
+                        .anyMatch(shard -> shard.shard() == added && shard.leader() != null)) {
+                    return 0;
+                }
+                pause.sleep(POLL_PERIOD);
+            }
+            spec.commandLine()
+                    .getErr()
+                    .println("quorummq: shard " + added + " has no leader after " + ELECTION_MAX.toSeconds()
+                            + " s: see 'quorummq cluster status'");
+            return CliErrorHandler.FAILED;
+        }
+    }
+}

@@ -6,8 +6,9 @@ package io.quorummq.core.memory;
  * derived from a budget that is passed in, so that several engines in one process can each be given a part of the heap.
  *
  * @param heapBytes the amount of heap that this budget divides
+ * @param nodeHeapBytes the heap of the whole node, for limits that must not depend on the number of shards
  */
-public record MemoryBudget(long heapBytes) {
+public record MemoryBudget(long heapBytes, long nodeHeapBytes) {
     /** A category of memory usage that grows with load, and the percentage of the budget that it may take. */
     public enum Share {
         /** Messages that are stored in the journal and therefore stay in memory. Beyond this, addresses page. */
@@ -50,6 +51,16 @@ public record MemoryBudget(long heapBytes) {
         if (heapBytes < 1) {
             throw new IllegalArgumentException("heapBytes is " + heapBytes + "; allowed: a positive number");
         }
+    }
+
+    /** Creates the budget of a whole node. */
+    public MemoryBudget(long heapBytes) {
+        this(heapBytes, heapBytes);
+    }
+
+    /** Returns one of the given number of equal parts of this budget. */
+    public MemoryBudget dividedBy(int parts) {
+        return new MemoryBudget(heapBytes / parts, nodeHeapBytes);
     }
 
     /** Returns the budget for the whole heap of this process. */

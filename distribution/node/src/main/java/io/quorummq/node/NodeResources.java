@@ -70,7 +70,7 @@ record NodeResources(
 
     /** Returns one shard's part of the heap. All parts are equal, because this node may come to lead every shard. */
     MemoryBudget budgetPerShard(int shardCount) {
-        return new MemoryBudget(budget.heapBytes() / shardCount);
+        return budget.dividedBy(shardCount);
     }
 
     /** Returns the Raft settings that keep a replica within its part of the heap. */

@@ -24,7 +24,7 @@ public final class BodySizeLimit implements ActiveMQServerMessagePlugin {
 
     private static final long CMQ_BYTES_MAX = 16 << 20;
 
-    private final long heapBytes;
+    private final MemoryBudget budget;
 
     /** Marks a message that has already been logged. */
     private enum LoggedMarker {
@@ -32,20 +32,20 @@ public final class BodySizeLimit implements ActiveMQServerMessagePlugin {
     }
 
     public BodySizeLimit(MemoryBudget budget) {
-        heapBytes = budget.heapBytes();
+        this.budget = budget;
     }
 
     /**
      * Returns the maximum body size for a CMQ caller. A body takes several times its size, because it is held as text,
-     * as JSON and as bytes.
+     * as JSON and as bytes. Responses are limited for the node as a whole, so this does not shrink when shards are added.
      */
     private long cmqBytesMax() {
-        return Math.min(CMQ_BYTES_MAX, heapBytes / 64);
+        return Math.min(CMQ_BYTES_MAX, budget.nodeHeapBytes() / 64);
     }
 
     /** Returns the maximum body size for a client whose protocol differs from the producer's. */
     public long convertedBytesMax() {
-        return heapBytes / 8;
+        return budget.heapBytes() / 8;
     }
 
     /** Returns how much additional memory reading the message's body would take. */

@@ -98,7 +98,7 @@ final class ShardReplica {
         status = new ClusterStatusCollector(
                 cluster.clusterId(), own, () -> shared.joining().apply(shard), node.peers());
         verifier = new ReplicaVerifier(cluster.self(), shard, node.peers());
-        liveness = new PeerLivenessLog(shard::lags);
+        liveness = new PeerLivenessLog(number, shard::lags);
         registerCommands();
     }
 

@@ -18,9 +18,11 @@ public final class PeerLivenessLog {
     private static final long SILENCE_MILLIS_MAX = 5_000;
 
     private final Supplier<List<ReplicaLag>> lags;
+    private final String inShard;
     private final Set<String> absent = new HashSet<>();
 
-    public PeerLivenessLog(Supplier<List<ReplicaLag>> lags) {
+    public PeerLivenessLog(int shard, Supplier<List<ReplicaLag>> lags) {
+        inShard = shard == 0 ? "" : " in shard " + shard;
         this.lags = lags;
     }
 
@@ -37,13 +39,18 @@ public final class PeerLivenessLog {
             if (lag.silenceMillis() > SILENCE_MILLIS_MAX) {
                 if (absent.add(lag.label())) {
                     LOG.warn(
-                            "Node {} has not responded for {} s;"
+                            "Node {} has not responded{} for {} s;"
                                     + " check that it is running and reachable from this node",
                             lag.label(),
+                            inShard,
                             SILENCE_MILLIS_MAX / 1000);
                 }
             } else if (absent.remove(lag.label())) {
-                LOG.info("Node {} is responding again and is {} log entries behind", lag.label(), lag.entries());
+                LOG.info(
+                        "Node {} is responding again{} and is {} log entries behind",
+                        lag.label(),
+                        inShard,
+                        lag.entries());
             }
         }
     }

@@ -18,6 +18,7 @@ import org.slf4j.LoggerFactory;
 public final class LeaderBrokerLifecycle implements LeadershipHandler {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderBrokerLifecycle.class);
 
+    private final int shard;
     private final StoreState state;
     private final BrokerPreparer activation;
     private final ChangeNotifier change;
@@ -34,7 +35,9 @@ public final class LeaderBrokerLifecycle implements LeadershipHandler {
         ActiveBroker prepare(LeaderFiles files) throws Exception;
     }
 
-    LeaderBrokerLifecycle(StoreState state, BrokerPreparer activation, ChangeNotifier change, LongSupplier nanoTicker) {
+    LeaderBrokerLifecycle(
+            int shard, StoreState state, BrokerPreparer activation, ChangeNotifier change, LongSupplier nanoTicker) {
+        this.shard = shard;
         this.state = state;
         this.activation = activation;
         this.change = change;
@@ -70,7 +73,8 @@ public final class LeaderBrokerLifecycle implements LeadershipHandler {
         }
         lastActivation = Duration.ofNanos(nanoTicker.getAsLong() - begun);
         LOG.info(
-                "Serving as the leader in term {}; activation took {} ms",
+                "Serving as the leader{} in term {}; activation took {} ms",
+                shard == 0 ? "" : " of shard " + shard,
                 leadership.term(),
                 lastActivation.toMillis());
         first.complete(null);

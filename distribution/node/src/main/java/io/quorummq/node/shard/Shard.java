@@ -82,7 +82,7 @@ public final class Shard implements AutoCloseable {
         clock = new ClusterClock(wall, System::nanoTime);
         queueClock = new OffsetClock(clock);
         change = new ChangeNotifier(threads);
-        leaderBroker = new LeaderBrokerLifecycle(state, activation, change, System::nanoTime);
+        leaderBroker = new LeaderBrokerLifecycle(spec.number(), state, activation, change, System::nanoTime);
         leader = new RaftLeaderAccess(this::broker, this::otherLeader, peers, change);
         scrubbing = new BackgroundScrubber(
                 id.name(),

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 final class PeerLivenessLogTest {
     private List<ReplicaLag> lags = List.of();
-    private final PeerLivenessLog absences = new PeerLivenessLog(() -> lags);
+    private final PeerLivenessLog absences = new PeerLivenessLog(0, () -> lags);
 
     @Test
     void reportsNodeAsUnresponsiveUntilItRespondsAgain() {

@@ -33,6 +33,11 @@ public interface Action {
         return Optional.empty();
     }
 
+    /** Returns what decides the shard that executes this action. */
+    default ShardChoice shardChoice() {
+        return ShardChoice.ACTING_TENANT;
+    }
+
     /** Returns the tenant rate limit that this action counts against. */
     default TrafficClass traffic() {
         return TrafficClass.OTHER;

@@ -9,6 +9,7 @@ import io.quorummq.core.queue.BrokerClosedException;
 import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.queue.NotForwardedException;
 import io.quorummq.core.queue.ShardLeader;
+import io.quorummq.core.tenant.MisroutedException;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.rest.action.Action;
@@ -16,6 +17,7 @@ import io.quorummq.rest.action.ActionRegistry;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.ShardChoice;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -44,8 +46,8 @@ final class ActionExecutor {
 
     /**
      * Executes a request and completes with its reply, which may be an error reply. Fails with
-     * {@link NotForwardedException} if the request had no effect because no broker is active on this node, or is no
-     * longer active, and with {@link CancellationException} if a receive was canceled.
+     * {@link NotForwardedException} if the request had no effect because its tenant is on another shard or no broker is
+     * active on this node, and with {@link CancellationException} if a receive was canceled.
      *
      * @param waits see {@link Caller#registerWait}
      */
@@ -88,7 +90,10 @@ final class ActionExecutor {
                 var named = actions.named(request.action());
                 action = named;
                 var params = new RequestParams(request.parameters());
-                var own = queues.as(account(), params.text("tenant").map(TenantName::new));
+                var asked = params.text("tenant").map(TenantName::new);
+                var own = named.shardChoice() == ShardChoice.ACTING_TENANT
+                        ? queues.as(account(), asked)
+                        : queues.asTenantManager(account(), asked);
                 own.admit(named.traffic());
                 // The broker completes its stages on a pool thread that may write the response, which saves a thread
                 // handoff.
@@ -103,6 +108,10 @@ final class ActionExecutor {
 
         private void end(@Nullable Reply performed, @Nullable Throwable failure) {
             var cause = unwrapped(failure);
+            if (cause instanceof MisroutedException misrouted) {
+                reply.completeExceptionally(new NotForwardedException(String.valueOf(misrouted.getMessage())));
+                return;
+            }
             if (action != null && action.isAudited() && !(cause instanceof CmqException)) {
                 Audit.log(
                         account(),

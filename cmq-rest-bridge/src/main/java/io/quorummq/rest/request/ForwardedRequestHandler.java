@@ -29,7 +29,7 @@ final class ForwardedRequestHandler {
         this.answers = answers;
     }
 
-    /** Executes a forwarded request; see {@link RequestRouter#forwarded}. */
+    /** Executes a forwarded request; see {@link RequestRouter#handleForwarded}. */
     CompletableFuture<byte[]> perform(byte[] encoded) {
         AuthenticatedRequest request;
         try {

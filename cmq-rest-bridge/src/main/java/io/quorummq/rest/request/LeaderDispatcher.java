@@ -4,7 +4,6 @@ package io.quorummq.rest.request;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.queue.NotForwardedException;
-import io.quorummq.core.queue.ShardLeader;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
@@ -19,8 +18,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes an authenticated request to the broker: the local one if it is active, or otherwise the one on the leader.
- * While there is no leader, the request waits. A request is retried only if it is certain to have had no effect.
+ * Routes an authenticated request to the broker of its shard: the local one if it is active, or otherwise the one on the leader.
+ * While there is no leader, the request waits. A request is retried only if it is certain to have had no effect, and
+ * its shard is chosen again for each attempt.
  */
 final class LeaderDispatcher {
     private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
@@ -30,9 +30,10 @@ final class LeaderDispatcher {
     /** The time that a forwarded receive may take in addition to its polling time. */
     private static final Duration FORWARDED_MARGIN = Duration.ofSeconds(5);
 
-    private final ShardLeader leader;
-    private final ActionExecutor executor;
-    private final LeaderWaitList waits;
+    /** How often a request that waits for a leader checks whether its tenant has moved to another shard. */
+    private static final Duration LAYOUT_CHECK_PERIOD = Duration.ofSeconds(1);
+
+    private final ShardTable shards;
     private final LongPolls longPolls;
     private final PeerResponseCodec peerAnswers;
     private final RequestMeters meters;
@@ -40,17 +41,13 @@ final class LeaderDispatcher {
     private final Duration leaderWait;
 
     LeaderDispatcher(
-            ShardLeader leader,
-            ActionExecutor executor,
-            LeaderWaitList waits,
+            ShardTable shards,
             LongPolls longPolls,
             PeerResponseCodec peerAnswers,
             RequestMeters meters,
             ScheduledExecutorService threads,
             Duration leaderWait) {
-        this.leader = leader;
-        this.executor = executor;
-        this.waits = waits;
+        this.shards = shards;
         this.longPolls = longPolls;
         this.peerAnswers = peerAnswers;
         this.meters = meters;
@@ -71,14 +68,17 @@ final class LeaderDispatcher {
     private final class PendingRequest {
         private final long begun = System.nanoTime();
         private final CompletableFuture<ApiResponse> answer = new CompletableFuture<>();
+        private final Action action;
         private final boolean isReceive;
         private final ClientConnection connection;
         private AuthenticatedRequest request;
+        private ShardTable.Entry shard = shards.get(0);
         private Duration patience;
         private int timesNotTaken;
 
         PendingRequest(Action action, AuthenticatedRequest request, ClientConnection connection) {
             var polling = action.pollingTime(new RequestParams(request.parameters()));
+            this.action = action;
             this.isReceive = polling.isPresent();
             this.patience = polling.orElse(leaderWait);
             this.request = request;
@@ -87,18 +87,20 @@ final class LeaderDispatcher {
 
         void attempt() {
             try {
+                shard = shards.of(action, request);
+                var leader = shard.leader();
                 if (leader.broker().isPresent()) {
                     executeLocally();
                     return;
                 }
-                var change = waits.nextLeaderChange();
+                var change = shard.waits().nextLeaderChange();
                 var forwarded = leader.forward(request.encode());
                 if (forwarded.isPresent()) {
                     awaitForwarded(forwarded.get());
                 } else if (leader.broker().isPresent()) {
                     executeLocally();
                 } else {
-                    tryAgainAfter(change, patience);
+                    tryAgainAfter(change, shards.count() == 1 ? patience : LAYOUT_CHECK_PERIOD);
                 }
             } catch (CmqException refusal) {
                 reject(refusal);
@@ -108,7 +110,7 @@ final class LeaderDispatcher {
         }
 
         private void executeLocally() {
-            CompletionStage<Reply> performed = executor.execute(request, this::waitsFor);
+            CompletionStage<Reply> performed = shard.executor().execute(request, this::waitsFor);
             performed.whenComplete((reply, failure) -> {
                 var cause = ActionExecutor.unwrapped(failure);
                 if (cause == null) {
@@ -164,7 +166,7 @@ final class LeaderDispatcher {
         private void pause() {
             var pause = FIRST_PAUSE.multipliedBy(1L << Math.min(timesNotTaken++, PAUSE_DOUBLINGS_MAX));
             try {
-                tryAgainAfter(waits.nextLeaderChange(), pause);
+                tryAgainAfter(shard.waits().nextLeaderChange(), pause);
             } catch (CmqException refusal) {
                 reject(refusal);
             } catch (RuntimeException | Error bug) {
@@ -178,7 +180,8 @@ final class LeaderDispatcher {
                 reject(noLeader());
                 return;
             }
-            var sleep = waits.awaitLeaderChange(change, left.compareTo(atMost) < 0 ? left : atMost, connection);
+            var sleep = shard.waits()
+                    .awaitLeaderChange(change, left.compareTo(atMost) < 0 ? left : atMost, request, connection);
             sleep.whenComplete((woken, gone) -> {
                 if (gone == null) {
                     request = request.afterWaiting(elapsed());

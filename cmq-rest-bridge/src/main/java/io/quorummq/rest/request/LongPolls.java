@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
 
 /**
  * Tracks long-running waits on behalf of clients, such as long-polling receives. Their number is limited, and a wait is
@@ -15,7 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class LongPolls {
     private final Set<Poll> waiting = ConcurrentHashMap.newKeySet();
     private final AtomicInteger count = new AtomicInteger();
-    private final int most;
+    private final IntSupplier limit;
     private final String what;
     private volatile boolean ended;
 
@@ -24,8 +25,8 @@ final class LongPolls {
      *
      * @param what the plural noun for the waiting operations, used in the error when the limit is exceeded
      */
-    LongPolls(int most, String what) {
-        this.most = most;
+    LongPolls(IntSupplier limit, String what) {
+        this.limit = limit;
         this.what = what;
     }
 
@@ -38,6 +39,7 @@ final class LongPolls {
      * 4480/10460. The returned stage has the operation's result and completes once the operation is no longer counted.
      */
     <T> CompletionStage<T> add(CompletableFuture<T> work, ClientConnection connection) {
+        var most = limit.getAsInt();
         if (count.incrementAndGet() > most) {
             count.decrementAndGet();
             work.cancel(false);

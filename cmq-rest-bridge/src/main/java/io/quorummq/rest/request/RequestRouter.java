@@ -4,13 +4,16 @@ package io.quorummq.rest.request;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
+import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.queue.ShardLeader;
+import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.DaemonThreadFactory;
 import io.quorummq.rest.action.ActionRegistry;
 import io.quorummq.rest.action.Reply;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -20,13 +23,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Routes requests from all CMQ protocols to the leader, whether that is this node or another one. No thread blocks
+ * Routes requests from all CMQ protocols to the leader of their shard, whether that is this node or another one. No thread blocks
  * while waiting for a response.
  */
 public final class RequestRouter implements AutoCloseable {
@@ -34,6 +38,7 @@ public final class RequestRouter implements AutoCloseable {
     private static final long DRAIN_SECONDS_MAX = 10;
     private static final int THREADS = 4;
 
+    private final RequestSettings settings;
     private final ActionRegistry actions;
     private final PeerResponseCodec peerAnswers;
     private final AtomicLong lastId;
@@ -41,20 +46,11 @@ public final class RequestRouter implements AutoCloseable {
     private final ThrottleDelays throttled = new ThrottleDelays(System::nanoTime);
     private final ScheduledThreadPoolExecutor threads;
     private final LongPolls longPolls;
-    private final LeaderWaitList leaderWaits;
+    private final ShardTable shards;
     private final RequestMeters meters;
     private final LeaderDispatcher dispatcher;
-    private final ForwardedRequestHandler forwarded;
 
-    /**
-     * Creates a router.
-     *
-     * @param queues the queues of the broker that is active on this node, according to the same {@code leader}
-     * @param leader determines which node executes the requests
-     * @param peerAnswers the format of responses between nodes
-     * @param random chooses the first request id
-     * @param registry receives the meters, whose names begin with {@code quorummq.cmq}
-     */
+    /** Creates a router for a cluster that always has one shard; see {@link #addShard}. */
     public RequestRouter(
             RequestSettings settings,
             CmqQueueService queues,
@@ -62,19 +58,51 @@ public final class RequestRouter implements AutoCloseable {
             PeerResponseCodec peerAnswers,
             RandomGenerator random,
             MeterRegistry registry) {
+        this(settings, secretId -> Optional.empty(), tenant -> 0, peerAnswers, random, registry);
+        addShard(queues, leader);
+    }
+
+    /**
+     * Creates a router without shards. Shard 0 must be {@linkplain #addShard added} before the first request.
+     *
+     * @param layout returns the shard of a tenant as far as this node knows; called again for each attempt
+     * @param peerAnswers the format of responses between nodes
+     * @param random chooses the first request id
+     * @param registry receives the meters, whose names begin with {@code quorummq.cmq}
+     */
+    public RequestRouter(
+            RequestSettings settings,
+            Credentials credentials,
+            ToIntFunction<TenantName> layout,
+            PeerResponseCodec peerAnswers,
+            RandomGenerator random,
+            MeterRegistry registry) {
+        this.settings = settings;
         this.actions = new ActionRegistry(settings.advertisedAddresses());
         this.peerAnswers = peerAnswers;
         this.lastId = new AtomicLong(random.nextLong(1_000_000_000_000_000L, 4_000_000_000_000_000_000L));
         this.threads =
                 new ScheduledThreadPoolExecutor(THREADS, new DaemonThreadFactory("cmq-requests"), new DiscardPolicy());
         threads.setRemoveOnCancelPolicy(true);
-        this.longPolls = new LongPolls(settings.maxLongPolls(), "receives");
-        this.leaderWaits = new LeaderWaitList(leader, settings.maxWaitingRequests(), threads);
-        this.meters = new RequestMeters(registry, actions, longPolls::waiting, leaderWaits::waiting);
+        this.longPolls = new LongPolls(settings::maxLongPolls, "receives");
+        this.shards = new ShardTable(credentials, layout);
+        this.meters = new RequestMeters(registry, actions, longPolls::waiting, shards::waitingForLeader);
+        this.dispatcher = new LeaderDispatcher(shards, longPolls, peerAnswers, meters, threads, settings.leaderWait());
+    }
+
+    /**
+     * Adds the shard with the next number, beginning with 0.
+     *
+     * @param queues the queues of the shard's broker that is active on this node, according to the same {@code leader}
+     * @param leader determines which node executes the shard's requests
+     */
+    public void addShard(CmqQueueService queues, ShardLeader leader) {
         var executor = new ActionExecutor(leader, actions, queues);
-        this.dispatcher = new LeaderDispatcher(
-                leader, executor, leaderWaits, longPolls, peerAnswers, meters, threads, settings.leaderWait());
-        this.forwarded = new ForwardedRequestHandler(executor, longPolls, inFlight, peerAnswers);
+        shards.add(new ShardTable.Entry(
+                leader,
+                executor,
+                new LeaderWaitList(leader, settings, shards::count, threads),
+                new ForwardedRequestHandler(executor, longPolls, inFlight, peerAnswers)));
     }
 
     /** Returns a request id that is unique on this node. The sequence starts at a random value. */
@@ -162,14 +190,14 @@ public final class RequestRouter implements AutoCloseable {
     }
 
     /**
-     * Executes a request that another node has validated and forwarded to this node as the leader. The future completes
+     * Executes a request that another node has validated and forwarded to this node as the shard's leader. The future completes
      * with the response in the format of {@link PeerResponseCodec}. It fails with
      * {@link io.quorummq.core.queue.NotForwardedException} if no part of the request was executed here, for example
      * because this node is not the leader; the request is never forwarded again. Canceling the future signals that the
      * client has disconnected, which ends a waiting receive.
      */
-    public CompletableFuture<byte[]> handleForwarded(byte[] request) {
-        return forwarded.perform(request);
+    public CompletableFuture<byte[]> handleForwarded(int shard, byte[] request) {
+        return shards.get(shard).forwarded().perform(request);
     }
 
     /** Responds to waiting receives with "no message", and waits up to ten seconds for other requests to finish. */
@@ -177,7 +205,7 @@ public final class RequestRouter implements AutoCloseable {
     public void close() {
         var drained = inFlight.drain();
         longPolls.cancelAll();
-        leaderWaits.cancelAll();
+        shards.cancelWaits();
         try {
             drained.get(DRAIN_SECONDS_MAX, TimeUnit.SECONDS);
         } catch (TimeoutException unfinished) {

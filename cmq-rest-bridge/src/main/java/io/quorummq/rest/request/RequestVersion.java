@@ -45,6 +45,7 @@ final class RequestVersion {
         return switch (name) {
             case "visibilityTimeout" -> isOrIsBatchOf("ReceiveMessage", action);
             case "deduplicationId" -> isOrIsBatchOf("PublishMessage", action);
+            case "shard" -> action.equalsIgnoreCase("CreateTenant");
             default -> LATEST_FLAGS.contains(name) ? !isOff(value) : MetadataParams.isField(name);
         };
     }

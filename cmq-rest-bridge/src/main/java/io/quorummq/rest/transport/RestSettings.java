@@ -83,6 +83,8 @@ public record RestSettings(
         var requestBytes = read.integer("max-request-bytes", 1 << 20, 1024, 1 << 26);
         var bodyMemory =
                 Math.max(Math.max(BODY_MEMORY_BYTES_MIN, 2L * requestBytes), budget.bytes(Share.REQUEST_BODIES));
+        var bodyMemoryBytes = read.number(
+                "max-body-memory-bytes", Math.min(bodyMemory, BODY_MEMORY_BYTES_MAX), 1 << 20, Integer.MAX_VALUE);
         var settings = new RestSettings(
                 endpoints(read),
                 read.text("tcp-port").isPresent()
@@ -94,11 +96,7 @@ public record RestSettings(
                 read.integer("max-threads", 64, 8, 1000),
                 read.integer("max-header-bytes", 65_536, 1024, 1 << 20),
                 requestBytes,
-                read.number(
-                        "max-body-memory-bytes",
-                        Math.min(bodyMemory, BODY_MEMORY_BYTES_MAX),
-                        1 << 20,
-                        Integer.MAX_VALUE),
+                bodyMemoryBytes,
                 read.number("max-response-memory-bytes", budget.bytes(Share.RESPONSES), 1 << 20, 1L << 40),
                 read.seconds("idle-timeout-seconds", Duration.ofSeconds(60), 40, 3600),
                 read.seconds("request-timeout-seconds", Duration.ofSeconds(30), 1, 3600),
@@ -109,6 +107,7 @@ public record RestSettings(
                         read.list("advertised-addresses"),
                         read.integer("max-long-polls", longPolls, 1, 1_000_000),
                         read.integer("max-waiting-requests", Math.max(1, longPolls / 2), 1, 1_000_000),
+                        bodyMemoryBytes,
                         read.seconds("leader-wait-seconds", Duration.ofSeconds(8), 0, 30)),
                 PushSettings.of(read),
                 new Limits(

@@ -189,7 +189,7 @@ final class ForwardingTest {
         var parameters = new ConcurrentLinkedQueue<String>();
         nodes.setLink((request, to) -> {
             parameters.addAll(AuthenticatedRequest.decode(request).parameters().keySet());
-            return to.requests.handleForwarded(request);
+            return to.requests.handleForwarded(0, request);
         });
 
         follower.caller.call("GetQueueAttributes", "queueName", "orders");
@@ -203,7 +203,7 @@ final class ForwardingTest {
         var request = new AuthenticatedRequest(
                 1, 0, "SendMessage", Map.of("queueName", "orders", "msgBody", "x"), "host", Duration.ZERO);
 
-        assertThat(leader.requests.handleForwarded(request.encode()))
+        assertThat(leader.requests.handleForwarded(0, request.encode()))
                 .failsWithin(SOON)
                 .withThrowableThat()
                 .withCauseInstanceOf(NotForwardedException.class);
@@ -217,7 +217,7 @@ final class ForwardingTest {
         var bytes = new AuthenticatedRequest(1, 0, "ListQueue", Map.of("a", "b"), "host", Duration.ZERO).encode();
         var broken = Arrays.copyOf(bytes, length);
 
-        assertThat(leader.requests.handleForwarded(broken))
+        assertThat(leader.requests.handleForwarded(0, broken))
                 .failsWithin(SOON)
                 .withThrowableThat()
                 .withCauseInstanceOf(NotForwardedException.class);
@@ -269,7 +269,7 @@ final class ForwardingTest {
         var waited = new ConcurrentLinkedQueue<Duration>();
         nodes.setLink((request, to) -> {
             waited.add(AuthenticatedRequest.decode(request).waited());
-            return to.requests.handleForwarded(request);
+            return to.requests.handleForwarded(0, request);
         });
         nodes.setLeader(null);
         var receiving = follower.caller.callAsync("ReceiveMessage", "queueName", "orders", "pollingWaitSeconds", "20");
@@ -287,7 +287,7 @@ final class ForwardingTest {
     @ValueSource(strings = {"SendMessage", "ReceiveMessage", "BatchDeleteMessage", "ListQueue"})
     void forwardedRequestWithUnknownOutcomeFailsWithoutRetry(String action) {
         nodes.setLink((request, to) -> {
-            CompletionStage<byte[]> done = to.requests.handleForwarded(request);
+            CompletionStage<byte[]> done = to.requests.handleForwarded(0, request);
             return done.<byte[]>thenApply(answer -> {
                         throw new IllegalStateException("the connection broke before the answer came");
                     })
@@ -331,7 +331,7 @@ final class ForwardingTest {
         var refusals = new AtomicInteger(3);
         nodes.setLink((request, to) -> refusals.getAndDecrement() > 0
                 ? CompletableFuture.failedFuture(new NotForwardedException("not yet"))
-                : to.requests.handleForwarded(request));
+                : to.requests.handleForwarded(0, request));
 
         assertThat(follower.caller.call("SendMessage", "queueName", "orders", "msgBody", "x"))
                 .containsEntry("code", 0L);
@@ -502,7 +502,7 @@ final class ForwardingTest {
     @Test
     void retryWithDeduplicationIdAfterUnknownOutcomeIsStoredOnce() {
         var lossy = new AtomicInteger(1);
-        nodes.setLink((request, to) -> to.requests.handleForwarded(request).thenApply(answer -> {
+        nodes.setLink((request, to) -> to.requests.handleForwarded(0, request).thenApply(answer -> {
             if (lossy.getAndDecrement() > 0) {
                 throw new IllegalStateException("the connection broke before the answer came");
             }

@@ -26,7 +26,7 @@ final class TwoNodeFixture implements AutoCloseable {
     final Node first;
     final Node second;
 
-    private volatile ForwardingLink link = (request, to) -> to.requests.handleForwarded(request);
+    private volatile ForwardingLink link = (request, to) -> to.requests.handleForwarded(0, request);
     private @Nullable Node leading;
     private CompletableFuture<Void> change = new CompletableFuture<>();
 

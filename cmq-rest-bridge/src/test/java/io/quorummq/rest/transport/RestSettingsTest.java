@@ -55,7 +55,7 @@ final class RestSettingsTest {
                         Duration.ofHours(2),
                         false,
                         false,
-                        new RequestSettings(List.of(), 20_000, 10_000, Duration.ofSeconds(8)),
+                        new RequestSettings(List.of(), 20_000, 10_000, 67_108_864, Duration.ofSeconds(8)),
                         new PushSettings(new IpNetworkSet(List.of()), Optional.empty()),
                         new Limits(1000, 16, 1_048_576, 1_048_576, Duration.ofDays(365), 6, false)));
     }
@@ -113,7 +113,7 @@ final class RestSettingsTest {
                         Duration.ofMinutes(5),
                         true,
                         true,
-                        new RequestSettings(List.of("x:5", "y:6"), 8, 12, Duration.ofSeconds(6)),
+                        new RequestSettings(List.of("x:5", "y:6"), 8, 12, 4_000_000, Duration.ofSeconds(6)),
                         new PushSettings(
                                 new IpNetworkSet(List.of("10.0.0.0/8", "fd00::1")),
                                 Optional.of(new PushProxy(

@@ -12,6 +12,7 @@ import io.quorummq.core.management.TenantInventory;
 import io.quorummq.core.management.TenantManagement;
 import io.quorummq.core.message.NameRules;
 import io.quorummq.core.message.QueueName;
+import io.quorummq.core.tenant.TenantDirectory;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.tenant.Tenants;
 import io.quorummq.core.tenant.TrafficClass;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -41,6 +43,7 @@ import java.util.function.Supplier;
 public final class CmqQueueService {
     private final Supplier<Optional<Broker>> active;
     private final Limits limits;
+    private final Function<Tenants, TenantDirectory> directory;
     private final ChangeSequencer changes;
     private final Optional<String> account;
     private final TenantName tenant;
@@ -51,18 +54,30 @@ public final class CmqQueueService {
      * @param active supplies the broker that is active on this node, if any; called for every operation
      */
     public CmqQueueService(Supplier<Optional<Broker>> active, Limits limits) {
-        this(active, limits, new ChangeSequencer(), Optional.empty(), TenantName.DEFAULT);
+        this(active, limits, TenantDirectory::ofSingleShard);
+    }
+
+    /**
+     * Creates the unrestricted view of one shard of a cluster that may have several.
+     *
+     * @param directory returns the cluster's directory of tenants, given the tenants of the active broker
+     */
+    public CmqQueueService(
+            Supplier<Optional<Broker>> active, Limits limits, Function<Tenants, TenantDirectory> directory) {
+        this(active, limits, directory, new ChangeSequencer(), Optional.empty(), TenantName.DEFAULT);
     }
 
     private CmqQueueService(
             Supplier<Optional<Broker>> active,
             Limits limits,
+            Function<Tenants, TenantDirectory> directory,
             ChangeSequencer changes,
             Optional<String> account,
             TenantName tenant) {
         this.tenant = tenant;
         this.active = active;
         this.limits = limits;
+        this.directory = directory;
         this.changes = changes;
         this.account = account;
     }
@@ -82,7 +97,20 @@ public final class CmqQueueService {
         var tenants = active.get().flatMap(Broker::tenants);
         var acting = tenants.map(all -> all.actingFor(secretId, asked)).orElse(TenantName.DEFAULT);
         tenants.ifPresent(all -> all.ownership().requireRoutedCorrectly(acting));
-        return new CmqQueueService(active, limits, changes, Optional.of(secretId), acting);
+        return new CmqQueueService(active, limits, directory, changes, Optional.of(secretId), acting);
+    }
+
+    /**
+     * Returns the view of the given credential for managing tenants, which is not bound to the shard of any tenant if
+     * the credential belongs to the default tenant. The view must not be used for queues or topics.
+     */
+    public CmqQueueService asTenantManager(String secretId, Optional<TenantName> asked) {
+        return active.get()
+                .flatMap(Broker::tenants)
+                .filter(all -> all.actingFor(secretId, Optional.empty()).isDefault())
+                .map(all -> new CmqQueueService(
+                        active, limits, directory, changes, Optional.of(secretId), all.actingFor(secretId, asked)))
+                .orElseGet(() -> as(secretId, asked));
     }
 
     /**
@@ -102,10 +130,25 @@ public final class CmqQueueService {
     }
 
     /** Returns the statistics of all tenants for an operator, and otherwise those of the caller's own tenant. */
-    public List<Tenants.TenantStatistics> tenantStatistics() {
+    public CompletionStage<List<Tenants.TenantStatistics>> tenantStatistics() {
         return broker().tenants()
-                .map(tenants -> tenants.statistics(isOperator(tenants) ? any -> true : tenant::equals))
-                .orElse(List.of());
+                .map(tenants -> isOperator(tenants)
+                        ? directory.apply(tenants).statistics()
+                        : CompletableFuture.completedStage(tenants.statistics(tenant::equals)))
+                .orElseGet(() -> CompletableFuture.completedStage(List.of()));
+    }
+
+    /** Returns whether the cluster has several shards and the caller is an operator, who alone may know about them. */
+    public boolean seesShards() {
+        return broker().tenants()
+                .filter(tenants ->
+                        isOperator(tenants) && directory.apply(tenants).shardCount() > 1)
+                .isPresent();
+    }
+
+    /** Returns the interface for creating and deleting tenants. Fails as {@link #tenants} does. */
+    public TenantDirectory tenantDirectory() {
+        return directory.apply(tenants());
     }
 
     /** Returns the interface for managing tenants. Fails with 4000/10461 unless the caller is an operator. */

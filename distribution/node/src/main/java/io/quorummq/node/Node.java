@@ -115,7 +115,7 @@ public final class Node implements AutoCloseable {
                     new JsonResponseCodec(rest.gatewayErrors()),
                     random,
                     metrics.registry());
-            shard.services().add(new ForwardingService(requests::handleForwarded));
+            shard.services().add(new ForwardingService(request -> requests.handleForwarded(0, request)));
             cmq = new CmqHttpServer(rest, requests, member.credentials(), wall);
             pusher = new Pusher(
                     rest.push(),

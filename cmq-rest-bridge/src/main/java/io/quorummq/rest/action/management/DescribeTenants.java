@@ -7,6 +7,7 @@ import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.ShardChoice;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 
@@ -14,23 +15,30 @@ import java.util.concurrent.CompletionStage;
 public final class DescribeTenants implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
-        return ListRequest.of(params, queues.inventory())
-                .page(
-                        "tenantList",
-                        queues.tenantStatistics(),
-                        one -> one.tenant().name().value(),
-                        DescribeTenants::members)
-                .completedReply();
+        var list = ListRequest.of(params, queues.inventory());
+        var withShard = queues.seesShards();
+        return queues.tenantStatistics()
+                .thenApply(all -> list.page(
+                                "tenantList", all, one -> one.tenant().name().value(), one -> members(one, withShard))
+                        .reply());
     }
 
-    private static ResponseBuilder members(Tenants.TenantStatistics statistics) {
+    private static ResponseBuilder members(Tenants.TenantStatistics statistics, boolean withShard) {
         var members = new ResponseBuilder()
-                .put("tenantName", statistics.tenant().name().value())
-                .put("messages", statistics.messages());
+                .put("tenantName", statistics.tenant().name().value());
+        if (withShard) {
+            members.put("shard", statistics.tenant().shard());
+        }
+        members.put("messages", statistics.messages());
         statistics.used().forEach((quota, used) -> members.put(quota.noun(), used));
         members.put("throttledTotal", statistics.throttled());
         new TreeMap<>(statistics.tenant().limits()).forEach((quota, limit) -> members.put(quota.parameter(), limit));
         return members;
+    }
+
+    @Override
+    public ShardChoice shardChoice() {
+        return ShardChoice.METADATA;
     }
 
     @Override

@@ -6,13 +6,19 @@ import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.ShardChoice;
 import java.util.concurrent.CompletionStage;
 
 /** Deletes a tenant, provided that it no longer owns any resources. */
 public final class DeleteTenant implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
-        return queues.tenants().delete(TenantParams.name(params)).thenApply(done -> Reply.done());
+        return queues.tenantDirectory().delete(TenantParams.name(params)).thenApply(done -> Reply.done());
+    }
+
+    @Override
+    public ShardChoice shardChoice() {
+        return ShardChoice.METADATA;
     }
 
     @Override

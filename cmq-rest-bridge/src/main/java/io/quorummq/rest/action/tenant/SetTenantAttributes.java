@@ -6,6 +6,7 @@ import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.ShardChoice;
 import java.util.concurrent.CompletionStage;
 
 /** Updates the tenant limits given in the request. Existing resources that exceed the new limits are kept. */
@@ -15,6 +16,11 @@ public final class SetTenantAttributes implements Action {
         return queues.tenants()
                 .limit(TenantParams.name(params), TenantParams.limits(params))
                 .thenApply(done -> Reply.done());
+    }
+
+    @Override
+    public ShardChoice shardChoice() {
+        return ShardChoice.NAMED_TENANT;
     }
 
     @Override

@@ -1,0 +1,69 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.request;
+
+import io.quorummq.core.credential.Credential;
+import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.queue.ShardLeader;
+import io.quorummq.core.tenant.TenantName;
+import io.quorummq.rest.action.Action;
+import io.quorummq.rest.action.RequestParams;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.ToIntFunction;
+
+/** The shards that this node can route requests to. It chooses the shard of a request by this node's layout. */
+final class ShardTable {
+    private final Credentials credentials;
+    private final ToIntFunction<TenantName> layout;
+    private final List<Entry> shards = new CopyOnWriteArrayList<>();
+
+    ShardTable(Credentials credentials, ToIntFunction<TenantName> layout) {
+        this.credentials = credentials;
+        this.layout = layout;
+    }
+
+    /** Adds the shard with the next number. */
+    void add(Entry shard) {
+        shards.add(shard);
+    }
+
+    int count() {
+        return shards.size();
+    }
+
+    Entry get(int number) {
+        return shards.get(number);
+    }
+
+    /**
+     * Returns the shard that is expected to own the request's tenant. While this node has no replica of that shard, the
+     * result is shard 0, which rejects the request as misrouted.
+     */
+    Entry of(Action action, AuthenticatedRequest request) {
+        var count = count();
+        var number = count == 1 ? 0 : layout.applyAsInt(tenantOf(action, request));
+        return get(number < count ? number : 0);
+    }
+
+    private TenantName tenantOf(Action action, AuthenticatedRequest request) {
+        return credentials
+                .find(request.account())
+                .map(Credential::tenant)
+                .map(own ->
+                        own.isDefault() ? action.shardChoice().tenant(new RequestParams(request.parameters())) : own)
+                .orElse(TenantName.DEFAULT);
+    }
+
+    int waitingForLeader() {
+        return shards.stream().mapToInt(shard -> shard.waits().waiting()).sum();
+    }
+
+    /** Cancels all current waits for a leader, and every wait that starts later. */
+    void cancelWaits() {
+        shards.forEach(shard -> shard.waits().cancelAll());
+    }
+
+    /** The parts of the request path that each shard has for itself. */
+    record Entry(
+            ShardLeader leader, ActionExecutor executor, LeaderWaitList waits, ForwardedRequestHandler forwarded) {}
+}

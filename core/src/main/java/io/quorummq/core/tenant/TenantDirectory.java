@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.tenant;
+
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The operations on tenants that concern the whole cluster. They run on the leader of shard 0. No method blocks, and a
+ * stage that completes normally means that the effect is durable on every shard involved.
+ */
+public interface TenantDirectory {
+    int shardCount();
+
+    /**
+     * Creates a tenant. Fails as {@link Tenants#create} does.
+     *
+     * @param shard the owner, which must exist; by default the shard with the fewest tenants
+     */
+    CompletionStage<Void> create(Tenant tenant, OptionalInt shard);
+
+    /** Deletes a tenant. Fails as {@link Tenants#delete} does. */
+    CompletionStage<Void> delete(TenantName name);
+
+    /** Returns the statistics of all tenants, ordered by name. Fails with 6000/10050 if a shard is unavailable. */
+    CompletionStage<List<Tenants.TenantStatistics>> statistics();
+
+    /** Returns the directory of a cluster that has only the shard with these tenants. */
+    static TenantDirectory ofSingleShard(Tenants tenants) {
+        return new TenantDirectory() {
+            @Override
+            public int shardCount() {
+                return 1;
+            }
+
+            @Override
+            public CompletionStage<Void> create(Tenant tenant, OptionalInt shard) {
+                return tenants.create(tenant);
+            }
+
+            @Override
+            public CompletionStage<Void> delete(TenantName name) {
+                return tenants.delete(name);
+            }
+
+            @Override
+            public CompletionStage<List<Tenants.TenantStatistics>> statistics() {
+                return CompletableFuture.completedStage(tenants.statistics(any -> true));
+            }
+        };
+    }
+}

@@ -152,6 +152,11 @@ public enum CmqError {
         return new CmqException(this, text + " (" + explanation + ")");
     }
 
+    /** Recreates an exception from its {@linkplain CmqException#getMessage() text}, which another node has sent. */
+    public CmqException withText(String reported) {
+        return new CmqException(this, reported);
+    }
+
     /** Creates an exception whose text includes a name, such as that of a missing parameter. */
     public CmqException naming(String name) {
         return new CmqException(

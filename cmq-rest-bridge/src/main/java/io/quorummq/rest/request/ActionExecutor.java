@@ -112,7 +112,7 @@ final class ActionExecutor {
                 reply.completeExceptionally(new NotForwardedException(String.valueOf(misrouted.getMessage())));
                 return;
             }
-            if (action != null && action.isAudited() && !(cause instanceof CmqException)) {
+            if (action != null && action.isAudited() && mayHaveEffect(action, cause)) {
                 Audit.log(
                         account(),
                         action.name()
@@ -136,6 +136,12 @@ final class ActionExecutor {
             } else {
                 reply.complete(Reply.error(toError(cause)));
             }
+        }
+
+        /** A rejected request has no effect, unless it spans shards and failed because one of them is unavailable. */
+        private static boolean mayHaveEffect(Action action, @Nullable Throwable cause) {
+            return !(cause instanceof CmqException rejection)
+                    || (action.shardChoice() == ShardChoice.METADATA && rejection.error() == CmqError.INTERNAL_ERROR);
         }
 
         private CmqException toError(@Nullable Throwable cause) {

@@ -20,6 +20,14 @@ public record Tenant(TenantName name, Map<Quota, Long> limits, long createdMilli
         this(name, limits, 0, 0);
     }
 
+    public Tenant withoutLimits() {
+        return new Tenant(name, Map.of(), createdMillis, shard);
+    }
+
+    public Tenant createdAt(long millis) {
+        return new Tenant(name, limits, millis, shard);
+    }
+
     /** Returns a copy that the given shard owns. */
     public Tenant onShard(int owner) {
         return new Tenant(name, limits, createdMillis, owner);

@@ -37,4 +37,7 @@ public interface TenantOwnership {
 
     /** Changes the owner in a tenant's record. The tenant's queues are left as they are. */
     CompletionStage<Void> assign(TenantName name, int shard);
+
+    /** Gives a tenant's record on shard 0 a later creation time, so that an owner that has dropped it adopts it again. */
+    CompletionStage<Void> renew(TenantName name);
 }

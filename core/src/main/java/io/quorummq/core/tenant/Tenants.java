@@ -35,7 +35,7 @@ public interface Tenants {
 
     /**
      * Creates a tenant on shard 0. Fails if the name is taken or is the first word of an existing address. If another
-     * shard is to own the tenant, only the record is stored.
+     * shard is to own the tenant, only the record is stored. A creation time of 0 stands for now.
      */
     CompletionStage<Void> create(Tenant tenant);
 

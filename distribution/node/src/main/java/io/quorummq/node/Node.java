@@ -23,17 +23,13 @@ import io.quorummq.core.credential.Credential;
 import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.memory.MemoryAlarmSettings;
 import io.quorummq.core.memory.MemoryBudget;
-import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.thread.CauseChain;
 import io.quorummq.node.monitoring.AcceptorPortChecks;
 import io.quorummq.node.monitoring.MemoryMonitor;
-import io.quorummq.node.shard.ForwardingService;
 import io.quorummq.node.shard.Shard;
 import io.quorummq.rest.CmqBridge;
 import io.quorummq.rest.http.CmqHttpServer;
-import io.quorummq.rest.http.JsonResponseCodec;
 import io.quorummq.rest.push.Pusher;
-import io.quorummq.rest.request.RequestRouter;
 import io.quorummq.rest.transport.EndpointException;
 import io.quorummq.rest.transport.RestSettings;
 import java.io.IOException;
@@ -65,6 +61,7 @@ public final class Node implements AutoCloseable {
     private final ClusterMember member;
     private final Shard shard;
     private final Metrics metrics;
+    private final CmqRouting routing;
     private final CmqHttpServer cmq;
     private final Pusher pusher;
     private final Console console;
@@ -108,15 +105,9 @@ public final class Node implements AutoCloseable {
             member.bindTo(metrics);
             memoryWatch.bindTo(metrics.registry());
             var rest = RestSettings.of(configuration.pluginSettings(new CmqBridge()), budget);
-            var requests = new RequestRouter(
-                    rest.requests(),
-                    new CmqQueueService(shard::broker, rest.limits()),
-                    shard.leader(),
-                    new JsonResponseCodec(rest.gatewayErrors()),
-                    random,
-                    metrics.registry());
-            shard.services().add(new ForwardingService(request -> requests.handleForwarded(0, request)));
-            cmq = new CmqHttpServer(rest, requests, member.credentials(), wall);
+            routing = new CmqRouting(
+                    rest, member.shards(), member.layout(), member.credentials(), random, metrics.registry());
+            cmq = new CmqHttpServer(rest, routing.requests(), member.credentials(), wall);
             pusher = new Pusher(
                     rest.push(),
                     new ClusterAddressMatcher(shard::hosts),
@@ -131,7 +122,7 @@ public final class Node implements AutoCloseable {
             console = new Console(
                     shard.id().groupId(),
                     logins,
-                    new ConsoleActionHandler(requests),
+                    new ConsoleActionHandler(routing.requests()),
                     new ConsoleClusterHandler(shard.commands()::execute, configuration.hasPermissions(), random));
             admin = new AdminServer(
                     adminSettings,
@@ -140,7 +131,7 @@ public final class Node implements AutoCloseable {
                     request -> metrics.scrapeFor(new BasicAuthAuthenticator(logins).authenticate(request)),
                     console);
             watchTls();
-            housekeeping = new PeriodicTaskRunner(member::periodicTasks);
+            housekeeping = new PeriodicTaskRunner(this::periodicTasks);
             member.credentials().onRemoved(this::closeConnectionsOf);
         } catch (RuntimeException e) {
             lock.close();
@@ -148,6 +139,11 @@ public final class Node implements AutoCloseable {
                     ? new InstanceValidator(home).withLocation(rejection)
                     : e;
         }
+    }
+
+    private List<PeriodicTaskRunner.PeriodicTask> periodicTasks() {
+        return Stream.concat(member.periodicTasks().stream(), Stream.of(routing.periodicTask()))
+                .toList();
     }
 
     private void watchTls() {
@@ -255,6 +251,10 @@ public final class Node implements AutoCloseable {
         return admin.console();
     }
 
+    ClusterMember member() {
+        return member;
+    }
+
     /** Returns the cluster's credentials as known to this node. */
     public List<Credential> credentials() {
         return member.credentials().list();
@@ -273,6 +273,7 @@ public final class Node implements AutoCloseable {
         closeAndLogFailure("housekeeping", housekeeping);
         closeAndLogFailure("memory monitor", memoryWatch);
         closeAndLogFailure("CMQ HTTP server", cmq);
+        closeAndLogFailure("tenant placement", routing);
         closeAndLogFailure("cluster member", member);
         closeAndLogFailure("pushes", pusher);
         closeAndLogFailure("admin server", admin);

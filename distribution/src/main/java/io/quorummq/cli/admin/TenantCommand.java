@@ -93,8 +93,18 @@ public final class TenantCommand implements Runnable {
                             description = "Tenant name: lowercase letters, digits and hyphens")
                     String tenant,
             @Parameters(index = "1..*", arity = "0..*", paramLabel = "LIMIT=VALUE", description = LIMITS) @Nullable
-                    List<String> limits) {
-        return call("CreateTenant", tenant, limits == null ? List.of() : limits);
+                    List<String> limits,
+            @Option(
+                            names = "--shard",
+                            paramLabel = "NUMBER",
+                            description = "Shard for the tenant (default: the one with the fewest tenants)")
+                    @Nullable
+                    Integer shard) {
+        var parameters = parameters(tenant, limits == null ? List.of() : limits);
+        if (shard != null) {
+            parameters.put("shard", shard.toString());
+        }
+        return call("CreateTenant", parameters);
     }
 
     @Command(name = "set", mixinStandardHelpOptions = true, description = "Change limits of a tenant.")
@@ -102,7 +112,7 @@ public final class TenantCommand implements Runnable {
             @Parameters(index = "0", paramLabel = "TENANT", description = "Tenant name") String tenant,
             @Parameters(index = "1..*", arity = "1..*", paramLabel = "LIMIT=VALUE", description = LIMITS)
                     List<String> limits) {
-        return call("SetTenantAttributes", tenant, limits);
+        return call("SetTenantAttributes", parameters(tenant, limits));
     }
 
     @Command(
@@ -110,13 +120,17 @@ public final class TenantCommand implements Runnable {
             mixinStandardHelpOptions = true,
             description = "Delete a tenant that has no credentials, queues, topics or dead letters.")
     int delete(@Parameters(paramLabel = "TENANT", description = "Tenant name") String tenant) {
-        return call("DeleteTenant", tenant, List.of());
+        return call("DeleteTenant", parameters(tenant, List.of()));
     }
 
-    private int call(String action, String tenant, List<String> limits) {
+    private Map<String, String> parameters(String tenant, List<String> limits) {
         var parameters = new HashMap<>(WORDS.parse(spec.commandLine(), limits));
         parameters.replaceAll((limit, value) -> value.isEmpty() ? "none" : value);
         parameters.put("tenantName", tenant);
+        return parameters;
+    }
+
+    private int call(String action, Map<String, String> parameters) {
         return commands.run(
                 spec, (client, out) -> client.call(action, parameters).join());
     }

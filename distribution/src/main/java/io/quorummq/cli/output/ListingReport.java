@@ -55,6 +55,7 @@ public record ListingReport(
             null,
             List.of(
                     text("TENANT", "tenantName"),
+                    TableColumn.optional("SHARD", "shard"),
                     count("QUEUES", "queues"),
                     count("TOPICS", "topics"),
                     count("SUBSCRIPTIONS", "subscriptions"),
@@ -128,6 +129,8 @@ public record ListingReport(
     public List<String> table(List<ResponseRow> rows, long nowMillis, boolean hasRates) {
         var shown = columns.stream()
                 .filter(column -> hasRates || column.kind() != TableColumn.Kind.RATE)
+                .filter(column -> column.kind() != TableColumn.Kind.OPTIONAL
+                        || rows.stream().anyMatch(row -> row.members().containsKey(column.member())))
                 .toList();
         var cells = new ArrayList<List<String>>();
         cells.add(shown.stream().map(TableColumn::heading).toList());

@@ -16,6 +16,10 @@ public record TableColumn(String heading, String member, Kind kind) {
         return new TableColumn(heading, member, Kind.COUNT);
     }
 
+    static TableColumn optional(String heading, String member) {
+        return new TableColumn(heading, member, Kind.OPTIONAL);
+    }
+
     static TableColumn age(String heading, String member) {
         return new TableColumn(heading, member, Kind.AGE);
     }
@@ -30,7 +34,7 @@ public record TableColumn(String heading, String member, Kind kind) {
             return UNKNOWN;
         }
         return switch (kind) {
-            case TEXT, COUNT, RATE -> Terminal.printable(text);
+            case TEXT, COUNT, RATE, OPTIONAL -> Terminal.printable(text);
             case AGE ->
                 row.number(member) == 0
                         ? UNKNOWN
@@ -38,11 +42,12 @@ public record TableColumn(String heading, String member, Kind kind) {
         };
     }
 
-    /** The type of a column's values. Rate columns are shown only in watch mode. */
+    /** The type of a column's values. Rate columns are shown only in watch mode, and optional ones only if a row has a value. */
     public enum Kind {
         TEXT,
         COUNT,
         AGE,
-        RATE
+        RATE,
+        OPTIONAL
     }
 }

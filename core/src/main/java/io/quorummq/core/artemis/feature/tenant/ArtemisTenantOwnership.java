@@ -96,4 +96,13 @@ record ArtemisTenantOwnership(ArtemisTenants tenants, TenantEngine engine, Futur
             return null;
         });
     }
+
+    @Override
+    public CompletionStage<Void> renew(TenantName name) {
+        return control.call(() -> {
+            var tenant = engine.of(name).tenant();
+            engine.store(tenant.createdAt(Math.max(tenants.clock().millis(), tenant.createdMillis() + 1)));
+            return null;
+        });
+    }
 }

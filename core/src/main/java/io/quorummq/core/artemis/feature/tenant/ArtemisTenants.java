@@ -117,7 +117,7 @@ public record ArtemisTenants(
             // ownership.
             synchronized (server.getPostOffice()) {
                 requireFree(tenant.name());
-                engine.store(new Tenant(tenant.name(), tenant.limits(), clock.millis(), tenant.shard()));
+                engine.store(tenant.createdMillis() == 0 ? tenant.createdAt(clock.millis()) : tenant);
                 queues.configureFor(queues.match());
             }
             if (!engine.owners().isForeign(tenant.name())) {

@@ -1,0 +1,62 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.node;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.queue.CmqQueueService;
+import io.quorummq.core.tenant.TenantDirectory;
+import io.quorummq.core.tenant.Tenants;
+import io.quorummq.node.PeriodicTaskRunner.PeriodicTask;
+import io.quorummq.node.layout.ReplicatedLayout;
+import io.quorummq.node.shard.ForwardingService;
+import io.quorummq.node.shard.Shards;
+import io.quorummq.node.tenant.TenantPlacement;
+import io.quorummq.rest.http.JsonResponseCodec;
+import io.quorummq.rest.request.RequestRouter;
+import io.quorummq.rest.transport.RestSettings;
+import java.util.random.RandomGenerator;
+
+/** Connects the requests of the CMQ and REST APIs to this node's shards, including those that are added later. */
+final class CmqRouting implements AutoCloseable {
+    private final TenantPlacement placement;
+    private final RequestRouter requests;
+
+    CmqRouting(
+            RestSettings settings,
+            Shards shards,
+            ReplicatedLayout layout,
+            Credentials credentials,
+            RandomGenerator random,
+            MeterRegistry registry) {
+        placement = new TenantPlacement(shards, layout, credentials, System::nanoTime);
+        requests = new RequestRouter(
+                settings.requests(),
+                credentials,
+                tenant -> layout.current().shardOf(tenant),
+                new JsonResponseCodec(settings.gatewayErrors()),
+                random,
+                registry);
+        shards.forEachCurrentAndFuture(shard -> {
+            requests.addShard(new CmqQueueService(shard::broker, settings.limits(), this::directory), shard.leader());
+            shard.services().add(new ForwardingService(request -> requests.handleForwarded(shard.number(), request)));
+        });
+    }
+
+    private TenantDirectory directory(Tenants ofShard) {
+        return placement.shardCount() == 1 ? TenantDirectory.ofSingleShard(ofShard) : placement;
+    }
+
+    /** Returns the router, which the HTTP server closes. */
+    RequestRouter requests() {
+        return requests;
+    }
+
+    PeriodicTask periodicTask() {
+        return new PeriodicTask("reconcile tenants", placement::check);
+    }
+
+    @Override
+    public void close() {
+        placement.close();
+    }
+}

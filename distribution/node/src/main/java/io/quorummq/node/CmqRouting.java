@@ -42,8 +42,11 @@ final class CmqRouting implements AutoCloseable {
         });
     }
 
+    /** During the first split, a tenant's record can name a shard that the layout does not list yet. */
     private TenantDirectory directory(Tenants ofShard) {
-        return placement.shardCount() == 1 ? TenantDirectory.ofSingleShard(ofShard) : placement;
+        var isSingleShard = placement.shardCount() == 1
+                && ofShard.ownership().records().stream().allMatch(tenant -> tenant.shard() == 0);
+        return isSingleShard ? TenantDirectory.ofSingleShard(ofShard) : placement;
     }
 
     /** Returns the router, which the HTTP server closes. */

@@ -19,8 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps an engine from creating the addresses, queues, diverts and bridges of tenants that other shards own. Their
- * declarations in {@code broker.xml} are skipped, and all other attempts are rejected. This part must be loaded after
- * any part that changes the owner of a tenant.
+ * declarations in {@code broker.xml} are skipped, and all other attempts are rejected.
  */
 public final class ForeignAddressGuard implements EnginePart, ActiveMQServerAddressPlugin, ActiveMQServerQueuePlugin {
     private static final Logger LOG = LoggerFactory.getLogger(ForeignAddressGuard.class);

@@ -125,13 +125,8 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
         put(tenant);
     }
 
-    /**
-     * Changes the owner in a tenant's record, and returns when the change is durable. From then on, this engine serves
-     * the tenant only if it is the new owner. The tenant's queues are left as they are. Other parts may call this while
-     * they are loaded.
-     */
-    public void assign(TenantName name, int shard) throws Exception {
-        read();
+    /** Changes the owner in a tenant's record, and returns when the change is durable. */
+    void assign(TenantName name, int shard) throws Exception {
         if (name.isDefault()) {
             throw new IllegalArgumentException("the default tenant cannot be assigned to shard " + shard);
         }

@@ -21,21 +21,21 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: 'Cluster {{ $labels.job }} has no leader'
+          summary: 'Shard {{ $labels.shard }} of cluster {{ $labels.job }} has no leader'
           description: 'A majority of the nodes must be running. Run "quorummq cluster status" to see what each node is waiting for.'
       - alert: QuorumMQLeaderChangesOften
         expr: max by (job, shard) (increase(quorummq_raft_leader_changes_total[15m])) > 6
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: 'The leader of {{ $labels.job }} keeps changing'
+          summary: 'The leader of shard {{ $labels.shard }} of {{ $labels.job }} keeps changing'
           description: 'Check for slow disks, CPU starvation and packet loss.'
       - alert: QuorumMQReplicaBehind
         expr: max by (job, shard, node) (quorummq_raft_lag_entries) > 1000
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.node }} is {{ $value }} entries behind the leader'
+          summary: '{{ $labels.node }} is {{ $value }} entries behind the leader of shard {{ $labels.shard }}'
           description: 'Check the disk and network of this node. Do not stop another node until it has caught up.'
   - name: quorummq-nodes
     rules:
@@ -52,14 +52,14 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'The disk of {{ $labels.instance }} has reached min-disk-free or max-disk-usage'
-          description: 'The node rejects producers while it is the leader. Free disk space, and the node recovers automatically.'
+          description: 'The node rejects producers while it is a leader. Free disk space, and the node recovers automatically.'
       - alert: QuorumMQMemoryAlarm
         expr: max_over_time(quorummq_memory_alarm[1m]) > 0
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: 'The memory alarm of {{ $labels.instance }} is raised'
-          description: 'The node throttles or rejects producers while it is the leader. Consume or purge messages, close unused connections, or increase the heap.'
+          description: 'The node throttles or rejects producers while it is a leader. Consume or purge messages, close unused connections, or increase the heap.'
       - alert: QuorumMQMemoryHigh
         expr: quorummq_memory_live_bytes / quorummq_memory_budget_bytes > 0.75
         for: 15m
@@ -68,7 +68,7 @@ groups:
           summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its heap after garbage collection'
           description: 'Increase the heap before the memory alarm is raised.'
       - alert: QuorumMQDiskSlow
-        expr: quorummq_raft_fsync_seconds_p99 > 0.25
+        expr: max without (shard) (quorummq_raft_fsync_seconds_p99) > 0.25
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -79,7 +79,7 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.instance }} has found damaged blocks'
+          summary: '{{ $labels.instance }} has found damaged blocks in shard {{ $labels.shard }}'
           description: 'Run "quorummq cluster verify" and check the disk.'
       - alert: QuorumMQCertificateEndsSoon
         expr: quorummq_certificate_days < 30
@@ -117,7 +117,7 @@ groups:
           summary: '{{ $labels.instance }} cannot use the TLS files of {{ $labels.listener }}'
           description: 'Run "quorummq cluster status" to see the cause, and repair the files before the node restarts.'
       - alert: QuorumMQClockWrong
-        expr: abs(quorummq_clock_ahead_seconds) > 2
+        expr: max without (shard) (abs(quorummq_clock_ahead_seconds)) > 2
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -137,7 +137,7 @@ groups:
         annotations:
           summary: 'Client connections cannot be relayed from or to {{ $labels.instance }}'
           description: 'A firewall blocks a relay port, the port is in use, or the leader runs an earlier version. Run "quorummq cluster status" to see the cause.'
-  # Only the leader exports queue metrics. These rules drop the "instance" label, so that alerts persist across leader changes.
+  # Only the leader of a shard exports the metrics of its queues. These rules drop the "instance" label, so that alerts persist across leader changes.
   - name: quorummq-queues
     rules:
       - alert: QuorumMQMessagesOld
@@ -171,14 +171,14 @@ groups:
           summary: 'Messages in {{ $labels.queue }} are expiring before they are consumed'
           description: 'The consumers of the queue are too slow for the time to live of its messages.'
       - alert: QuorumMQPushFailing
-        expr: max by (job) (quorummq_push_endpoints_failing) > 0
+        expr: sum by (job) (quorummq_push_endpoints_failing) > 0
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: 'Pushes to {{ $value }} HTTP endpoints are failing'
-          description: 'See the log of the leader for the affected subscriptions.'
+          description: 'See the logs of the leaders for the affected subscriptions.'
       - alert: QuorumMQQueuesOmitted
-        expr: max by (job) (quorummq_queues_omitted) > 0
+        expr: sum by (job) (max without (instance) (quorummq_queues_omitted)) > 0
         for: 15m
         labels: {severity: info}
         annotations:

@@ -10,6 +10,7 @@ spec:
   # Nodes must be able to find each other before they can become ready.
   publishNotReadyAddresses: true
   selector: {app.kubernetes.io/name: quorummq}
+  # Further shards use the ports 17410 to 17550. They need no entry, because the names resolve to the pods themselves.
   ports:
     - {name: raft, port: 7400, targetPort: raft}
     - {name: relay, port: 17400, targetPort: relay}

@@ -14,6 +14,7 @@ import io.quorummq.core.file.DurableFile;
 import io.quorummq.core.memory.HeapTooSmallException;
 import io.quorummq.core.push.PushListener;
 import io.quorummq.node.PeriodicTaskRunner.PeriodicTask;
+import io.quorummq.node.administration.BackupHandler;
 import io.quorummq.node.administration.CertificateRenewalHandler;
 import io.quorummq.node.administration.ClusterCommandHandler;
 import io.quorummq.node.administration.ClusterConfigUpdater;
@@ -72,9 +73,6 @@ import org.jspecify.annotations.Nullable;
  * metadata, the disk and clock monitors, and a replica of each shard. An instance can be opened and closed only once.
  */
 public final class ClusterMember implements AutoCloseable {
-    /** The shard that also stores the cluster's metadata files. */
-    public static final String SHARD = "0";
-
     private final NodeResources node;
     private final InstanceDirectory home;
     private final ClusterConfiguration cluster;
@@ -213,6 +211,7 @@ public final class ClusterMember implements AutoCloseable {
     /** Registers the commands that concern the whole cluster. They are sent to shard 0. */
     private void registerClusterCommands(ShardCommands commands) {
         reports.register(commands);
+        new BackupHandler(cluster.clusterId(), shards, layout, node.wall(), node.threads()).register();
         dataMembership.register(commands);
         new ClusterCommandHandler(cluster.self(), shards.metadata(), joinCoordinator, dataMembership, node.peers())
                 .register(commands);

@@ -7,7 +7,6 @@ import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.gateway.Gateway;
 import io.quorummq.core.push.PushListener;
 import io.quorummq.node.PeriodicTaskRunner.PeriodicTask;
-import io.quorummq.node.administration.BackupHandler;
 import io.quorummq.node.administration.ClusterStatusCollector;
 import io.quorummq.node.administration.LocalNodeIdentity;
 import io.quorummq.node.administration.LocalStatusProvider;
@@ -27,7 +26,6 @@ import io.quorummq.node.shard.ActiveBroker;
 import io.quorummq.node.shard.ReplicaSpec;
 import io.quorummq.node.shard.Shard;
 import io.quorummq.replication.artemis.ReplicatedStorage;
-import io.quorummq.replication.backup.Backup;
 import io.quorummq.replication.consensus.LocalNodeContext;
 import io.quorummq.replication.consensus.RaftMember;
 import io.quorummq.replication.identity.AdmissionRecord;
@@ -104,20 +102,8 @@ final class ShardReplica {
 
     private void registerCommands() {
         var commands = shard.commands();
-        var backups = new BackupHandler(
-                shard,
-                new Backup(
-                        () -> shard.raft().committedLog(),
-                        shard.state(),
-                        node.cluster().clusterId(),
-                        shard.name(),
-                        node.wall()),
-                commands.leader(),
-                node.threads());
         var transfers = new TransferHandler(shard, node.peers());
         commands.onReplica(ReplicaVerifier.HASH, verifier::hash);
-        commands.onReplica(ClusterRequest.BACKUP, backups::write);
-        commands.onLeader(ClusterRequest.BARRIER, (request, serving) -> backups.barrier());
         commands.onLeader(ClusterRequest.TRANSFER, (request, serving) -> transfers.transfer(request));
         // Shard 0 responds to these two for the whole cluster.
         if (shard.number() > 0) {

@@ -47,10 +47,12 @@ public final class BackupCommand implements Runnable {
         try (var session = connector.open(home.home())) {
             var request = ClusterRequest.of(ClusterRequest.BACKUP).with(ClusterRequest.DIRECTORY, target.toString());
             var made = session.client().callLocalNode(request, BACKUP_MAX, BackupResponse::parse);
+            var summary = made.shardCount() == 1
+                    ? "shard " + made.shard() + " to " + target + ", up to entry " + made.index()
+                    : "all " + made.shardCount() + " shards to " + target;
             spec.commandLine()
                     .getOut()
-                    .println("Backed up shard " + made.shard() + " to " + target + ", up to entry " + made.index()
-                            + " (state " + made.hash().substring(0, 16) + ")");
+                    .println("Backed up " + summary + " (state " + made.hash().substring(0, 16) + ")");
         }
     }
 }

@@ -41,6 +41,9 @@ public final class RestoreCommand implements Runnable {
                 .restoreBackup(directory.toAbsolutePath().normalize());
         var out = spec.commandLine().getOut();
         out.println("Restored the backup taken at " + note.taken() + " into " + target.directory());
+        if (note.shards().size() > 1) {
+            out.println("The cluster will have the " + note.shards().size() + " shards of the backup.");
+        }
         out.println("Restore the same backup into every other node of this cluster before starting any of them.");
     }
 }

@@ -4,93 +4,86 @@ package io.quorummq.replication.backup;
 import io.quorummq.core.file.OwnerOnlyFiles;
 import io.quorummq.core.file.SyncedFiles;
 import io.quorummq.core.thread.FutureFailure;
-import io.quorummq.replication.consensus.CommittedLog;
-import io.quorummq.replication.consensus.RaftMember;
-import io.quorummq.replication.state.StoreState;
 import io.quorummq.replication.store.DamageException;
-import io.quorummq.replication.store.LocalDisk;
-import io.quorummq.replication.store.LogPosition;
-import io.quorummq.replication.store.SnapshotImport;
-import io.quorummq.replication.store.Store;
 import io.quorummq.replication.store.StoreFailureException;
-import io.quorummq.replication.store.StoreSettings;
 import io.quorummq.replication.store.TableHash;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes an online backup of this replica's files, consistent as of one Raft log entry.
+ * Takes an online backup of this node's replicas. Each shard is consistent as of one entry of its Raft log.
  *
- * <p>The last checkpoint is copied in the same way as in a snapshot transfer, from files that keep changing. The log is
- * then replayed over the copy until it has covered all of those changes, and a checkpoint of the copy completes the
- * backup.
+ * <p>The files of all shards are copied first, which can take hours. Only then are the last entries chosen, all within
+ * a moment and that of shard 0 last. So the layout in shard 0 matches the tenants that the other shards hold.
  */
 public final class Backup {
-    /** The subdirectory of a backup that holds the files. */
+    /** The subdirectory that holds the files of a shard. */
     static final String FILES = "files";
 
     private static final Logger LOG = LoggerFactory.getLogger(Backup.class);
+    private static final int CUT_ATTEMPTS_MAX = 20;
 
-    private final Supplier<CommittedLog> log;
-    private final StoreState state;
+    private final BackupSource source;
     private final UUID cluster;
-    private final String shard;
+    private final Duration applyTimeMax;
     private final InstantSource wall;
 
     /**
      * Creates a backup writer.
      *
-     * @param log supplies the log of the currently open Raft group; see {@link RaftMember#committedLog}
+     * @param applyTimeMax how long a replica may take to apply a barrier
      */
-    public Backup(Supplier<CommittedLog> log, StoreState state, UUID cluster, String shard, InstantSource wall) {
-        this.log = log;
-        this.state = state;
+    public Backup(BackupSource source, UUID cluster, Duration applyTimeMax, InstantSource wall) {
+        this.source = source;
         this.cluster = cluster;
-        this.shard = shard;
+        this.applyTimeMax = applyTimeMax;
         this.wall = wall;
     }
 
     /**
-     * Writes a backup that contains everything acknowledged before a verification entry. This takes as long as copying
-     * all files. If the backup fails, the partial output is removed.
+     * Writes a backup that contains everything acknowledged before this call. This takes as long as copying all files.
+     * If the backup fails, the partial output is removed.
      *
-     * @param barrier the log position of a {@link RaftMember#verify} that was started for this backup
-     * @param limit how long this replica may take to apply the barrier
      * @param directory the target directory; must be absent or empty
      * @throws IOException if no backup was created; the message gives the reason
      */
-    public BackupMetadata write(LogPosition barrier, Duration limit, Path directory)
-            throws IOException, InterruptedException {
+    public BackupMetadata write(Path directory) throws IOException, InterruptedException {
         requireEmpty(directory);
-        awaitApplied(barrier, limit);
+        var barriers = new ArrayList<Long>();
+        // The barrier of shard 0 comes first, because it makes the shard count current.
+        for (var shard = 0; shard < source.shardCount(); shard++) {
+            barriers.add(appliedBarrier(shard));
+        }
         var existed = Files.exists(directory);
         OwnerOnlyFiles.createDirectory(directory);
         var whole = false;
         try {
-            var metadata =
-                    new BackupMetadata(cluster, shard, copy(directory.resolve(FILES), barrier.index()), wall.instant());
+            var metadata = new BackupMetadata(cluster, copy(directory, barriers), wall.instant());
             metadata.write(directory);
             var parent = directory.toAbsolutePath().getParent();
             if (parent != null) {
                 SyncedFiles.syncDirectory(parent);
             }
             whole = true;
-            LOG.info(
-                    "Shard {}: backup of {} written to {}",
-                    shard,
-                    metadata.state().position(),
-                    directory);
+            for (var shard = 0; shard < barriers.size(); shard++) {
+                LOG.info(
+                        "Shard {}: backup of {} written to {}",
+                        shard,
+                        metadata.shards().get(shard).position(),
+                        directory);
+            }
             return metadata;
         } catch (DamageException | StoreFailureException | IllegalStateException e) {
             throw new IOException("the backup failed: " + e.getMessage(), e);
@@ -112,56 +105,68 @@ public final class Backup {
         }
     }
 
-    private void awaitApplied(LogPosition barrier, Duration limit) throws IOException, InterruptedException {
+    /** Returns the index of an entry that follows all acknowledged writes, once the local replica has applied it. */
+    private long appliedBarrier(int shard) throws IOException, InterruptedException {
+        var index = source.barrier(shard).index();
+        var replica = source.shardCount() == 1 ? "this replica" : "this node's replica of shard " + shard;
         try {
-            state.verification(barrier.index()).get(limit.toMillis(), TimeUnit.MILLISECONDS);
+            source.state(shard).verification(index).get(applyTimeMax.toMillis(), TimeUnit.MILLISECONDS);
+            return index;
         } catch (ExecutionException e) {
             throw new IOException(
-                    "this replica cannot be backed up now: "
+                    replica + " cannot be backed up now: "
                             + FutureFailure.cause(e).getMessage(),
                     e);
         } catch (TimeoutException e) {
             throw new IOException(
-                    "this replica is behind: it has not applied entry " + barrier.index() + " within "
-                            + limit.toSeconds() + " s",
+                    replica + " is behind: it has not applied entry " + index + " within " + applyTimeMax.toSeconds()
+                            + " s",
                     e);
         }
     }
 
-    private TableHash copy(Path files, long indexMin) throws IOException {
-        var source = state.store();
-        var entries = log.get();
-        var disk = new LocalDisk(files);
-        var hold = entries.hold();
+    private List<TableHash> copy(Path directory, List<Long> barriers) throws IOException, InterruptedException {
+        var count = barriers.size();
+        var copies = new ArrayList<ReplicaCopy>();
         try {
-            var redoUntil = indexMin;
-            // Without a checkpoint, the log still contains the whole history.
-            if (source.checkpointed().index() >= 0) {
-                redoUntil = Math.max(indexMin, copyCheckpoint(source, disk));
+            for (var shard = 0; shard < count; shard++) {
+                var part = BackupMetadata.directoryOf(directory, shard, count);
+                OwnerOnlyFiles.createDirectory(part);
+                var copy = new ReplicaCopy(source.state(shard).store(), source.log(shard), part.resolve(FILES));
+                copies.add(copy);
+                copy.copyCheckpoint();
             }
-            try (var copy = Store.open(disk, StoreSettings.DEFAULT)) {
-                copy.recover(redoUntil);
-                entries.redo(copy, redoUntil);
-                if (!copy.applied().equals(copy.checkpointed())) {
-                    copy.checkpoint().finish();
-                }
-                return copy.tableHash().get();
+            var lastEntries = count == 1 ? barriers : chooseLastEntries(count);
+            if (source.shardCount() != count) {
+                throw new IOException("a shard was added while the backup was being written; start the backup again");
             }
+            var states = new ArrayList<TableHash>();
+            for (var shard = 0; shard < count; shard++) {
+                states.add(copies.get(shard).replayUpTo(lastEntries.get(shard)));
+                SyncedFiles.syncDirectory(BackupMetadata.directoryOf(directory, shard, count));
+            }
+            return states;
         } finally {
-            hold.close();
+            copies.forEach(ReplicaCopy::close);
         }
     }
 
-    private static long copyCheckpoint(Store source, LocalDisk disk) {
-        try (var export = source.export()) {
-            var copy = SnapshotImport.begin(disk, export.manifest(), SnapshotImport.LocalFiles.AT_REST);
-            for (var block : copy.missing()) {
-                copy.accept(block, export.read(block));
+    /** Returns the index of a current entry of each shard. No tenant was placed or removed between these entries. */
+    private List<Long> chooseLastEntries(int count) throws IOException, InterruptedException {
+        appliedBarrier(0);
+        for (var attempt = 0; attempt < CUT_ATTEMPTS_MAX; attempt++) {
+            var revision = source.layoutRevision();
+            var indexes = new ArrayList<Long>();
+            for (var shard = 1; shard < count; shard++) {
+                indexes.add(appliedBarrier(shard));
             }
-            var redoUntil = export.redoUntil();
-            copy.complete(redoUntil);
-            return redoUntil;
+            indexes.add(0, appliedBarrier(0));
+            if (revision == source.layoutRevision()) {
+                return indexes;
+            }
         }
+        throw new IOException("tenants were created or deleted during each of " + CUT_ATTEMPTS_MAX
+                + " attempts to complete the backup; start it again when fewer tenants change");
     }
 
     static void delete(Path directory, boolean keepItself) {

@@ -11,34 +11,70 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /**
  * The metadata of a backup, stored in {@code backup.properties}. The file is written last, so its presence means that
  * the backup is complete.
+ *
+ * <p>A backup of one shard has format 1, with the files beside the metadata. A backup of several shards has format 2,
+ * with a directory for each shard. Those directories have no metadata, so that none can be restored alone.
+ *
+ * @param shards the state of each shard, in the order of their numbers
  */
-public record BackupMetadata(UUID cluster, String shard, TableHash state, Instant taken) {
+public record BackupMetadata(UUID cluster, List<TableHash> shards, Instant taken) {
     /** The name of the file. */
     public static final String FILE = "backup.properties";
 
-    static final int FORMAT = 1;
-
+    private static final String ONE_SHARD_FORMAT = "1";
+    private static final String SHARDED_FORMAT = "2";
     private static final String CHECK = "check=";
 
+    /** Makes a defensive copy of the list. */
+    public BackupMetadata {
+        shards = List.copyOf(shards);
+        if (shards.isEmpty()) {
+            throw new IllegalArgumentException("a backup has at least one shard");
+        }
+    }
+
+    /** Returns a SHA-256 hash that identifies the contents of all shards. */
+    public String hash() {
+        return shards.size() == 1
+                ? shards.get(0).sha256()
+                : sha256(shards.stream().map(TableHash::sha256).collect(Collectors.joining("\n")));
+    }
+
+    /** Returns the directory of a shard in a backup of the given number of shards. */
+    static Path directoryOf(Path backup, int shard, int count) {
+        return count == 1 ? backup : backup.resolve("shard-" + shard);
+    }
+
+    private static String keyPrefix(int shard, int count) {
+        return count == 1 ? "" : "shard." + shard + ".";
+    }
+
     void write(Path directory) throws IOException {
-        var text = String.join(
-                        "\n",
-                        "format=" + FORMAT,
-                        "cluster=" + cluster,
-                        "shard=" + shard,
-                        "term=" + state.position().term(),
-                        "index=" + state.position().index(),
-                        "hash=" + state.sha256(),
-                        "taken=" + taken)
-                + "\n";
+        var count = shards.size();
+        var lines = new StringJoiner("\n", "", "\n")
+                .add("format=" + (count == 1 ? ONE_SHARD_FORMAT : SHARDED_FORMAT))
+                .add("cluster=" + cluster)
+                .add(count == 1 ? "shard=0" : "shards=" + count);
+        for (var shard = 0; shard < count; shard++) {
+            var prefix = keyPrefix(shard, count);
+            var state = shards.get(shard);
+            lines.add(prefix + "term=" + state.position().term())
+                    .add(prefix + "index=" + state.position().index())
+                    .add(prefix + "hash=" + state.sha256());
+        }
+        var text = lines.add("taken=" + taken).toString();
         var whole = text + CHECK + sha256(text) + "\n";
         SyncedFiles.replace(directory.resolve(FILE), whole.getBytes(StandardCharsets.UTF_8));
         SyncedFiles.syncDirectory(directory);
@@ -66,17 +102,23 @@ public record BackupMetadata(UUID cluster, String shard, TableHash state, Instan
             values.put(line.substring(0, Math.max(0, equals)), line.substring(equals + 1));
         });
         var format = value(values, "format", file);
-        if (!format.equals(String.valueOf(FORMAT))) {
-            throw new IOException(file + " has format " + format + ", but this version supports format " + FORMAT
-                    + "; use a newer version of QuorumMQ");
+        if (!format.equals(ONE_SHARD_FORMAT) && !format.equals(SHARDED_FORMAT)) {
+            throw new IOException(file + " has format " + format + ", but this version supports formats "
+                    + ONE_SHARD_FORMAT + " and " + SHARDED_FORMAT + "; use a newer version of QuorumMQ");
         }
         try {
-            var position = new LogPosition(
-                    Long.parseLong(value(values, "term", file)), Long.parseLong(value(values, "index", file)));
+            var count = format.equals(ONE_SHARD_FORMAT) ? 1 : Integer.parseInt(value(values, "shards", file));
+            var shards = new ArrayList<TableHash>();
+            for (var shard = 0; shard < count; shard++) {
+                var prefix = keyPrefix(shard, count);
+                var position = new LogPosition(
+                        Long.parseLong(value(values, prefix + "term", file)),
+                        Long.parseLong(value(values, prefix + "index", file)));
+                shards.add(new TableHash(position, value(values, prefix + "hash", file)));
+            }
             return new BackupMetadata(
                     UUID.fromString(value(values, "cluster", file)),
-                    value(values, "shard", file),
-                    new TableHash(position, value(values, "hash", file)),
+                    shards,
                     Instant.parse(value(values, "taken", file)));
         } catch (RuntimeException e) {
             throw new IOException(file + " cannot be read: " + e.getMessage(), e);

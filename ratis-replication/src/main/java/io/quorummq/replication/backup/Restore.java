@@ -9,10 +9,14 @@ import io.quorummq.replication.store.Store;
 import io.quorummq.replication.store.StoreFailureException;
 import io.quorummq.replication.store.StoreSettings;
 import io.quorummq.replication.store.StoredBackup;
+import io.quorummq.replication.store.TableHash;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,28 +30,54 @@ public final class Restore {
     private Restore() {}
 
     /**
-     * Copies the backup, verifying all of it in the process.
+     * Copies all shards of the backup, verifying all of it in the process.
      *
-     * @param files the directory in which the new node will open its store; must be absent or empty
-     * @throws IOException if the backup is incomplete, damaged or from a newer version, or the directory already
+     * @param filesOfShard returns the directory in which the new node will open the store of a shard; it must be absent
+     *     or empty
+     * @throws IOException if the backup is incomplete, damaged or from a newer version, or a directory already
      *     contains files; no partial copy is left behind
      */
-    public static BackupMetadata into(Path files, Path backup) throws IOException {
+    public static BackupMetadata into(IntFunction<Path> filesOfShard, Path backup) throws IOException {
         var metadata = BackupMetadata.read(backup);
-        try (var stored = StoredBackup.open(new LocalDisk(backup.resolve(Backup.FILES)))) {
-            if (!stored.hash().equals(metadata.state())) {
-                throw new IOException("the backup in " + backup + " is damaged: its files have state hash "
-                        + stored.hash() + ", but the expected state hash is " + metadata.state());
+        var count = metadata.shards().size();
+        var parts = new ArrayList<Path>();
+        for (var shard = 0; shard < count; shard++) {
+            var part = BackupMetadata.directoryOf(backup, shard, count);
+            if (!Files.isDirectory(part.resolve(Backup.FILES))) {
+                throw new IOException(
+                        "the backup in " + backup + " is incomplete: " + part.resolve(Backup.FILES) + " is missing");
             }
-            copy(files, stored.restoredManifest(), stored::read);
+            parts.add(part);
+        }
+        var restored = 0;
+        try {
+            for (; restored < count; restored++) {
+                restoreShard(parts.get(restored), metadata.shards().get(restored), filesOfShard.apply(restored));
+            }
+        } finally {
+            if (restored < count) {
+                IntStream.range(0, restored).mapToObj(filesOfShard).forEach(files -> Backup.delete(files, false));
+            }
+        }
+        for (var shard = 0; shard < count; shard++) {
             LOG.info(
                     "Restored the backup of cluster {}, taken at {}, to {}",
                     metadata.cluster(),
                     metadata.taken(),
-                    files);
-            return metadata;
+                    filesOfShard.apply(shard));
+        }
+        return metadata;
+    }
+
+    private static void restoreShard(Path part, TableHash expected, Path files) throws IOException {
+        try (var stored = StoredBackup.open(new LocalDisk(part.resolve(Backup.FILES)))) {
+            if (!stored.hash().equals(expected)) {
+                throw new IOException("the backup in " + part + " is damaged: its files have state hash "
+                        + stored.hash() + ", but the expected state hash is " + expected);
+            }
+            copy(files, stored.restoredManifest(), stored::read);
         } catch (DamageException | FormatException | StoreFailureException e) {
-            throw new IOException("the backup in " + backup + " cannot be restored: " + e.getMessage(), e);
+            throw new IOException("the backup in " + part + " cannot be restored: " + e.getMessage(), e);
         }
     }
 

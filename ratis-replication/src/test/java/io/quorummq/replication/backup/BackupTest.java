@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.replication.consensus.CommittedLog;
 import io.quorummq.replication.consensus.RaftMember;
 import io.quorummq.replication.consensus.TestCluster;
 import io.quorummq.replication.leadership.BacklogFullException;
@@ -17,9 +18,11 @@ import io.quorummq.replication.store.FileId;
 import io.quorummq.replication.store.FileName;
 import io.quorummq.replication.store.FileOperation;
 import io.quorummq.replication.store.LocalDisk;
+import io.quorummq.replication.store.LogPosition;
 import io.quorummq.replication.store.Store;
 import io.quorummq.replication.store.StoreSettings;
 import io.quorummq.replication.store.StoredBackup;
+import io.quorummq.replication.store.TableHash;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -28,11 +31,15 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -75,7 +82,8 @@ final class BackupTest {
 
         try (var restored = new Group(directory.resolve("new"))) {
             for (var node = 0; node < 3; node++) {
-                Restore.into(restored.states.files(node), backup);
+                var files = restored.states.files(node);
+                Restore.into(shard -> files, backup);
             }
             var leader = restored.cluster.form().leader();
             var log = leader.leadership().orElseThrow().log();
@@ -138,7 +146,7 @@ final class BackupTest {
         }
 
         assertOnlyTheOwnerCanRead(backup);
-        Restore.into(directory.resolve("restored"), backup);
+        Restore.into(shard -> directory.resolve("restored"), backup);
         assertOnlyTheOwnerCanRead(directory.resolve("restored"));
         try (var store = Store.open(new LocalDisk(directory.resolve("restored")), StoreSettings.DEFAULT)) {
             store.recover(-1);
@@ -183,12 +191,60 @@ final class BackupTest {
         assertRefused(backup, "checksum does not match");
     }
 
-    private void assertRefused(Path backup, String why) {
+    @Test
+    void shardsAreBackedUpAsOfOneLayoutAndRestoredTogether() throws Exception {
+        var backup = directory.resolve("backup");
+        try (var first = new Group(directory.resolve("first"), 1);
+                var second = new Group(directory.resolve("second"), 1)) {
+            var source = new Source(List.of(first.formReplica(), second.formReplica()));
+            var load = new WriteLoad(
+                    second.cluster.leader().leadership().orElseThrow().log());
+            load.start();
+            load.awaitAcknowledged(100);
+            load.end();
+
+            source.afterBarrier = shard -> source.layoutRevision++;
+            assertThatThrownBy(() -> source.write(backup)).hasMessageContaining("tenants were created or deleted");
+            assertThat(backup).doesNotExist();
+
+            source.barriers.clear();
+            source.afterBarrier = shard -> source.shardCount = source.barriers.size() > 2 ? 3 : 2;
+            assertThatThrownBy(() -> source.write(backup)).hasMessageContaining("a shard was added");
+            assertThat(backup).doesNotExist();
+
+            // A tenant appears between the last entry of shard 1 and that of shard 0.
+            source.shardCount = 2;
+            source.barriers.clear();
+            source.afterBarrier = shard -> source.layoutRevision = source.barriers.size() > 3 ? 1 : 0;
+            var written = source.write(backup);
+
+            assertThat(source.barriers).containsExactly(0, 1, 0, 1, 0, 1, 0);
+            assertThat(written.shards())
+                    .extracting(TableHash::position)
+                    .containsExactly(source.lastBarriers.get(0), source.lastBarriers.get(1));
+            assertThat(written.shards()).extracting(TableHash::sha256).doesNotContain(written.hash());
+        }
+
+        assertOnlyTheOwnerCanRead(backup);
+        Restore.into(shard -> directory.resolve("restored-" + shard), backup);
+        try (var store = Store.open(new LocalDisk(directory.resolve("restored-1")), StoreSettings.DEFAULT)) {
+            store.recover(-1);
+            assertNumbers(store, 100);
+        }
+        assertRefused(backup.resolve("shard-0"), "holds no backup");
+        flip(backup.resolve("shard-1/files/data/1"), 8);
+        assertRefused(backup, "journal/numbers");
+        Files.move(backup.resolve("shard-1"), directory.resolve("elsewhere"));
+        assertRefused(backup, "shard-1/files is missing");
+    }
+
+    private void assertRefused(Path backup, String why) throws IOException {
         var target = directory.resolve("target");
-        assertThatThrownBy(() -> Restore.into(target, backup))
+        Files.createDirectories(target);
+        assertThatThrownBy(() -> Restore.into(shard -> target.resolve("of-" + shard), backup))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(why);
-        assertThat(target).doesNotExist();
+        assertThat(target).isEmptyDirectory();
     }
 
     private static void flip(Path file, long offset) throws IOException {
@@ -221,29 +277,92 @@ final class BackupTest {
         assertThat(hashes).hasSize(1);
     }
 
-    /** A cluster of three nodes with real files. */
+    /** A cluster with real files, by default of three nodes. */
     private static final class Group implements AutoCloseable {
         final StoreStates states;
         final TestCluster cluster;
 
         Group(Path directory) throws IOException {
+            this(directory, 3);
+        }
+
+        Group(Path directory, int nodes) throws IOException {
             states = new StoreStates(directory);
-            cluster = new TestCluster(directory, 3, TestCluster.settings(), Map.of(), states::of);
+            cluster = new TestCluster(directory, nodes, TestCluster.settings(), Map.of(), states::of);
         }
 
         StoreState stateOf(TestCluster.Node node) {
             return states.of(cluster.nodes.indexOf(node));
         }
 
+        Replica formReplica() throws Exception {
+            var leader = cluster.form().leader();
+            return new Replica(leader, leader, stateOf(leader));
+        }
+
         BackupMetadata backup(TestCluster.Node leader, TestCluster.Node from, Path directory) throws Exception {
-            var barrier = leader.raft.verify().get(30, TimeUnit.SECONDS);
-            return new Backup(from.raft::committedLog, stateOf(from), CLUSTER, "0", InstantSource.system())
-                    .write(barrier, Duration.ofSeconds(30), directory);
+            return new Source(List.of(new Replica(leader, from, stateOf(from)))).write(directory);
         }
 
         @Override
         public void close() {
             cluster.close();
+        }
+    }
+
+    /** The replica of a shard from which a backup is taken, and the leader of that shard. */
+    private record Replica(TestCluster.Node leader, TestCluster.Node node, StoreState state) {}
+
+    /** Real replicas with a layout that the test changes. */
+    private static final class Source implements BackupSource {
+        final List<Integer> barriers = new ArrayList<>();
+        final Map<Integer, LogPosition> lastBarriers = new HashMap<>();
+        int shardCount;
+        long layoutRevision;
+        IntConsumer afterBarrier = shard -> {};
+        private final List<Replica> replicas;
+
+        Source(List<Replica> replicas) {
+            this.replicas = replicas;
+            shardCount = replicas.size();
+        }
+
+        BackupMetadata write(Path directory) throws Exception {
+            return new Backup(this, CLUSTER, Duration.ofSeconds(30), InstantSource.system()).write(directory);
+        }
+
+        @Override
+        public int shardCount() {
+            return shardCount;
+        }
+
+        @Override
+        public long layoutRevision() {
+            return layoutRevision;
+        }
+
+        @Override
+        public LogPosition barrier(int shard) {
+            var position = replicas.get(shard)
+                    .leader()
+                    .raft
+                    .verify()
+                    .orTimeout(30, TimeUnit.SECONDS)
+                    .join();
+            barriers.add(shard);
+            lastBarriers.put(shard, position);
+            afterBarrier.accept(shard);
+            return position;
+        }
+
+        @Override
+        public StoreState state(int shard) {
+            return replicas.get(shard).state();
+        }
+
+        @Override
+        public CommittedLog log(int shard) {
+            return replicas.get(shard).node().raft.committedLog();
         }
     }
 

@@ -5,7 +5,8 @@ import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.InstanceDirectoryLock;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.file.FileFailure;
-import io.quorummq.node.ClusterMember;
+import io.quorummq.node.shard.ReplicaMarker;
+import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.replication.backup.BackupMetadata;
 import io.quorummq.replication.backup.InitialStateImport;
 import io.quorummq.replication.backup.Restore;
@@ -16,17 +17,18 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.UUID;
 
 /** Populates a node that has never been started with the files of a backup or of another broker. */
 public final class InstanceRestorer {
     private final InstanceDirectory home;
     private final IdentityFiles identity;
-    private final ShardId shard;
+    private final UUID cluster;
 
     private InstanceRestorer(InstanceDirectory home) {
         this.home = home;
         this.identity = new IdentityFiles(home.data());
-        this.shard = ShardId.of(ClusterConfiguration.read(home.cluster()).clusterId(), ClusterMember.SHARD);
+        this.cluster = ClusterConfiguration.read(home.cluster()).clusterId();
     }
 
     /** Creates a restorer for the node in the given instance directory. */
@@ -44,9 +46,9 @@ public final class InstanceRestorer {
         var lock = InstanceDirectoryLock.of(home);
         try {
             deleteFiles();
-            var note = Restore.into(shard.filesDirectory(home.data()), backup);
-            identity.markRestored(note.state().sha256());
-            return note;
+            var metadata = Restore.into(this::filesOf, backup);
+            markRestored(metadata);
+            return metadata;
         } catch (IOException e) {
             throw new ConfigurationException("cannot restore " + backup + ": " + FileFailure.text(e), e);
         } finally {
@@ -54,8 +56,21 @@ public final class InstanceRestorer {
         }
     }
 
+    /** Marks the node last, because without that mark it refuses to start with the restored files. */
+    private void markRestored(BackupMetadata metadata) throws IOException {
+        try {
+            for (var shard = 1; shard < metadata.shards().size(); shard++) {
+                ReplicaMarker.markRestored(home.data(), shard);
+            }
+            identity.markRestored(metadata.hash());
+        } catch (ConfigurationException e) {
+            deleteFiles();
+            throw e;
+        }
+    }
+
     /**
-     * Copies the files of another broker.
+     * Copies the files of another broker into shard 0.
      *
      * @throws ConfigurationException if the node is running or has been started before
      * @throws IOException if the source files changed during the copy or the disk is full; no partial copy is left
@@ -65,7 +80,7 @@ public final class InstanceRestorer {
         var lock = InstanceDirectoryLock.of(home);
         try {
             deleteFiles();
-            adoption.copyInto(shard.filesDirectory(home.data()));
+            adoption.copyInto(filesOf(0));
             identity.markRestored(adoption.hash());
         } finally {
             lock.close();
@@ -80,7 +95,7 @@ public final class InstanceRestorer {
     public void requireNew() {
         if (identity.identity().isPresent()
                 || identity.token().isEmpty()
-                || Files.exists(shard.raftDirectory(home.data()))) {
+                || Files.exists(shard(0).raftDirectory(home.data()))) {
             throw new ConfigurationException(home.data()
                     + " does not belong to a new instance: messages can be restored or imported only into an"
                     + " instance that was created by 'quorummq create' and has never been started");
@@ -94,13 +109,28 @@ public final class InstanceRestorer {
     private void deleteFiles() throws IOException {
         requireNew();
         identity.clearRestored();
-        var files = shard.filesDirectory(home.data());
-        if (Files.exists(files)) {
-            try (var left = Files.walk(files)) {
+        for (var shard = 1; shard < ReplicationSettings.SHARDS_MAX; shard++) {
+            ReplicaMarker.clear(home.data(), shard);
+            deleteRecursively(shard(shard).directory(home.data()));
+        }
+        deleteRecursively(filesOf(0));
+    }
+
+    private static void deleteRecursively(Path directory) throws IOException {
+        if (Files.exists(directory)) {
+            try (var left = Files.walk(directory)) {
                 for (var path : left.sorted(Comparator.reverseOrder()).toList()) {
                     Files.delete(path);
                 }
             }
         }
+    }
+
+    private Path filesOf(int shard) {
+        return shard(shard).filesDirectory(home.data());
+    }
+
+    private ShardId shard(int number) {
+        return ShardId.of(cluster, Integer.toString(number));
     }
 }

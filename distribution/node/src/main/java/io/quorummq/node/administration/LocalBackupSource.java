@@ -1,0 +1,86 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.node.administration;
+
+import io.quorummq.cluster.BackupResponse;
+import io.quorummq.cluster.ClusterRequest;
+import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.node.layout.ReplicatedLayout;
+import io.quorummq.node.shard.Shard;
+import io.quorummq.node.shard.Shards;
+import io.quorummq.replication.backup.BackupSource;
+import io.quorummq.replication.consensus.CommittedLog;
+import io.quorummq.replication.state.StoreState;
+import io.quorummq.replication.store.LogPosition;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+
+/** Gives a backup access to this node's replicas, and obtains barriers from the leaders of their shards. */
+record LocalBackupSource(Shards shards, ReplicatedLayout layout) implements BackupSource {
+    /**
+     * With several shards, barriers are also needed after the files have been copied. An election at that moment must
+     * not waste the copy, so a barrier is retried, up to a second apart.
+     */
+    private static final int BARRIER_ATTEMPTS_MAX = 30;
+
+    /** Responds to a {@link ClusterRequest#BARRIER} request. Must be called on the shard's leader. */
+    static CompletableFuture<byte[]> appendBarrier(Shard shard) {
+        return shard.raft()
+                .verify()
+                .thenApply(position ->
+                        new BackupResponse(shard.name(), position.index(), Long.toString(position.term())).bytes());
+    }
+
+    @Override
+    public int shardCount() {
+        return layout.current().shardCount();
+    }
+
+    @Override
+    public long layoutRevision() {
+        return layout.current().revision();
+    }
+
+    @Override
+    public LogPosition barrier(int number) throws IOException, InterruptedException {
+        var shard = shard(number);
+        for (var attempt = 1; ; attempt++) {
+            var change = shard.nextChange().copy();
+            try {
+                var barrier = BackupResponse.parse(shard.commands()
+                        .execute(ClusterRequest.of(ClusterRequest.BARRIER))
+                        .get());
+                return new LogPosition(Long.parseLong(barrier.hash()), barrier.index());
+            } catch (ExecutionException e) {
+                var cause = FutureFailure.cause(e);
+                if (shardCount() == 1) {
+                    throw new CompletionException(cause);
+                }
+                if (attempt == BARRIER_ATTEMPTS_MAX) {
+                    throw new IOException("shard " + number + " is unavailable: " + cause.getMessage(), e);
+                }
+                change.orTimeout(1, TimeUnit.SECONDS)
+                        .exceptionally(timeout -> null)
+                        .join();
+            }
+        }
+    }
+
+    @Override
+    public StoreState state(int number) throws IOException {
+        return shard(number).state();
+    }
+
+    @Override
+    public CommittedLog log(int number) throws IOException {
+        return shard(number).raft().committedLog();
+    }
+
+    private Shard shard(int number) throws IOException {
+        return shards.find(number)
+                .orElseThrow(() ->
+                        new IOException("this node has no replica of shard " + number + " yet: try again in a moment"));
+    }
+}

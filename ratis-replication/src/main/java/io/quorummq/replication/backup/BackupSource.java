@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.replication.backup;
+
+import io.quorummq.replication.consensus.CommittedLog;
+import io.quorummq.replication.consensus.RaftMember;
+import io.quorummq.replication.state.StoreState;
+import io.quorummq.replication.store.LogPosition;
+import java.io.IOException;
+
+/** The replicas of one node, from which a {@link Backup} is taken. Shards are numbered from 0. */
+public interface BackupSource {
+    /** Returns the number of shards according to the local replica of shard 0. */
+    int shardCount();
+
+    /** Returns a number that changes when a tenant is placed on or removed from a shard other than 0. */
+    long layoutRevision();
+
+    /**
+     * Makes the shard's leader append an entry with {@link RaftMember#verify}, and returns its position once it is
+     * committed.
+     */
+    LogPosition barrier(int shard) throws IOException, InterruptedException;
+
+    StoreState state(int shard) throws IOException;
+
+    /** Returns the log of the currently open Raft group; see {@link RaftMember#committedLog}. */
+    CommittedLog log(int shard) throws IOException;
+}

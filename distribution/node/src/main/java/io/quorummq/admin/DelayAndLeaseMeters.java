@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
 import io.quorummq.core.queue.Broker;
 import io.quorummq.core.queue.DelayHorizon;
 import io.quorummq.core.queue.TimingStatistics;
@@ -22,19 +23,21 @@ import org.slf4j.LoggerFactory;
  * Publishes metrics for delayed messages and leases (the visibility timeouts of received messages) while this node runs
  * a broker. The values are updated by {@link #refresh}.
  */
-final class DelayAndLeaseMeters {
+final class DelayAndLeaseMeters implements PerShardMeters.Group {
     private static final Logger LOG = LoggerFactory.getLogger(DelayAndLeaseMeters.class);
 
     private final MeterRegistry registry;
+    private final Tags labels;
     private final List<Meter> meters = new ArrayList<>();
     private volatile @Nullable TimingStatistics figures;
 
-    DelayAndLeaseMeters(MeterRegistry registry) {
+    DelayAndLeaseMeters(MeterRegistry registry, Tags labels) {
         this.registry = registry;
+        this.labels = labels;
     }
 
-    /** Reads the current statistics from the broker, or removes the meters if there is no broker. */
-    void refresh(Optional<Broker> broker) {
+    @Override
+    public void refresh(Optional<Broker> broker) {
         var now = broker.flatMap(DelayAndLeaseMeters::readStatistics).orElse(null);
         figures = now;
         if (now == null) {
@@ -100,12 +103,12 @@ final class DelayAndLeaseMeters {
     }
 
     private Gauge.Builder<DelayAndLeaseMeters> gauge(String name, ToDoubleFunction<TimingStatistics> value) {
-        return Gauge.builder(name, this, meter -> meter.value(value));
+        return Gauge.builder(name, this, meter -> meter.value(value)).tags(labels);
     }
 
     private FunctionCounter.Builder<DelayAndLeaseMeters> counter(
             String name, ToDoubleFunction<TimingStatistics> value) {
-        return FunctionCounter.builder(name, this, meter -> meter.value(value));
+        return FunctionCounter.builder(name, this, meter -> meter.value(value)).tags(labels);
     }
 
     private double value(ToDoubleFunction<TimingStatistics> value) {

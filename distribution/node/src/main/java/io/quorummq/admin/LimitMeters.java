@@ -13,23 +13,26 @@ import java.util.List;
 import java.util.Optional;
 
 /** Publishes the usage of the resource limits as Prometheus metrics while this node is the leader. */
-final class LimitMeters {
+final class LimitMeters implements PerShardMeters.Group {
     private final MeterRegistry registry;
+    private final Tags labels;
     private final List<Meter> meters = new ArrayList<>();
 
     /** Keeps the measured objects reachable, because meters hold only weak references to them. */
     private List<LimitUsage> usages = List.of();
 
-    LimitMeters(MeterRegistry registry) {
+    LimitMeters(MeterRegistry registry, Tags labels) {
         this.registry = registry;
+        this.labels = labels;
     }
 
-    void refresh(Optional<Broker> broker) {
+    @Override
+    public void refresh(Optional<Broker> broker) {
         meters.forEach(registry::remove);
         meters.clear();
         usages = broker.map(Broker::limits).orElse(List.of());
         for (var usage : usages) {
-            var tags = Tags.of("limit", usage.limit().key());
+            var tags = labels.and("limit", usage.limit().key());
             meters.add(Gauge.builder("quorummq.limit.used", usage, LimitUsage::used)
                     .description("Usage of a resource limit; for a per-connection or per-transaction limit, the"
                             + " highest usage")

@@ -14,10 +14,12 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.queue.Broker;
 import io.quorummq.core.tenant.TenantName;
+import java.lang.ref.Reference;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,23 +27,37 @@ import org.jspecify.annotations.Nullable;
  * a scrape.
  */
 public final class Metrics implements AutoCloseable {
-    private final Supplier<Optional<Broker>> active;
-    private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    private final ShardBrokers shards;
+    private final PrometheusMeterRegistry registry = newRegistry();
     private final List<Runnable> refreshes = new CopyOnWriteArrayList<>();
 
-    private final QueueMetrics ofDefault = new QueueMetrics();
-    private final QueueMetrics ofAll = new QueueMetrics();
-    private final DelayAndLeaseMeters times = new DelayAndLeaseMeters(registry);
-    private final LimitMeters limits = new LimitMeters(registry);
+    // Queue and tenant names are kept in separate registries, because not every caller may see them.
+    private final PrometheusMeterRegistry ofDefaultTenant = newRegistry();
+    private final PrometheusMeterRegistry ofAllTenants = newRegistry();
+    private final QueueMetrics defaultQueues = QueueMetrics.ofTenant(ofDefaultTenant, TenantName.DEFAULT, "");
+    private final PerShardMeters allQueues;
     private @Nullable JvmGcMetrics collections;
 
     /**
-     * Creates the metrics of a node.
+     * Creates the metrics of a node with one shard.
      *
      * @param active supplies the broker whose queues are reported, or empty while this node runs no broker
      */
     public Metrics(Supplier<Optional<Broker>> active) {
-        this.active = active;
+        this(new ShardBrokers(() -> 1, tenant -> 0, shard -> active.get()));
+    }
+
+    /** Creates the metrics of a node, which reports the queues and tenants of every shard that it leads. */
+    public Metrics(ShardBrokers shards) {
+        this.shards = shards;
+        beforeScrape(new PerShardMeters(shards, labels -> new DelayAndLeaseMeters(registry, labels))::refresh);
+        beforeScrape(new PerShardMeters(shards, labels -> new LimitMeters(registry, labels))::refresh);
+        allQueues = new PerShardMeters(
+                shards, labels -> new QueueMetrics(ofAllTenants, labels, broker -> broker.inventory(""), any -> true));
+    }
+
+    private static PrometheusMeterRegistry newRegistry() {
+        return new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     }
 
     /** Returns the registry in which the node's components register their own metrics. */
@@ -56,8 +72,8 @@ public final class Metrics implements AutoCloseable {
 
     /** Returns the current metrics of the node and of the default tenant's queues. */
     public synchronized String scrape() {
-        var broker = active.get();
-        return scrapeNode(broker) + ofDefault.of(TenantName.DEFAULT, "", broker);
+        defaultQueues.refresh(brokerOf(TenantName.DEFAULT));
+        return scrapeNode() + ofDefaultTenant.scrape();
     }
 
     /**
@@ -65,29 +81,44 @@ public final class Metrics implements AutoCloseable {
      * sees only the metrics of that tenant.
      */
     public String scrapeFor(Credential user) {
-        var broker = active.get();
-        if (broker.flatMap(Broker::tenants)
-                .filter(tenants -> tenants.isOperator(user.secretId()))
-                .isPresent()) {
-            return scrapeEverything(broker);
+        if (isOperator(user)) {
+            return scrapeEverything();
         }
-        try (var own = new QueueMetrics()) {
-            return (user.tenant().isDefault() ? scrapeNode(broker) : "")
-                    + own.of(user.tenant(), user.secretId(), broker);
+        var own = newRegistry();
+        var queues = QueueMetrics.ofTenant(own, user.tenant(), user.secretId());
+        try {
+            queues.refresh(brokerOf(user.tenant()));
+            return (user.tenant().isDefault() ? scrapeNode() : "") + own.scrape();
+        } finally {
+            // Meters hold only weak references to the objects that they measure.
+            Reference.reachabilityFence(queues);
+            own.close();
         }
     }
 
-    private synchronized String scrapeEverything(Optional<Broker> broker) {
-        return scrapeNode(broker) + ofAll.scrapeAllTenants(broker);
+    private Optional<Broker> brokerOf(TenantName tenant) {
+        return shards.brokerOf().apply(shards.shardOf().applyAsInt(tenant));
     }
 
-    private synchronized String scrapeNode(Optional<Broker> broker) {
+    /** Asks the brokers of this node. A node without a broker has nothing that only an operator may see. */
+    private boolean isOperator(Credential user) {
+        var tenants = IntStream.range(0, shards.shardCount().getAsInt())
+                .mapToObj(shards.brokerOf())
+                .flatMap(broker -> broker.flatMap(Broker::tenants).stream())
+                .toList();
+        return !tenants.isEmpty() && tenants.stream().allMatch(ofShard -> ofShard.isOperator(user.secretId()));
+    }
+
+    private synchronized String scrapeEverything() {
+        allQueues.refresh();
+        return scrapeNode() + ofAllTenants.scrape();
+    }
+
+    private synchronized String scrapeNode() {
         if (collections == null) {
             collections = new JvmGcMetrics();
             bindProcess(collections);
         }
-        times.refresh(broker);
-        limits.refresh(broker);
         refreshes.forEach(Runnable::run);
         return registry.scrape();
     }
@@ -107,8 +138,8 @@ public final class Metrics implements AutoCloseable {
         if (collections != null) {
             collections.close();
         }
-        ofDefault.close();
-        ofAll.close();
+        ofDefaultTenant.close();
+        ofAllTenants.close();
         registry.close();
     }
 }

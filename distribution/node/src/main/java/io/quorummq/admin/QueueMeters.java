@@ -29,22 +29,27 @@ final class QueueMeters {
     private static final int QUEUES_MAX = 2_000;
 
     private final MeterRegistry registry;
+    private final Tags labels;
     private final Map<String, ReportedQueue> shown = new HashMap<>();
     private final MultiGauge queues;
     private final MultiGauge omitted;
     private final MultiGauge connections;
     private long now;
 
-    QueueMeters(MeterRegistry registry) {
+    QueueMeters(MeterRegistry registry, Tags labels) {
         this.registry = registry;
+        this.labels = labels;
         queues = MultiGauge.builder("quorummq.queues")
                 .description("Number of durable queues and subscriptions")
+                .tags(labels)
                 .register(registry);
         omitted = MultiGauge.builder("quorummq.queues.omitted")
                 .description("Number of queues for which no per-queue metrics are reported")
+                .tags(labels)
                 .register(registry);
         connections = MultiGauge.builder("quorummq.connections")
                 .description("Number of client connections, excluding those of the CMQ API")
+                .tags(labels)
                 .register(registry);
     }
 
@@ -146,6 +151,7 @@ final class QueueMeters {
                     .description(about)
                     .tag("queue", queue)
                     .tags(tags)
+                    .tags(labels)
                     .register(registry));
         }
 
@@ -153,6 +159,7 @@ final class QueueMeters {
             meters.add(FunctionCounter.builder(name, this, one -> figure.applyAsDouble(one.counts))
                     .description(about)
                     .tag("queue", queue)
+                    .tags(labels)
                     .register(registry));
         }
     }

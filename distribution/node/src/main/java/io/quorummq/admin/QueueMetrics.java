@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.admin;
 
+import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
-import io.micrometer.prometheusmetrics.PrometheusConfig;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorummq.core.management.Inventory;
 import io.quorummq.core.management.Inventory.QueueSummary;
 import io.quorummq.core.queue.Broker;
@@ -16,43 +15,50 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/**
- * Holds the metrics that are labeled with queue or tenant names, in a registry that is separate from the node's other
- * Prometheus metrics.
- */
-final class QueueMetrics implements AutoCloseable {
+/** Maintains the meters of one shard that are labeled with queue or tenant names. */
+final class QueueMetrics implements PerShardMeters.Group {
     private static final int OTHERS_MAX = 2_000;
 
-    private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    private final QueueMeters queues = new QueueMeters(registry);
-    private final TenantMeters tenants = new TenantMeters(registry);
-    private final MultiGauge others = MultiGauge.builder("quorummq.other.queue.messages")
-            .description("Messages in a durable queue that has an extended name or that "
-                    + "CMQ actions cannot use, such as a subscription")
-            .register(registry);
+    private final Function<Broker, Inventory> inventory;
+    private final Predicate<TenantName> wanted;
+    private final QueueMeters queues;
+    private final TenantMeters tenants;
+    private final MultiGauge others;
 
     /**
-     * Returns the metrics of all tenants. As with every scrape of this class, the result is empty unless this node is
-     * the leader.
+     * Creates the meters.
+     *
+     * @param inventory selects the queues to report
+     * @param wanted selects the tenants to report
      */
-    String scrapeAllTenants(Optional<Broker> leading) {
-        return scrape(leading, broker -> broker.inventory(""), any -> true);
+    QueueMetrics(
+            MeterRegistry registry, Tags labels, Function<Broker, Inventory> inventory, Predicate<TenantName> wanted) {
+        this.inventory = inventory;
+        this.wanted = wanted;
+        queues = new QueueMeters(registry, labels);
+        tenants = new TenantMeters(registry, labels);
+        others = MultiGauge.builder("quorummq.other.queue.messages")
+                .description("Messages in a durable queue that has an extended name or that "
+                        + "CMQ actions cannot use, such as a subscription")
+                .tags(labels)
+                .register(registry);
     }
 
     /**
-     * Returns the metrics of one tenant.
+     * Creates the meters of one tenant. They never have the label {@code shard}, because a tenant must not learn its
+     * shard.
      *
      * @param account the ID of the credential whose roles determine which queues are visible; empty for all queues
      *     of the tenant
      */
-    String of(TenantName tenant, String account, Optional<Broker> leading) {
-        return scrape(leading, broker -> broker.inventory(account, tenant), tenant::equals);
+    static QueueMetrics ofTenant(MeterRegistry registry, TenantName tenant, String account) {
+        return new QueueMetrics(registry, Tags.empty(), broker -> broker.inventory(account, tenant), tenant::equals);
     }
 
-    private String scrape(Optional<Broker> leading, Function<Broker, Inventory> seen, Predicate<TenantName> wanted) {
-        leading.ifPresentOrElse(broker -> refresh(broker, seen.apply(broker)), this::clear);
+    @Override
+    public void refresh(Optional<Broker> leading) {
+        leading.ifPresentOrElse(broker -> refresh(broker, inventory.apply(broker)), this::clear);
         tenants.refresh(leading, wanted);
-        return registry.scrape();
     }
 
     private void refresh(Broker broker, Inventory seen) {
@@ -76,10 +82,5 @@ final class QueueMetrics implements AutoCloseable {
                 .<MultiGauge.Row<?>>map(queue ->
                         MultiGauge.Row.of(Tags.of("queue", queue.name(), "address", queue.address()), queue.messages()))
                 .toList();
-    }
-
-    @Override
-    public void close() {
-        registry.close();
     }
 }

@@ -17,13 +17,15 @@ import java.util.function.Predicate;
 /** Publishes the resource usage and the quotas of each tenant. */
 final class TenantMeters {
     private final MeterRegistry registry;
+    private final Tags labels;
     private final List<Meter> shown = new ArrayList<>();
 
     /** Keeps the measured objects reachable, because meters hold only weak references to them. */
     private List<Tenants.TenantStatistics> tenants = List.of();
 
-    TenantMeters(MeterRegistry registry) {
+    TenantMeters(MeterRegistry registry, Tags labels) {
         this.registry = registry;
+        this.labels = labels;
     }
 
     /** Updates the meters of the selected tenants. No tenants are reported unless this node is the leader. */
@@ -34,7 +36,7 @@ final class TenantMeters {
                 .map(all -> all.statistics(wanted))
                 .orElse(List.of());
         for (var figures : tenants) {
-            var tags = Tags.of("tenant", figures.tenant().name().value());
+            var tags = labels.and("tenant", figures.tenant().name().value());
             gauge("quorummq.tenant.messages", "Messages in all queues of a tenant", tags, figures.messages());
             figures.used()
                     .forEach((quota, used) -> gauge(

@@ -6,6 +6,7 @@ import io.quorummq.admin.AdminServer;
 import io.quorummq.admin.AdminSettings;
 import io.quorummq.admin.Health;
 import io.quorummq.admin.Metrics;
+import io.quorummq.admin.ShardBrokers;
 import io.quorummq.admin.console.BasicAuthAuthenticator;
 import io.quorummq.admin.console.Console;
 import io.quorummq.admin.console.ConsoleActionHandler;
@@ -23,6 +24,7 @@ import io.quorummq.core.credential.Credential;
 import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.memory.MemoryAlarmSettings;
 import io.quorummq.core.memory.MemoryBudget;
+import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.thread.CauseChain;
 import io.quorummq.node.monitoring.AcceptorPortChecks;
 import io.quorummq.node.monitoring.MemoryMonitor;
@@ -101,7 +103,7 @@ public final class Node implements AutoCloseable {
             InstanceValidator.findingsAtStart(home, configuration, random)
                     .forEach(finding -> LOG.warn("{}", finding.text()));
             shard = member.shards().metadata();
-            metrics = new Metrics(shard::broker);
+            metrics = new Metrics(brokers());
             member.bindTo(metrics);
             memoryWatch.bindTo(metrics.registry());
             var rest = RestSettings.of(configuration.pluginSettings(new CmqBridge()), budget);
@@ -144,6 +146,17 @@ public final class Node implements AutoCloseable {
     private List<PeriodicTaskRunner.PeriodicTask> periodicTasks() {
         return Stream.concat(member.periodicTasks().stream(), Stream.of(routing.periodicTask()))
                 .toList();
+    }
+
+    private ShardBrokers brokers() {
+        return new ShardBrokers(
+                () -> member.layout().current().shardCount(),
+                this::shardOf,
+                number -> member.shards().find(number).flatMap(Shard::broker));
+    }
+
+    private int shardOf(TenantName tenant) {
+        return member.layout().current().shardOf(tenant);
     }
 
     private void watchTls() {

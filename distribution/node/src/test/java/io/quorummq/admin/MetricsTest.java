@@ -26,6 +26,7 @@ import io.quorummq.core.topic.TopicBroker;
 import io.quorummq.core.trace.Traces;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -109,7 +110,30 @@ final class MetricsTest {
                 .containsExactly("quorummq_delayed_delivered_total{late=\"0.1s\"} 2.0");
     }
 
+    @Test
+    void seriesGetShardLabelOnceThereAreSeveralShards() {
+        var brokers = new ArrayList<Optional<Broker>>();
+        brokers.add(Optional.of(new FixedMetricsBroker(figures(Optional.empty(), 1))));
+        try (var sharded = new Metrics(new ShardBrokers(brokers::size, tenant -> 0, brokers::get))) {
+            var punctual = "quorummq_delayed_delivered_total{late=\"0.1s\"";
+            assertThat(lines(sharded, punctual)).containsExactly(punctual + "} 1.0");
+
+            brokers.add(Optional.empty());
+            brokers.add(Optional.of(new FixedMetricsBroker(figures(Optional.empty(), 3))));
+            assertThat(lines(sharded, punctual))
+                    .containsExactly(punctual + ",shard=\"0\"} 1.0", punctual + ",shard=\"2\"} 3.0");
+
+            brokers.set(0, Optional.empty());
+            assertThat(lines(sharded, punctual)).containsExactly(punctual + ",shard=\"2\"} 3.0");
+            assertThat(lines(sharded, "quorummq_queue")).isEmpty();
+        }
+    }
+
     private List<String> lines(String prefix) {
+        return lines(metrics, prefix);
+    }
+
+    private static List<String> lines(Metrics metrics, String prefix) {
         return metrics.scrape().lines().filter(line -> line.startsWith(prefix)).toList();
     }
 

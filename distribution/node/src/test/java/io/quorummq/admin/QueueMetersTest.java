@@ -4,6 +4,7 @@ package io.quorummq.admin;
 import static io.quorummq.admin.FixedInventory.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.List;
@@ -15,7 +16,7 @@ final class QueueMetersTest {
     private static final long NOW = 60_000;
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    private final QueueMeters meters = new QueueMeters(registry);
+    private final QueueMeters meters = new QueueMeters(registry, Tags.empty());
 
     @Test
     void monotonicValuesAreCountersAndDeletedQueuesAreRemoved() {

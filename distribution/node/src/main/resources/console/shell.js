@@ -12,9 +12,11 @@ import { DeadLetters } from "./screens/dead-letters.js";
 import { Overview } from "./screens/overview.js";
 import { Queue } from "./screens/queue.js";
 import { Queues } from "./screens/queues.js";
+import { Shards } from "./screens/shards.js";
 import { Topic } from "./screens/topic.js";
 import { Topics } from "./screens/topics.js";
 import { Users } from "./screens/users.js";
+import { isSharded } from "./shards.js";
 
 const SCREENS = [
   { path: "overview", view: Overview, title: "Overview" },
@@ -24,7 +26,8 @@ const SCREENS = [
   { path: "topic", view: Topic, parent: "topics" },
   { path: "dead-letters", view: DeadLetters, title: "Dead letters" },
   { path: "connections", view: Connections, title: "Connections" },
-  { path: "users", view: Users, title: "Users", forAdministrators: true },
+  { path: "shards", view: Shards, title: "Shards", isListed: (_session, status) => isSharded(status) },
+  { path: "users", view: Users, title: "Users", isListed: (session) => session.administrator },
 ];
 
 function focusSearch(event) {
@@ -49,7 +52,7 @@ export function Shell({ session, onLogOut }) {
     main.current.focus();
     scrollTo(0, 0);
   }, [place]);
-  const menu = SCREENS.filter((one) => one.title && (session.administrator || !one.forAdministrators));
+  const menu = SCREENS.filter((one) => one.title && (one.isListed?.(session, cluster.data) ?? true));
   const current = screen.parent ?? screen.path;
   const entry = (one) => html`<a href=${link(one.path)} aria-current=${one.path === current}>${one.title}</a>`;
   return html`
@@ -57,7 +60,7 @@ export function Shell({ session, onLogOut }) {
       <a class="brand" href=${link("overview")}><img src="icon.svg" alt="" />QuorumMQ</a>
       <nav class="tabs" aria-label="Screens">${menu.map(entry)}</nav>
       <div class="row account">
-        <${TenantFilter} tenant=${tenant} onChoice=${chooseTenant} />
+        <${TenantFilter} session=${session} tenant=${tenant} isSharded=${isSharded(cluster.data)} onChoice=${chooseTenant} />
         <span class="muted cut" title=${session.user}>${session.user}</span>
         <${ThemeSwitch} />
         <button onClick=${onLogOut}>Log out</button>

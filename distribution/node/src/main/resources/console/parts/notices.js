@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
 import { html, useEffect, useRef, useState } from "../lib/preact.js";
-import { useWindowEvent } from "../route.js";
+import { link, useWindowEvent } from "../route.js";
+import { isSharded, leaderless, leaderOf, shardNames } from "../shards.js";
 
 const TOAST_MILLIS = 6000;
 const THIS_MACHINE = /^(0\.0\.0\.0|\[::1?]|127\.[\d.]+|localhost)$/;
@@ -48,33 +49,58 @@ function NodeGone({ nodes }) {
     </p>`;
 }
 
-/** Shows a notice when this node is unreachable, when there is no leader, or when the leader has changed. */
-export function ClusterNotice({ cluster }) {
-  const shard = cluster.data?.shards[0];
-  const leader = shard?.replicas.find((node) => node.id === shard.leader && node.role === "leader")?.id;
-  const known = useRef();
-  const [change, setChange] = useState(null);
-  useEffect(() => {
-    if (leader && known.current && leader !== known.current) {
-      setChange(`The leader changed from ${known.current} to ${leader}.`);
-    }
-    known.current = leader ?? known.current;
-  }, [leader]);
-  if (cluster.error?.status === 0) {
-    return html`<${NodeGone} nodes=${shard?.replicas ?? []} />`;
-  }
-  if (shard && !leader) {
+function NoLeader({ status }) {
+  if (!isSharded(status)) {
     return html`
       <p class="notice warn" role="alert">
         The cluster has no leader. Queues are unavailable until a majority of the nodes elects one.
       </p>`;
   }
+  const shards = leaderless(status);
+  const metadata = shards.includes(status.shards[0]) && "Tenants and users cannot be changed.";
+  return html`
+    <p class="notice warn" role="alert">
+      There is no leader for <a href=${link("shards")}>${shardNames(shards)}</a>. The tenants there are unavailable
+      until a majority of the nodes elects one, so lists and counts may be incomplete or out of date. ${metadata}
+    </p>`;
+}
+
+/** Returns a description of the latest leader changes, or null, and a function that dismisses it. */
+function useLeaderChange(status) {
+  const known = useRef(new Map());
+  const [change, setChange] = useState(null);
+  useEffect(() => {
+    const changes = [];
+    for (const shard of status?.shards ?? []) {
+      const [before, leader] = [known.current.get(shard.shard), leaderOf(shard)];
+      if (before && leader && leader !== before) {
+        const subject = isSharded(status) ? `The leader of shard ${shard.shard}` : "The leader";
+        changes.push(`${subject} changed from ${before} to ${leader}.`);
+      }
+      known.current.set(shard.shard, leader ?? before);
+    }
+    if (changes.length > 0) {
+      setChange(`${changes.join(" ")} Moves that were running ${isSharded(status) ? "there " : ""}have stopped.`);
+    }
+  }, [status]);
+  return [change, () => setChange(null)];
+}
+
+/** Shows a notice when this node is unreachable, when a shard has no leader, or when a leader has changed. */
+export function ClusterNotice({ cluster: { data: status, error } }) {
+  const [change, dismiss] = useLeaderChange(status);
+  if (error?.status === 0) {
+    return html`<${NodeGone} nodes=${status?.shards[0].replicas ?? []} />`;
+  }
+  if (status && leaderless(status).length > 0) {
+    return html`<${NoLeader} status=${status} />`;
+  }
   return (
     change &&
     html`
       <p class="notice row" role="status">
-        <span class="grow">${change} Moves that were running have stopped.</span>
-        <button onClick=${() => setChange(null)}>Dismiss</button>
+        <span class="grow">${change}</span>
+        <button onClick=${dismiss}>Dismiss</button>
       </p>`
   );
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-import { actFor, call } from "../api.js";
-import { html, useEffect, useState } from "../lib/preact.js";
+import { actFor } from "../api.js";
+import { html, useState } from "../lib/preact.js";
+import { useQuery } from "../query.js";
 
 const KEY = "tenant";
 
@@ -19,19 +20,19 @@ export function useTenant(session) {
   return [tenant, choose];
 }
 
-/** The tenant selector, shown only to users who can access more than one tenant. */
-export function TenantFilter({ tenant, onChoice }) {
-  const [known, setKnown] = useState([]);
-  useEffect(() => {
-    call("DescribeTenants", { tenant: undefined, limit: 1000 }).then(
-      (reply) => setKnown(reply.tenantList.map((one) => one.tenantName)),
-      () => setKnown([]),
-    );
-  }, []);
-  const names = [...new Set([...known, tenant])];
+/**
+ * The tenant selector, shown only to users who can access more than one tenant. The tenants cannot be listed while a
+ * shard is unavailable; the selector then says so until a retry succeeds.
+ */
+export function TenantFilter({ session, tenant, isSharded, onChoice }) {
+  const { data, error } = useQuery("DescribeTenants", { tenant: undefined, limit: 1000 }, { live: false });
+  const known = data?.tenantList.map((one) => one.tenantName) ?? [];
+  const names = [...new Set([...known, session.tenant, tenant])];
+  const isIncomplete = isSharded && error?.isPassing;
   const choice = html`
     <select aria-label="Tenant" value=${tenant} onChange=${(event) => onChoice(event.target.value)}>
       ${names.map((name) => html`<option value=${name}>${name}</option>`)}
+      ${isIncomplete && html`<option disabled>(list incomplete)</option>`}
     </select>`;
-  return names.length > 1 && choice;
+  return (names.length > 1 || isIncomplete) && choice;
 }

@@ -1,28 +1,42 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
-import { bytes, count, NONE, number } from "../format.js";
+import { bytes, count, NONE } from "../format.js";
 import { html } from "../lib/preact.js";
 import { Activity } from "../parts/activity.js";
 import { Answered, badge, Card, Facts, Heading, queueLink } from "../parts/blocks.js";
+import { isBehind, lagOf, roleBadge } from "../parts/replicas.js";
 import { useQuery } from "../query.js";
 import { link } from "../route.js";
+import { isSharded, leaderless, nodesOf, shardNames } from "../shards.js";
 
-/** Replication lag up to this limit is not reported, because some entries are always in flight under load. */
-const LAG_ENTRIES_MAX = 10_000;
 const DISK_USED_MAX = 0.9;
-const TONES = { leader: "accent", follower: "good", unknown: "bad" };
 
 const diskUsed = (node) => 1 - node.diskFreeBytes / node.diskTotalBytes;
+const isUnreachable = (replica) => replica.role === "unknown";
 
-function troublesOf(node) {
-  if (node.role === "unknown") {
-    return [html`<span title=${node.state}>${node.id} is unreachable at ${node.address}.</span>`];
+/** Returns a node's problems. A state that several of its replicas share is listed once. */
+function troublesOf(node, status) {
+  const unreachable = (name, { state, address }) =>
+    html`<span title=${state}>${name} is unreachable at ${address}.</span>`;
+  if (node.replicas.every(isUnreachable)) {
+    return [unreachable(node.id, node)];
   }
+  const nameOf = (replicas) => (isSharded(status) ? `${node.id} (${shardNames(replicas)})` : node.id);
+  const troubled = node.replicas.filter((replica) => !isUnreachable(replica) && replica.state !== "ok");
+  const states = [...new Set(troubled.map(({ state }) => state))];
   return [
-    node.state !== "ok" && `${node.id}: ${node.state}.`,
-    node.lagEntries > LAG_ENTRIES_MAX && `${node.id} is about ${bytes(node.lagBytes)} behind the leader.`,
+    ...node.replicas.filter(isUnreachable).map((replica) => unreachable(nameOf([replica]), replica)),
+    ...states.map((state) => `${nameOf(troubled.filter((replica) => replica.state === state))}: ${state}.`),
+    ...node.replicas
+      .filter(isBehind)
+      .map((one) => `${nameOf([one])} is about ${bytes(one.lagBytes)} behind the leader.`),
     diskUsed(node) > DISK_USED_MAX && `The disk of ${node.id} has ${bytes(node.diskFreeBytes)} left.`,
   ];
+}
+
+function unavailableShards(status) {
+  const line = ({ shard }) => html`<a href=${link("shards")}>Shard ${shard}</a> has no leader.`;
+  return isSharded(status) ? leaderless(status).map(line) : [];
 }
 
 function deadLettersIn({ msgCount, counting }) {
@@ -37,7 +51,8 @@ function Attention({ status, overview }) {
   const dead = useQuery("DescribeDeadLetters", { limit: 1 });
   const unattended = (name) => html`${queueLink(name)} has messages older than five minutes and no consumer.`;
   const items = [
-    ...status.shards[0].replicas.flatMap(troublesOf),
+    ...unavailableShards(status),
+    ...nodesOf(status).flatMap((node) => troublesOf(node, status)),
     ...status.warnings,
     ...(overview.data?.unattendedQueues.map(unattended) ?? []),
     dead.data && deadLettersIn(dead.data),
@@ -53,18 +68,21 @@ function Attention({ status, overview }) {
     </section>`;
 }
 
-function nodeCard(node) {
-  const lag = `${number(node.lagEntries)} ${node.lagEntries === 1 ? "entry" : "entries"}, ${bytes(node.lagBytes)}`;
+function roleOf(node, status) {
+  const led = node.replicas.filter(({ role }) => role === "leader");
+  return isSharded(status) && led.length > 0 ? badge(`leader of ${shardNames(led)}`, "accent") : roleBadge(node);
+}
+
+function nodeCard(node, status) {
   const facts = {
     Address: node.address,
-    Lag: node.lagEntries < 0 ? NONE : lag,
+    Lag: lagOf(node.replicas.reduce((most, replica) => (replica.lagEntries > most.lagEntries ? replica : most))),
     Disk: node.diskTotalBytes ? `${bytes(node.diskFreeBytes)} free of ${bytes(node.diskTotalBytes)}` : NONE,
     Heap: node.heapMaxBytes ? `${bytes(node.heapLiveBytes)} used of ${bytes(node.heapMaxBytes)}` : NONE,
   };
-  const role = badge(node.role === "unknown" ? "unreachable" : node.role, TONES[node.role]);
   const alarm = ["throttling", "rejecting"].includes(node.memoryAlarm) ? badge("memory alarm", "bad") : "";
   return html`
-    <${Card} title=${html`${node.id} ${role} ${alarm}`}>
+    <${Card} title=${html`${node.id} ${roleOf(node, status)} ${alarm}`}>
       <${Facts} of=${facts} />
       <progress aria-label="Disk in use" value=${diskUsed(node) || 0}></progress>
     <//>`;
@@ -76,7 +94,7 @@ export function Overview({ cluster }) {
     overview.data && ["queue", "topic", "connection"].map((noun) => count(overview.data[`${noun}s`], noun)).join(" · ");
   const nodes = (status) => html`
     <${Attention} status=${status} overview=${overview} />
-    <div class="columns">${status.shards[0].replicas.map(nodeCard)}</div>`;
+    <div class="columns">${nodesOf(status).map((node) => nodeCard(node, status))}</div>`;
   return html`
     <${Heading} title="Overview" about=${about} />
     <${Answered} query=${cluster}>${nodes}<//>

@@ -410,7 +410,7 @@ final class ConsoleIT {
     }
 
     @Test
-    @Order(Integer.MAX_VALUE)
+    @Order(Integer.MAX_VALUE - 1)
     void consoleSurvivesLossOfItsNodeLeaderAndMajority() throws Exception {
         shop.stopTraffic();
         var first = leader();
@@ -443,6 +443,52 @@ final class ConsoleIT {
                 .awaitNoText("The cluster has no leader")
                 .click("Log out")
                 .awaitText("Log in");
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void shardsAreShownToOperatorsButNotToTenants() throws Exception {
+        for (var node : cluster.nodes()) {
+            if (!node.isAlive()) {
+                node.start();
+            }
+        }
+        cluster.awaitHealthy(TestCluster.PATIENCE);
+        var here = leader();
+        var others = cluster.followers();
+        logIn(here, OPERATOR).awaitText(here.label() + " leader").awaitNoText("Shards");
+        for (var words : List.of(
+                "shard add",
+                "tenant create initech --shard 1",
+                "queue create reports --tenant initech",
+                "credential add of-initech --secret-key=keyForTests --tenant initech --role quorummq-admin")) {
+            var done = here.command(words.split(" "));
+            assertThat(done.exitCode()).as(done.err()).isZero();
+        }
+        transferShard1(here, here);
+
+        logIn(here, new Credential("of-initech", "keyForTests"))
+                .awaitText(here.label() + " leader", "3 queues")
+                .awaitNoText("hard");
+        logIn(here, OPERATOR).awaitText(here.label() + " leader of shards 0, 1");
+        browser.chooseTenant("initech").click("Queues").awaitText("reports").chooseTenant("default");
+        browser.click("Shards")
+                .awaitText("Shard 0 healthy", "Shard 1 healthy " + here.label() + " 3 of 3 1")
+                .screenshot("shards");
+        transferShard1(here, others.get(0));
+        browser.awaitText("The leader of shard 1 changed from " + here.label());
+
+        others.get(0).kill();
+        browser.awaitText("Shard 1 degraded", "Shard 1 " + others.get(0).label() + " unreachable");
+        others.get(1).kill();
+        browser.awaitText("There is no leader for shards 0, 1.", "may be incomplete", "Shard 1 unavailable");
+        browser.click("Overview").awaitText("Shard 1 has no leader.", here.label() + " (shards 0, 1): knows no leader");
+    }
+
+    private static void transferShard1(LocalNode through, LocalNode target) {
+        await().atMost(TestCluster.PATIENCE)
+                .until(() -> through.command("cluster", "transfer", target.label(), "--shard", "1")
+                        .isSuccess());
     }
 
     private static Browser open(LocalNode node) {

@@ -125,7 +125,8 @@ public final class Node implements AutoCloseable {
                     shard.id().groupId(),
                     logins,
                     new ConsoleActionHandler(routing.requests()),
-                    new ConsoleClusterHandler(shard.commands()::execute, configuration.hasPermissions(), random));
+                    new ConsoleClusterHandler(
+                            shard.commands()::execute, this::shardOf, configuration.hasPermissions(), random));
             admin = new AdminServer(
                     adminSettings,
                     new NodeHealth(),

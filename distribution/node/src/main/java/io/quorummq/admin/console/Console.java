@@ -147,7 +147,7 @@ public final class Console implements Request.Handler, AutoCloseable {
                 exchange.setToken("");
                 yield logins.logOut(exchange.token()).thenApply(ended -> DONE);
             }
-            case "DescribeCluster" -> cluster.status();
+            case "DescribeCluster" -> cluster.status(user);
             case "DescribeUsers" -> cluster.listUsers(user);
             case "AddUser" -> cluster.addUser(user, other, roles, form.getOrDefault("tenant", ""));
             case "SetRoles" -> cluster.setRoles(user, other, roles);

@@ -2,9 +2,11 @@
 package io.quorummq.admin.console;
 
 import io.quorummq.cluster.ClusterRequest;
+import io.quorummq.cluster.ClusterStatus;
 import io.quorummq.cluster.CredentialListing;
 import io.quorummq.cluster.Json;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.tenant.TenantName;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.ToIntFunction;
 import org.eclipse.jetty.http.HttpStatus;
 
 /**
@@ -22,24 +25,36 @@ public final class ConsoleClusterHandler {
     private static final long ANSWER_SECONDS_MAX = 15;
 
     private final Function<ClusterRequest, CompletableFuture<byte[]>> cluster;
+    private final ToIntFunction<TenantName> shardOf;
     private final boolean hasPermissions;
     private final SecureRandom random;
 
     /**
      * Creates the handler for cluster calls.
      *
+     * @param shardOf returns the number of the shard on which a tenant lives
      * @param hasPermissions whether {@code broker.xml} has {@code <security-settings>}, which grant permissions to
      *     roles
      */
     public ConsoleClusterHandler(
-            Function<ClusterRequest, CompletableFuture<byte[]>> cluster, boolean hasPermissions, SecureRandom random) {
+            Function<ClusterRequest, CompletableFuture<byte[]>> cluster,
+            ToIntFunction<TenantName> shardOf,
+            boolean hasPermissions,
+            SecureRandom random) {
         this.cluster = cluster;
+        this.shardOf = shardOf;
         this.hasPermissions = hasPermissions;
         this.random = random;
     }
 
-    CompletableFuture<byte[]> status() {
-        return send(ClusterRequest.of(ClusterRequest.STATUS));
+    /** Returns the status of the cluster. Only the users of the default tenant see its shards. */
+    CompletableFuture<byte[]> status(Credential user) {
+        var status = send(ClusterRequest.of(ClusterRequest.STATUS));
+        return user.tenant().isDefault()
+                ? status
+                : status.thenApply(
+                        all -> TenantClusterView.of(ClusterStatus.parse(all), shardOf.applyAsInt(user.tenant()))
+                                .bytes());
     }
 
     /** Returns the properties of a credential that the console may display. Keys are never included. */

@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.admin.console;
+
+import io.quorummq.cluster.ClusterStatus;
+import io.quorummq.cluster.ClusterStatus.ReplicaStatus;
+import io.quorummq.cluster.ClusterStatus.ShardStatus;
+import java.util.List;
+
+/**
+ * Presents a cluster to a tenant's user as if the tenant's shard were the only one. Ports, log positions, warnings and
+ * the descriptions of problems would identify that shard, so they are replaced or left out.
+ */
+final class TenantClusterView {
+    private static final String UNREACHABLE = "unknown";
+    private static final String HIDDEN_STATE = "not fully available; an operator can see the cause";
+
+    private TenantClusterView() {}
+
+    /** Returns the status for a tenant that lives on the given shard. */
+    static ClusterStatus of(ClusterStatus status, int shard) {
+        if (status.shards().size() == 1) {
+            return status;
+        }
+        var metadata = status.shards().get(0);
+        var own = shard < status.shards().size()
+                ? status.shards().get(shard)
+                : new ShardStatus(metadata.shard(), null, 0, List.of());
+        var replicas = metadata.replicas().stream().map(node -> view(node, own)).toList();
+        return new ClusterStatus(
+                status.cluster(),
+                List.of(new ShardStatus(metadata.shard(), own.leader(), 0, replicas)),
+                List.of(),
+                status.level());
+    }
+
+    private static ReplicaStatus view(ReplicaStatus node, ShardStatus own) {
+        var replica = own.replica(node.id());
+        return new ReplicaStatus(
+                node.id(),
+                node.uuid(),
+                node.address(),
+                replica.map(ReplicaStatus::role).orElse(UNREACHABLE),
+                ClusterStatus.UNKNOWN,
+                ClusterStatus.UNKNOWN,
+                replica.map(ReplicaStatus::lagEntries).orElse(ClusterStatus.UNKNOWN),
+                replica.map(ReplicaStatus::lagBytes).orElse(ClusterStatus.UNKNOWN),
+                node.clockAheadSeconds(),
+                replica.map(ReplicaStatus::state)
+                        .filter(ReplicaStatus.OK::equals)
+                        .orElse(HIDDEN_STATE),
+                node.level(),
+                node.machine());
+    }
+}

@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+
+import { number } from "../format.js";
+import { html } from "../lib/preact.js";
+import { Answered, badge, Card, Heading } from "../parts/blocks.js";
+import { isBehind, lagOf, roleBadge } from "../parts/replicas.js";
+import { figures, Table } from "../parts/table.js";
+import { leaderOf, replicasOf } from "../shards.js";
+
+const isHealthy = (replica) =>
+  ["leader", "follower"].includes(replica.role) && replica.state === "ok" && !isBehind(replica);
+
+function health(shard) {
+  if (!leaderOf(shard)) {
+    return badge("unavailable", "bad");
+  }
+  return shard.replicas.every(isHealthy) ? badge("healthy", "good") : badge("degraded", "warn");
+}
+
+const SHARD = { title: "Shard", cell: (row) => `Shard ${row.shard}`, look: "name" };
+const SHARD_COLUMNS = [
+  SHARD,
+  { title: "Status", cell: health },
+  { title: "Leader", cell: leaderOf },
+  { title: "Healthy replicas", cell: ({ replicas }) => `${replicas.filter(isHealthy).length} of ${replicas.length}` },
+  { title: "Tenants", cell: ({ tenants }) => (tenants === undefined ? "All others" : number(tenants)), look: "figure" },
+  figures("Term", (shard) => shard.term),
+];
+const REPLICA_COLUMNS = [
+  SHARD,
+  { title: "Node", cell: (replica) => replica.id },
+  { title: "Role", cell: roleBadge },
+  { title: "Address", cell: (replica) => replica.address },
+  figures("Applied", (replica) => (replica.applied < 0 ? undefined : replica.applied)),
+  { title: "Lag", cell: lagOf, look: "figure" },
+  { title: "State", cell: (replica) => replica.state, look: "text" },
+];
+
+export function Shards({ cluster }) {
+  const tables = (status) => html`
+    <${Card}><${Table} columns=${SHARD_COLUMNS} rows=${status.shards} /><//>
+    <${Card} title="Replicas"><${Table} columns=${REPLICA_COLUMNS} rows=${replicasOf(status)} /><//>`;
+  return html`
+    <${Heading} title="Shards" about="Each shard is a Raft group with its own leader. A tenant lives on one shard." />
+    <${Answered} query=${cluster}>${tables}<//>`;
+}

@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+
+/** Returns whether a cluster status has several shards. A tenant's user always gets a status with one shard. */
+export function isSharded(status) {
+  return status?.shards.length > 1;
+}
+
+/** Returns the ID of a shard's leader, or undefined unless that node itself confirms that it is the leader. */
+export function leaderOf(shard) {
+  return shard.replicas.find((replica) => replica.id === shard.leader && replica.role === "leader")?.id;
+}
+
+export function leaderless(status) {
+  return status.shards.filter((shard) => !leaderOf(shard));
+}
+
+/** Returns the replicas of all shards, each with the member `shard`. */
+export function replicasOf(status) {
+  return status.shards.flatMap(({ shard, replicas }) => replicas.map((replica) => ({ ...replica, shard })));
+}
+
+/** Returns the nodes, which are the members of shard 0, each with its `replicas` of all shards. */
+export function nodesOf(status) {
+  const all = replicasOf(status);
+  return status.shards[0].replicas.map((node) => ({ ...node, replicas: all.filter(({ id }) => id === node.id) }));
+}
+
+/** Names shards, or the shards of replicas: "shard 1" or "shards 0, 2". */
+export function shardNames(list) {
+  return `${list.length === 1 ? "shard" : "shards"} ${list.map(({ shard }) => shard).join(", ")}`;
+}

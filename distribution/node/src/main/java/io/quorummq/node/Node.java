@@ -26,6 +26,7 @@ import io.quorummq.core.memory.MemoryAlarmSettings;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.thread.CauseChain;
+import io.quorummq.core.thread.OffsetClock;
 import io.quorummq.node.monitoring.AcceptorPortChecks;
 import io.quorummq.node.monitoring.MemoryMonitor;
 import io.quorummq.node.shard.Shard;
@@ -103,6 +104,7 @@ public final class Node implements AutoCloseable {
             InstanceValidator.findingsAtStart(home, configuration, random)
                     .forEach(finding -> LOG.warn("{}", finding.text()));
             shard = member.shards().metadata();
+            member.shards().forEachCurrentAndFuture(this::alignQueueClock);
             metrics = new Metrics(brokers());
             member.bindTo(metrics);
             memoryWatch.bindTo(metrics.registry());
@@ -147,6 +149,11 @@ public final class Node implements AutoCloseable {
     private List<PeriodicTaskRunner.PeriodicTask> periodicTasks() {
         return Stream.concat(member.periodicTasks().stream(), Stream.of(routing.periodicTask()))
                 .toList();
+    }
+
+    /** Applies earlier calls of {@link #advanceClock} to a shard that is about to open. */
+    private void alignQueueClock(Shard added) {
+        added.queueClock().advance(Duration.ofMillis(OffsetClock.offsetMillis(shard.queueClock())));
     }
 
     private ShardBrokers brokers() {

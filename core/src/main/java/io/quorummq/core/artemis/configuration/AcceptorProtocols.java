@@ -17,7 +17,7 @@ import org.apache.activemq.artemis.spi.core.protocol.ProtocolManagerFactory;
 
 /** Determines which protocols an acceptor serves: those that it lists and that this installation provides. */
 @SuppressWarnings("deprecation") // "protocol" is the deprecated key for the protocol list; old files still use it.
-record AcceptorProtocols(Set<String> known) {
+public record AcceptorProtocols(Set<String> known) {
     /**
      * Protocols that are ignored if unavailable. Artemis' default files list them, so their presence does not mean that
      * anyone uses them.
@@ -46,7 +46,7 @@ record AcceptorProtocols(Set<String> known) {
     }
 
     /** Returns whether the acceptor serves the given protocol. */
-    static boolean serves(TransportConfiguration acceptor, String protocol) {
+    public static boolean serves(TransportConfiguration acceptor, String protocol) {
         var named = listedProtocols(acceptor);
         return named.isEmpty() || named.contains(protocol);
     }

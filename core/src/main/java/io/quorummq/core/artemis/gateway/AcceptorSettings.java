@@ -5,22 +5,26 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.artemis.configuration.AcceptorProtocols;
 import io.quorummq.core.artemis.configuration.TrustedProxies;
+import io.quorummq.core.artemis.security.AcceptorSecurity;
 import io.quorummq.core.artemis.tls.AcceptorTls;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.TransportConfiguration;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyAcceptorFactory;
 import org.apache.activemq.artemis.core.remoting.impl.netty.TransportConstants;
 import org.apache.activemq.artemis.utils.ConfigurationHelper;
 
-/** The options of one acceptor in {@code broker.xml} that concern its sockets, with Artemis' defaults. */
+/** The options of one acceptor in {@code broker.xml} that concern the gateway, with Artemis' defaults. */
 final class AcceptorSettings {
     private static final int SYSTEM_DEFAULT = -1;
 
     private final TransportConfiguration acceptor;
     private final Optional<AcceptorTls> tls;
     private final Optional<TrustedProxies> proxies;
+    private final Optional<String> saslMechanisms;
     private final boolean isNoDelay;
     private final int sendBufferBytes;
     private final int receiveBufferBytes;
@@ -30,6 +34,8 @@ final class AcceptorSettings {
         this.acceptor = acceptor;
         tls = AcceptorTls.of(acceptor);
         proxies = TrustedProxies.of(acceptor);
+        saslMechanisms = Optional.ofNullable(acceptor.getCombinedParams().get(AcceptorSecurity.SASL_MECHANISMS))
+                .map(Object::toString);
         isNoDelay = flag(acceptor, TransportConstants.TCP_NODELAY_PROPNAME, TransportConstants.DEFAULT_TCP_NODELAY);
         sendBufferBytes =
                 number(TransportConstants.TCP_SENDBUFFER_SIZE_PROPNAME, TransportConstants.DEFAULT_TCP_SENDBUFFER_SIZE);
@@ -86,6 +92,16 @@ final class AcceptorSettings {
     boolean startsAutomatically() {
         return flag(acceptor, TransportConstants.AUTO_START, TransportConstants.DEFAULT_AUTO_START)
                 && acceptor.getLockCoordinator() == null;
+    }
+
+    boolean serves(String protocol) {
+        return AcceptorProtocols.serves(acceptor, protocol);
+    }
+
+    /** Returns the mechanisms that AMQP clients are offered now. */
+    List<String> saslMechanisms(LoginRouting routing) {
+        var names = saslMechanisms.orElseGet(() -> AcceptorSecurity.usualMechanisms(routing.hasHashedPasswords()));
+        return Stream.of(names.split(",", -1)).map(String::strip).toList();
     }
 
     Optional<AcceptorTls> tls() {

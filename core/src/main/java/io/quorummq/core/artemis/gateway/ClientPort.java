@@ -2,19 +2,24 @@
 package io.quorummq.core.artemis.gateway;
 
 import io.netty.channel.Channel;
+import io.quorummq.core.artemis.gateway.login.LoginScanner;
+import io.quorummq.core.artemis.gateway.login.OpeningSettings;
+import java.time.InstantSource;
 
 /** The port of one acceptor, on which clients connect. */
 final class ClientPort {
     private final AcceptorSettings settings;
     private final Network network;
     private final Router router;
+    private final InstantSource clock;
     private final ThrottledLog log;
     private final PortListener listener;
 
-    ClientPort(AcceptorSettings settings, Network network, Router router) {
+    ClientPort(AcceptorSettings settings, Network network, Router router, InstantSource clock) {
         this.settings = settings;
         this.network = network;
         this.router = router;
+        this.clock = clock;
         this.log = router.newLog();
         this.listener = new PortListener(settings.endpoint(), address -> {}, network, log, this::accept);
     }
@@ -37,11 +42,12 @@ final class ClientPort {
         return shard.route() != Route.CLOSED && (local == null ? settings.startsAutomatically() : local.isOpen());
     }
 
-    /** On the leader, a connection starts on the engine's thread, so that it need not be moved there. */
+    /** On the leader of the only shard, a connection starts on the engine's thread, so that it need not be moved there. */
     private void accept(Channel channel) {
         settings.configure(channel);
-        var shard = router.shard(0);
-        var local = shard.localAcceptor(settings.name());
+        var routing = router.loginRouting();
+        var shard = routing == null ? router.shard(0) : null;
+        var local = shard == null ? null : shard.localAcceptor(settings.name());
         var loop = local == null ? null : local.nextLoop();
         if (loop == null) {
             loop = network.nextLoop();
@@ -54,7 +60,15 @@ final class ClientPort {
                 router,
                 shard,
                 pending -> new RelayAttempts(pending, settings, router, log));
-        channel.pipeline().addLast(new ClientHandshake(settings, log, connection::identified), connection);
+        channel.pipeline().addLast(new ClientHandshake(settings, log, connection::identified));
+        if (routing != null) {
+            var opening = new OpeningSettings(
+                    settings::serves, () -> settings.saslMechanisms(routing), routing::nodeId, clock);
+            var reader = new LoginReader(connection, new LoginScanner(opening), routing, router);
+            connection.awaitLogin(reader);
+            channel.pipeline().addLast(reader);
+        }
+        channel.pipeline().addLast(connection);
         var unused = loop.register(channel);
     }
 }

@@ -9,6 +9,7 @@ import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.DaemonThreadFactory;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -55,7 +56,8 @@ public final class Gateway implements AutoCloseable {
         network = new Network(acceptors.stream().allMatch(AcceptorSettings::allowsEpoll));
         var settings = EngineSettings.of(configuration.pluginSettings(new QueuePlugin()), budget);
         router = new Router(GatewayLimits.of(settings), nanoTicker);
-        acceptors.forEach(acceptor -> ports.put(acceptor.name(), new ClientPort(acceptor, network, router)));
+        acceptors.forEach(acceptor ->
+                ports.put(acceptor.name(), new ClientPort(acceptor, network, router, InstantSource.system())));
         BackgroundTasks.every(timer, CHECK_INTERVAL, this::check);
     }
 
@@ -197,6 +199,8 @@ public final class Gateway implements AutoCloseable {
     }
 
     private void check() {
+        router.awaitingLogin().closeExpired();
+        router.idle().closeExpired();
         router.held().closeExpired();
         var relay = relayPort;
         if (relay != null) {

@@ -23,6 +23,8 @@ import org.apache.activemq.artemis.core.server.cluster.ClusterConnection;
 import org.apache.activemq.artemis.core.server.management.Notification;
 import org.apache.activemq.artemis.core.server.management.NotificationService;
 import org.apache.activemq.artemis.core.server.metrics.MetricsManager;
+import org.apache.activemq.artemis.protocol.amqp.broker.ProtonProtocolManager;
+import org.apache.activemq.artemis.protocol.amqp.broker.ProtonProtocolManagerFactory;
 import org.apache.activemq.artemis.spi.core.protocol.ProtocolManager;
 import org.apache.activemq.artemis.spi.core.remoting.BufferHandler;
 import org.apache.activemq.artemis.spi.core.remoting.ServerConnectionLifeCycleListener;
@@ -48,6 +50,7 @@ final class GatewayAcceptor extends NettyAcceptor {
             String threadGroupName,
             MetricsManager metrics) {}
 
+    private final Map<String, ?> protocols;
     private final ClientPort port;
     private final ShardRouter router;
     private final Runnable onChange;
@@ -82,6 +85,7 @@ final class GatewayAcceptor extends NettyAcceptor {
                 engine.protocols(),
                 engine.threadGroupName(),
                 engine.metrics());
+        this.protocols = engine.protocols();
         this.port = port;
         this.router = router;
         this.onChange = onChange;
@@ -152,6 +156,13 @@ final class GatewayAcceptor extends NettyAcceptor {
         channel.pipeline().addBefore(last.name(), null, serverName);
         last.fireChannelActive();
         channel.pipeline().remove(serverName);
+    }
+
+    /** Accepts the SASL mechanisms that gateways offer now, which may differ from those at the engine's start. */
+    void updateSaslMechanisms(LoginRouting routing) {
+        if (protocols.get(ProtonProtocolManagerFactory.AMQP_PROTOCOL_NAME) instanceof ProtonProtocolManager amqp) {
+            amqp.setSaslMechanisms(port.settings().saslMechanisms(routing).toArray(String[]::new));
+        }
     }
 
     /** Closes the connections that the given node relays, and returns their number. */

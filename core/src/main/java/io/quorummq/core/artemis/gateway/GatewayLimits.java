@@ -18,6 +18,12 @@ record GatewayLimits(int heldMax, long bufferedBytesMax, Duration readPauseMax) 
 
     static final Duration HOLD_TIME_MAX = Duration.ofSeconds(30);
 
+    /** The time after which a connection without a login goes to shard 0, unless its protocol lets it be idle. */
+    static final Duration LOGIN_TIME_MAX = Duration.ofSeconds(10);
+
+    /** The time after which an idle connection goes to shard 0 if it sends no heartbeat. */
+    static final Duration IDLE_SILENCE_MAX = Duration.ofSeconds(60);
+
     /** The time in which a connection to the relay port must prove that it comes from a member. */
     static final Duration RELAY_HANDSHAKE_TIME_MAX = Duration.ofSeconds(10);
 
@@ -35,6 +41,11 @@ record GatewayLimits(int heldMax, long bufferedBytesMax, Duration readPauseMax) 
                 (int) Math.min(HELD_MAX, budget.count(MemoryBudget.Share.CONNECTIONS, HELD_BYTES)),
                 budget.bytes(MemoryBudget.Share.UNPAGED_MESSAGES),
                 settings.readCoalescing());
+    }
+
+    /** Returns the number of connections that send heartbeats but have not logged in, besides those that are held. */
+    int idleMax() {
+        return Math.max(1, heldMax / 2);
     }
 
     /** Returns the number of connections to the relay port that have not yet proved membership. */

@@ -11,4 +11,7 @@ public interface LoginRouting {
 
     /** Returns the Artemis node id of shard 0, which core clients see as the node id of the cluster. */
     String nodeId();
+
+    /** Returns whether any credential has only a hashed password, in which case AMQP clients are not offered SCRAM. */
+    boolean hasHashedPasswords();
 }

@@ -6,7 +6,10 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.socket.DuplexChannel;
 import io.quorummq.core.thread.BackgroundTasks;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import org.apache.activemq.artemis.utils.ProxyProtocolUtil;
@@ -52,19 +55,23 @@ final class PendingConnection extends ChannelInboundHandlerAdapter implements Re
     private final String acceptorName;
     private final Network network;
     private final Router router;
-    private final ShardRouter shard;
     private final Origin origin;
     private final ByteBuf earlyBytes = Unpooled.buffer(0);
     private volatile @Nullable ClientIdentity client;
     private volatile boolean hasSpoken;
     private boolean isSettled;
 
+    /** Null until the login has been read. */
+    private @Nullable ShardRouter shard;
+
+    private @Nullable LoginReader login;
+
     PendingConnection(
             Channel channel,
             AcceptorSettings acceptor,
             Network network,
             Router router,
-            ShardRouter shard,
+            @Nullable ShardRouter shard,
             Function<PendingConnection, Origin> origin) {
         this.channel = channel;
         this.acceptorName = acceptor.name();
@@ -77,9 +84,24 @@ final class PendingConnection extends ChannelInboundHandlerAdapter implements Re
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
         router.held().add(this);
-        if (shard.route() == Route.CLOSED) {
+        if (isRouteClosed()) {
             dispatchLater();
         }
+    }
+
+    private boolean isRouteClosed() {
+        return shard == null ? router.isClosed() : shard.route() == Route.CLOSED;
+    }
+
+    /** Names the handler that will call {@link #routeTo}. Must be called before the channel is registered. */
+    void awaitLogin(LoginReader reader) {
+        login = reader;
+    }
+
+    /** Starts to follow the route of the login's shard. */
+    void routeTo(ShardRouter found) {
+        shard = found;
+        dispatch();
     }
 
     /** Starts to follow the route. */
@@ -98,13 +120,15 @@ final class PendingConnection extends ChannelInboundHandlerAdapter implements Re
             return;
         }
         var identity = client;
-        var route = shard.route();
-        var acceptor = shard.localAcceptor(acceptorName);
-        if (identity == null) {
-            if (route == Route.CLOSED) {
+        if (identity == null || shard == null) {
+            if (isRouteClosed()) {
                 close();
             }
-        } else if (acceptor != null) {
+            return;
+        }
+        var route = shard.route();
+        var acceptor = shard.localAcceptor(acceptorName);
+        if (acceptor != null) {
             passTo(acceptor, identity);
         } else if (network.owns(channel.eventLoop())) {
             origin.follow(route, identity);
@@ -116,7 +140,7 @@ final class PendingConnection extends ChannelInboundHandlerAdapter implements Re
 
     private void passTo(GatewayAcceptor acceptor, ClientIdentity identity) {
         var loop = acceptor.nextLoop();
-        if (loop == null && shard.localAcceptor(acceptorName) != acceptor) {
+        if (loop == null && shard().localAcceptor(acceptorName) != acceptor) {
             // The engine has just begun to stop.
             dispatch();
             return;
@@ -127,6 +151,8 @@ final class PendingConnection extends ChannelInboundHandlerAdapter implements Re
         } else if (channel.eventLoop().parent() == loop.parent()) {
             attach(acceptor, identity);
         } else {
+            // A client that sends and disconnects without waiting must not lose its bytes during the move.
+            channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
             ChannelMover.move(channel, loop, () -> attach(acceptor, identity));
         }
     }
@@ -138,17 +164,25 @@ final class PendingConnection extends ChannelInboundHandlerAdapter implements Re
             return;
         }
         try {
+            var routing = router.loginRouting();
+            if (routing != null) {
+                acceptor.updateSaslMechanisms(routing);
+            }
             acceptor.serve(context, identity, origin.prepareForEngine(identity));
         } catch (RuntimeException e) {
             LOG.debug("Acceptor '{}' stopped before it could serve {}", acceptorName, identity.address(), e);
             Network.abort(channel);
             return;
         }
+        channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, false);
         channel.config().setAutoRead(true);
         if (earlyBytes.isReadable()) {
             context.fireChannelRead(earlyBytes).fireChannelReadComplete();
         }
         channel.pipeline().remove(this);
+        if (((DuplexChannel) channel).isInputShutdown()) {
+            var unused = channel.close();
+        }
     }
 
     /** Ends the wait because the leader has accepted the connection, and returns the bytes that were read so far. */
@@ -199,6 +233,9 @@ final class PendingConnection extends ChannelInboundHandlerAdapter implements Re
 
     void close() {
         settle();
+        if (login != null) {
+            login.refuse();
+        }
         var context = channel.pipeline().context(this);
         var isCoreClient = context != null && CoreHandshakeRefusal.replace(context, earlyBytes);
         if (isCoreClient && router.isClosed()) {
@@ -217,6 +254,10 @@ final class PendingConnection extends ChannelInboundHandlerAdapter implements Re
         }
     }
 
+    boolean isSettled() {
+        return isSettled;
+    }
+
     private void stopWaiting() {
         isSettled = true;
         router.held().remove(this);
@@ -224,7 +265,7 @@ final class PendingConnection extends ChannelInboundHandlerAdapter implements Re
     }
 
     ShardRouter shard() {
-        return shard;
+        return Objects.requireNonNull(shard, "the login has not been read");
     }
 
     Channel channel() {

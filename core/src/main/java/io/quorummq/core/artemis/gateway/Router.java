@@ -12,6 +12,8 @@ final class Router {
     private final GatewayLimits limits;
     private final LongSupplier nanoTicker;
     private final WaitingConnections<PendingConnection> held;
+    private final WaitingConnections<LoginReader> awaitingLogin;
+    private final WaitingConnections<LoginReader> idle;
     private final RelayBuffers buffers;
     private final List<ShardRouter> shards = IntStream.range(0, GatewayLimits.SHARDS_MAX)
             .mapToObj(number -> new ShardRouter(number, this::dispatchHeld))
@@ -24,6 +26,15 @@ final class Router {
         this.nanoTicker = nanoTicker;
         var log = new ThrottledLog(nanoTicker);
         this.buffers = new RelayBuffers(limits.bufferedBytesMax(), log);
+        // These connections are also held, which limits their number.
+        this.awaitingLogin = new WaitingConnections<>(
+                Integer.MAX_VALUE,
+                GatewayLimits.LOGIN_TIME_MAX,
+                nanoTicker,
+                LoginReader::loginIsLate,
+                LoginReader::loginIsLate);
+        this.idle = new WaitingConnections<>(
+                limits.idleMax(), GatewayLimits.IDLE_SILENCE_MAX, nanoTicker, LoginReader::giveUp, LoginReader::giveUp);
         this.held = new WaitingConnections<>(
                 limits.heldMax(),
                 GatewayLimits.HOLD_TIME_MAX,
@@ -94,10 +105,21 @@ final class Router {
 
     private void dispatchHeld() {
         held.all().forEach(PendingConnection::dispatchLater);
+        idle.all().forEach(reader -> reader.connection().dispatchLater());
     }
 
     WaitingConnections<PendingConnection> held() {
         return held;
+    }
+
+    /** Returns the held connections whose login is being read. */
+    WaitingConnections<LoginReader> awaitingLogin() {
+        return awaitingLogin;
+    }
+
+    /** Returns the connections whose login is late, and that send heartbeats. They are not among the held ones. */
+    WaitingConnections<LoginReader> idle() {
+        return idle;
     }
 
     RelayBuffers buffers() {
@@ -123,6 +145,6 @@ final class Router {
                 acceptors.stream().mapToInt(GatewayAcceptor::localCount).sum(),
                 acceptors.stream().mapToInt(GatewayAcceptor::relayedCount).sum(),
                 shards.stream().mapToInt(ShardRouter::openRelayCount).sum(),
-                held.size());
+                held.size() + idle.size());
     }
 }

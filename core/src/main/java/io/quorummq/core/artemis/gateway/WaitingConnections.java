@@ -26,7 +26,7 @@ final class WaitingConnections<T> {
     /** The time at which each connection was added, oldest first. */
     private final Map<T, Long> addedNanos = new LinkedHashMap<>();
 
-    /** Creates an empty set. The two callbacks must close the connection, which has already been removed. */
+    /** Creates an empty set. The two callbacks must close or pass on the connection, which has already been removed. */
     WaitingConnections(
             int sizeMax, Duration ageMax, LongSupplier nanoTicker, Consumer<T> onOverflow, Consumer<T> onExpiry) {
         this.sizeMax = sizeMax;
@@ -43,6 +43,13 @@ final class WaitingConnections<T> {
             removed = removeOldestWhile(added -> addedNanos.size() > sizeMax);
         }
         removed.forEach(onOverflow);
+    }
+
+    /** Makes a connection the newest, if it is in the set. */
+    synchronized void renew(T connection) {
+        if (addedNanos.remove(connection) != null) {
+            addedNanos.put(connection, nanoTicker.getAsLong());
+        }
     }
 
     void closeExpired() {

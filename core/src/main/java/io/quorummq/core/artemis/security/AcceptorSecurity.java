@@ -14,7 +14,9 @@ import org.slf4j.LoggerFactory;
 
 /** Enforces the Artemis configuration settings without which {@link CredentialSecurityManager} could be bypassed. */
 public final class AcceptorSecurity {
-    private static final String SASL_MECHANISMS = "saslMechanisms";
+    /** The acceptor option that lists the mechanisms, separated by commas. */
+    public static final String SASL_MECHANISMS = "saslMechanisms";
+
     private static final Logger LOG = LoggerFactory.getLogger(AcceptorSecurity.class);
     private static final String PLAIN = "PLAIN";
     private static final String SCRAM_AND_PLAIN = "SCRAM-SHA-256,PLAIN";
@@ -51,7 +53,7 @@ public final class AcceptorSecurity {
         if (ActiveMQDefaultConfiguration.getDefaultClusterPassword().equals(configuration.getClusterPassword())) {
             configuration.setClusterPassword(randomPassword());
         }
-        var usual = areHashed ? PLAIN : SCRAM_AND_PLAIN;
+        var usual = usualMechanisms(areHashed);
         var others = new ArrayList<String>();
         for (var acceptor : configuration.getAcceptorConfigurations()) {
             if (NettyAcceptorFactory.class.getName().equals(acceptor.getFactoryClassName())) {
@@ -65,6 +67,11 @@ public final class AcceptorSecurity {
         if (areHashed) {
             warnAboutHashedPasswords(others);
         }
+    }
+
+    /** Returns the value of {@link #SASL_MECHANISMS} for an acceptor that does not set it. */
+    public static String usualMechanisms(boolean areHashed) {
+        return areHashed ? PLAIN : SCRAM_AND_PLAIN;
     }
 
     private static void warnAboutHashedPasswords(List<String> others) {

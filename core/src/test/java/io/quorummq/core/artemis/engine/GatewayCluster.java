@@ -82,8 +82,13 @@ final class GatewayCluster implements AutoCloseable {
     GatewayCluster serve() {
         leader.route(Route.LOCAL);
         follower.route(toLeader());
-        engine = TestEngine.behind(leader, home, xml -> xml.replaceFirst("<acceptor .*</acceptor>", acceptors));
+        engine = startEngine(leader, 0, home);
         return this;
+    }
+
+    TestEngine startEngine(Gateway gateway, int shard, Path directory) {
+        return TestEngine.behind(
+                gateway, shard, directory, xml -> xml.replaceFirst("<acceptor .*</acceptor>", acceptors));
     }
 
     Route toLeader() {

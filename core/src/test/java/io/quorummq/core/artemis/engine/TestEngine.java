@@ -65,6 +65,7 @@ public final class TestEngine implements AutoCloseable {
     private final Path home;
     private final int port;
     private final Gateway gateway;
+    private final int gatewayShard;
     private final String settings;
     private final EngineSettings engineSettings;
     private final MemoryAlarm alarm;
@@ -83,7 +84,7 @@ public final class TestEngine implements AutoCloseable {
             EngineSettings engineSettings,
             InstantSource clock,
             UnaryOperator<String> edit) {
-        this(home, settings, engineSettings, clock, edit, null);
+        this(home, settings, engineSettings, clock, edit, null, 0);
     }
 
     private TestEngine(
@@ -92,9 +93,11 @@ public final class TestEngine implements AutoCloseable {
             EngineSettings engineSettings,
             InstantSource clock,
             UnaryOperator<String> edit,
-            Gateway gateway) {
+            Gateway gateway,
+            int gatewayShard) {
         this.home = home;
         this.gateway = gateway;
+        this.gatewayShard = gatewayShard;
         this.port = gateway == null ? FreePort.next() : gateway.port("all").orElseThrow();
         this.edit = edit;
         this.settings = settings;
@@ -143,8 +146,8 @@ public final class TestEngine implements AutoCloseable {
     }
 
     /** Starts an engine behind a gateway that listens for an acceptor named {@code all}. */
-    static TestEngine behind(Gateway gateway, Path home, UnaryOperator<String> edit) {
-        return new TestEngine(home, "", EngineSettings.DEFAULT, InstantSource.system(), edit, gateway);
+    static TestEngine behind(Gateway gateway, int shard, Path home, UnaryOperator<String> edit) {
+        return new TestEngine(home, "", EngineSettings.DEFAULT, InstantSource.system(), edit, gateway, shard);
     }
 
     /**
@@ -195,7 +198,7 @@ public final class TestEngine implements AutoCloseable {
             if (gateway == null) {
                 started.start();
             } else {
-                started.start(gateway);
+                started.start(gateway, gatewayShard);
             }
             return started;
         } catch (IOException e) {

@@ -41,4 +41,9 @@ public final class LayoutLoginRouting implements LoginRouting {
     public String nodeId() {
         return nodeId;
     }
+
+    @Override
+    public boolean hasHashedPasswords() {
+        return credentials.haveHashes();
+    }
 }

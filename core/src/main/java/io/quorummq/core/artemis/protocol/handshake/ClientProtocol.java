@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** The protocols that are recognized by the first bytes of a connection, or by the subprotocol that a WebSocket client asks for. */
-enum ClientProtocol {
+public enum ClientProtocol {
     CORE("ARTEMIS", ""),
     AMQP("AMQP.\\x01\\x00\\x00", "amqp"),
     OPENWIRE("....\\x01Act", ""),
@@ -16,7 +16,7 @@ enum ClientProtocol {
     AMQP_0("AMQP(\\x00\\x00\\x09|\\x01\\x01[\\x00\\x08\\x09][\\x00\\x01\\x09\\x0a])", "");
 
     /** The number of bytes that identify a protocol. */
-    static final int HEADER_BYTES = 8;
+    public static final int HEADER_BYTES = 8;
 
     private final Pattern header;
     private final Pattern subprotocol;
@@ -31,13 +31,13 @@ enum ClientProtocol {
      *
      * @param firstBytes the bytes, decoded as ISO 8859-1
      */
-    static Optional<ClientProtocol> ofHeader(String firstBytes) {
+    public static Optional<ClientProtocol> ofHeader(String firstBytes) {
         return Arrays.stream(values())
                 .filter(protocol -> protocol.header.matcher(firstBytes).lookingAt())
                 .findFirst();
     }
 
-    static Optional<ClientProtocol> ofSubprotocol(String name) {
+    public static Optional<ClientProtocol> ofSubprotocol(String name) {
         return Arrays.stream(values())
                 .filter(protocol ->
                         !name.isEmpty() && protocol.subprotocol.matcher(name).matches())

@@ -1,0 +1,116 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.gateway;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.quorummq.core.artemis.gateway.login.LoginScanner;
+
+/**
+ * Reads a connection up to its login, tells the {@link PendingConnection} behind it the shard, and removes itself. A
+ * connection without a recognizable login goes to shard 0. All state is confined to the channel's event loop.
+ */
+final class LoginReader extends ChannelInboundHandlerAdapter {
+    /** The limit for responses that the socket has not accepted because the client does not read them. */
+    private static final int UNSENT_BYTES_MAX = 16 << 10;
+
+    private final PendingConnection connection;
+    private final LoginScanner scanner;
+    private final LoginRouting routing;
+    private final Router router;
+    private int unsentBytes;
+    private boolean isIdle;
+    private boolean isFinished;
+
+    LoginReader(PendingConnection connection, LoginScanner scanner, LoginRouting routing, Router router) {
+        this.connection = connection;
+        this.scanner = scanner;
+        this.routing = routing;
+        this.router = router;
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        router.awaitingLogin().add(this);
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext context) {
+        isFinished = true;
+        router.awaitingLogin().remove(this);
+        router.idle().remove(this);
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        var bytes = (ByteBuf) message;
+        var responses = Unpooled.buffer(0);
+        var user = scanner.read(bytes, responses);
+        bytes.release();
+        var count = responses.readableBytes();
+        if (count > 0) {
+            unsentBytes += count;
+            var unused = context.writeAndFlush(responses).addListener(sent -> unsentBytes -= count);
+        }
+        if (user.isPresent()) {
+            routeTo(user.get().isEmpty() ? 0 : routing.shardOf(user.get()));
+        } else if (unsentBytes > UNSENT_BYTES_MAX) {
+            routeTo(0);
+        } else if (isIdle) {
+            router.idle().renew(this);
+        }
+    }
+
+    /** Ends the usual wait for a login. May be called from any thread. */
+    void loginIsLate() {
+        Network.execute(connection.channel(), () -> {
+            if (!isFinished && scanner.mayIdle()) {
+                isIdle = true;
+                router.held().remove(connection);
+                router.idle().add(this);
+                connection.dispatch();
+            } else {
+                routeTo(0);
+            }
+        });
+    }
+
+    /** Leaves the connection to shard 0. May be called from any thread. */
+    void giveUp() {
+        Network.execute(connection.channel(), () -> routeTo(0));
+    }
+
+    private void routeTo(int shard) {
+        if (!isFinished) {
+            finish();
+            if (isIdle && !connection.isSettled()) {
+                router.held().add(connection);
+            }
+            connection.routeTo(router.shard(shard));
+        }
+    }
+
+    /** Prepares for closing the connection, which then has all bytes that are still unanswered. */
+    void refuse() {
+        if (!isFinished) {
+            finish();
+        }
+        var refusal = scanner.refusal();
+        if (refusal.isReadable()) {
+            var unused = connection.channel().writeAndFlush(refusal);
+        }
+    }
+
+    private void finish() {
+        isFinished = true;
+        var pipeline = connection.channel().pipeline();
+        var context = pipeline.context(this);
+        context.fireChannelRead(scanner.finish(handler -> pipeline.addBefore(context.name(), null, handler)));
+        pipeline.remove(this);
+    }
+
+    PendingConnection connection() {
+        return connection;
+    }
+}

@@ -1,0 +1,111 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.engine;
+
+import io.quorummq.core.artemis.gateway.Gateway;
+import io.quorummq.core.artemis.gateway.LoginRouting;
+import io.quorummq.core.artemis.gateway.Route;
+import io.quorummq.core.credential.Credential;
+import io.quorummq.core.memory.MemoryBudget;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Two nodes, each of which leads one shard and relays the other. Only the engine of shard 1 knows {@link #BOB}, so his
+ * login succeeds only if it is routed there.
+ */
+final class TwoShardGateways implements LoginRouting, AutoCloseable {
+    static final Credential BOB = new Credential("AKIDbob", "secretKeyOfBob");
+    static final String BOB_CONNECT = "CONNECT\naccept-version:1.2\nhost:test\nlogin:%s\npasscode:%s\n\n\0"
+            .formatted(BOB.secretId(), BOB.secretKey());
+
+    private final GatewayCluster cluster;
+    private final TestEngine second;
+    private final String nodeId;
+    private volatile int shardCount = 2;
+    private volatile boolean hasHashedPasswords;
+
+    TwoShardGateways(Path home, String... moreAcceptors) throws Exception {
+        cluster = new GatewayCluster(home, moreAcceptors).serve();
+        second = cluster.startEngine(cluster.follower(), 1, Files.createDirectory(home.resolve("shard-1")));
+        second.credentials().put(BOB.secretId(), BOB);
+        nodeId = cluster.engine().engine().server().getNodeID().toString();
+        restoreRoutes();
+        nodes().forEach(node -> node.routeByLogin(this));
+    }
+
+    void restoreRoutes() {
+        cluster.leader().route(0, Route.LOCAL);
+        cluster.follower().route(0, cluster.toLeader());
+        cluster.follower().route(1, Route.LOCAL);
+        cluster.leader()
+                .route(
+                        1,
+                        Route.relay(
+                                GatewayCluster.HOST,
+                                cluster.follower().relayPort().orElseThrow()));
+    }
+
+    /** Returns the node that relays the connections of shard 1, or the one that leads it. */
+    Gateway node(boolean relaysBob) {
+        return cluster.node(!relaysBob);
+    }
+
+    List<Gateway> nodes() {
+        return List.of(cluster.leader(), cluster.follower());
+    }
+
+    String endpoint(boolean relaysBob, String acceptor) {
+        return GatewayCluster.HOST + ":" + node(relaysBob).port(acceptor).orElseThrow();
+    }
+
+    Gateway gatewayWithoutEngine(MemoryBudget budget) throws IOException {
+        var gateway = cluster.gateway(budget, "");
+        gateway.routeByLogin(this);
+        return gateway;
+    }
+
+    TestEngine engine(int shard) {
+        return shard == 0 ? cluster.engine() : second;
+    }
+
+    void advance(Duration time) {
+        cluster.advance(time);
+    }
+
+    void shardCount(int count) {
+        shardCount = count;
+    }
+
+    void hasHashedPasswords(boolean hasAny) {
+        hasHashedPasswords = hasAny;
+    }
+
+    @Override
+    public int shardCount() {
+        return shardCount;
+    }
+
+    @Override
+    public int shardOf(String user) {
+        return user.equals(BOB.secretId()) ? 1 : 0;
+    }
+
+    @Override
+    public String nodeId() {
+        return nodeId;
+    }
+
+    @Override
+    public boolean hasHashedPasswords() {
+        return hasHashedPasswords;
+    }
+
+    @Override
+    public void close() {
+        second.close();
+        cluster.close();
+    }
+}

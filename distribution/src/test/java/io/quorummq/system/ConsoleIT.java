@@ -482,7 +482,9 @@ final class ConsoleIT {
         browser.awaitText("Shard 1 degraded", "Shard 1 " + others.get(0).label() + " unreachable");
         others.get(1).kill();
         browser.awaitText("There is no leader for shards 0, 1.", "may be incomplete", "Shard 1 unavailable");
-        browser.click("Overview").awaitText("Shard 1 has no leader.", here.label() + " (shards 0, 1): knows no leader");
+        logIn(here, OPERATOR)
+                .awaitText("Shard 1 has no leader.", here.label() + " (shards 0, 1): knows no leader")
+                .awaitText("(list incomplete)");
     }
 
     private static void transferShard1(LocalNode through, LocalNode target) {

@@ -80,6 +80,7 @@ final class GatewayShardsTest {
                 home,
                 acceptor(
                         "tls", "sslEnabled=true;keyStorePath=" + store + ";keyStorePassword=" + TestAuthority.PASSWORD),
+                acceptor("proxy", "proxyProtocolEnabled=true"),
                 acceptor("amqp", "protocols=AMQP;saslMechanisms=PLAIN;webSocketCompressionSupported=true"));
     }
 
@@ -360,6 +361,40 @@ final class GatewayShardsTest {
             }
             return true;
         };
+    }
+
+    @Test
+    void idleCoreClientThatStopsPingingGoesToShardZero() throws Exception {
+        var node = cluster.node(true);
+        try (var locator = ActiveMQClient.createServerLocator(
+                        "tcp://" + cluster.endpoint(true, "all") + "?clientFailureCheckPeriod=-1");
+                var factory = locator.createSessionFactory()) {
+            try (var silent = new GatewayClient(node, "all")) {
+                until(() -> node.connections().held() == 2);
+                cluster.advance(Duration.ofSeconds(10));
+                silent.write("C");
+                until(() -> node.connections().equals(new ConnectionCounts(1, 0, 0, 1)));
+            }
+            until(() -> {
+                cluster.advance(Duration.ofMinutes(1));
+                return !connectionsOf(0).isEmpty();
+            });
+
+            sessionOf(factory, CREDENTIAL).close();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void loginIsReadBehindAProxyHeader(boolean isRelayed) throws Exception {
+        try (var client = new GatewayClient(cluster.node(isRelayed), "proxy")) {
+            client.write("PROXY TCP4 192.0.2.7 192.0.2.1 4711 61616\r\n" + BOB_CONNECT)
+                    .requireConnected();
+
+            assertThat(connectionsOf(1))
+                    .map(RemotingConnection::getRemoteAddress)
+                    .containsExactly("192.0.2.7:4711");
+        }
     }
 
     @Test

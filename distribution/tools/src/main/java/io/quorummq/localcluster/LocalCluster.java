@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,7 +51,10 @@ public final class LocalCluster implements AutoCloseable {
 
     private final Thread atExit = new Thread(this::closeAll, "close-cluster");
 
+    private volatile int shardCount;
+
     private LocalCluster(ClusterSettings settings, SecureRandom random, LongSupplier nanoTime) {
+        this.shardCount = settings.shards();
         this.settings = settings;
         this.credential = InitialCredentialProvider.generate(random);
         this.random = random;
@@ -159,6 +163,20 @@ public final class LocalCluster implements AutoCloseable {
         return List.copyOf(nodes);
     }
 
+    /** Returns the number of shards. An added shard counts once {@link LocalShards#list} has reported it. */
+    public int shardCount() {
+        return shardCount;
+    }
+
+    void setShardCount(int count) {
+        shardCount = count;
+    }
+
+    /** Returns the operator's controls for shards and their tenants. */
+    public LocalShards shards() {
+        return new LocalShards(this, random);
+    }
+
     /** Returns the settings that the cluster was created with. */
     public ClusterSettings settings() {
         return settings;
@@ -169,11 +187,20 @@ public final class LocalCluster implements AutoCloseable {
      * CPU time. Must be called before the nodes are started.
      */
     public void setWarmUps(int times) throws IOException {
+        setReplicationProperty("rehearsals", times);
+    }
+
+    /** Keeps the cluster from moving leaders on its own. Must be called before the nodes are started. */
+    public void disableLeaderBalancing() throws IOException {
+        setReplicationProperty("leader-balance-seconds", 0);
+    }
+
+    private void setReplicationProperty(String key, int value) throws IOException {
         for (var node : nodes) {
             new BrokerXmlEditor(node.home())
                     .replace(
                             "(<broker-plugin class-name=\"io.quorummq.replication.ReplicationPlugin\">)",
-                            "$1<property key=\"rehearsals\" value=\"" + times + "\"/>");
+                            "$1<property key=\"" + key + "\" value=\"" + value + "\"/>");
         }
     }
 
@@ -189,10 +216,20 @@ public final class LocalCluster implements AutoCloseable {
     /** Limits all nodes together to the given number of CPUs, until the limit is removed. */
     public synchronized void limitProcessors(double processors) throws IOException {
         made.push(ProcessorLimit.of(
-                processors, nodes.stream().flatMap(LocalNode::processes).toList()));
+                processors,
+                ProcessorLimit.USUAL_PERIOD,
+                nodes.stream().flatMap(LocalNode::processes).toList()));
     }
 
-    /** See {@link #limitProcessors}. */
+    /** Limits one node to the given number of CPUs in each period, until the cluster is closed. */
+    public synchronized ProcessorLimit limitProcessors(LocalNode node, double processors, Duration period)
+            throws IOException {
+        var limit = ProcessorLimit.of(processors, period, node.processes().toList());
+        made.push(limit);
+        return limit;
+    }
+
+    /** See {@link #limitProcessors(double)}. */
     public synchronized void unlimitProcessors() throws Exception {
         made.pop().close();
     }
@@ -214,7 +251,12 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Waits until there is a leader with an active broker. */
     public LocalNode awaitLeader(Duration max) throws InterruptedException {
-        return await(max, node -> true, "there is no leader");
+        return await(max, LocalNode::isLeader, "there is no leader");
+    }
+
+    /** Waits until the given shard has a leader. */
+    public LocalNode awaitLeader(int shard, Duration max) throws InterruptedException {
+        return await(max, node -> node.isLeader(shard), "shard " + shard + " has no leader");
     }
 
     /**
@@ -222,21 +264,24 @@ public final class LocalCluster implements AutoCloseable {
      * leader.
      */
     public LocalNode awaitOtherLeader(LocalNode before, Duration max) throws InterruptedException {
-        return await(max, node -> node != before, "no other node has replaced " + before.label() + " as the leader");
+        return awaitOtherLeader(0, before, max);
+    }
+
+    /** Like {@link #awaitOtherLeader(LocalNode, Duration)}, for the given shard. */
+    public LocalNode awaitOtherLeader(int shard, LocalNode before, Duration max) throws InterruptedException {
+        return await(
+                max,
+                node -> node != before && node.isLeader(shard),
+                "no other node has replaced " + before.label() + " as the leader");
     }
 
     private LocalNode await(Duration max, Predicate<LocalNode> isMeant, String otherwise) throws InterruptedException {
-        return waiting.untilPresent(
-                        max,
-                        () -> nodes.stream()
-                                .filter(isMeant)
-                                .filter(LocalNode::isLeader)
-                                .findFirst())
+        return waiting.untilPresent(max, () -> nodes.stream().filter(isMeant).findFirst())
                 .orElseThrow(() -> failure(otherwise + " after " + max.toSeconds() + " s"));
     }
 
     /**
-     * Waits until all nodes are ready, one of them is the leader, and the others have caught up. Fails immediately if a
+     * Waits until all nodes are ready, every shard has a leader, and its followers have caught up. Fails immediately if a
      * process has exited.
      */
     public void awaitHealthy(Duration max) throws InterruptedException {
@@ -285,7 +330,20 @@ public final class LocalCluster implements AutoCloseable {
 
     private boolean isHealthy() {
         return nodes.stream().allMatch(LocalNode::isReady)
-                && nodes.stream().filter(LocalNode::isLeaderWithFollowersInSync).count() == 1;
+                && nodes.stream().filter(LocalNode::isLeaderWithFollowersInSync).count() == 1
+                && areOtherShardsHealthy();
+    }
+
+    private boolean areOtherShardsHealthy() {
+        if (shardCount == 1) {
+            return true;
+        }
+        var scrapes = nodes.stream().map(LocalNode::metricsIfLive).toList();
+        return IntStream.range(1, shardCount)
+                .allMatch(shard -> scrapes.stream()
+                                .filter(node -> node.isLeaderWithFollowersInSync(shard))
+                                .count()
+                        == 1);
     }
 
     private ClusterFailure failure(String what) {
@@ -299,20 +357,30 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Returns the endpoints and the credential with which clients reach the cluster. */
     public ClusterEndpoints access() {
+        return access(credential);
+    }
+
+    /** Returns the endpoints together with another credential, such as a tenant's. */
+    public ClusterEndpoints access(Credential login) {
         return new ClusterEndpoints(
                 nodes.stream()
                         .map(node -> URI.create("http://" + node.at(Port.CMQ)))
                         .toList(),
                 nodes.stream().map(node -> node.at(Port.CORE)).toList(),
                 nodes.stream().map(node -> node.at(Port.AMQP)).toList(),
-                credential);
+                login);
     }
 
     /** Returns a client for the CMQ endpoint of the given node. */
     public CmqClient cmq(LocalNode node) {
+        return cmq(node, credential);
+    }
+
+    /** Returns a client for the CMQ endpoint of the given node that uses another credential. */
+    public CmqClient cmq(LocalNode node, Credential login) {
         return new CmqClient(
                 URI.create("http://" + node.at(Port.CMQ)),
-                credential,
+                login,
                 CmqClientSettings.DEFAULT,
                 InstantSource.system(),
                 random);

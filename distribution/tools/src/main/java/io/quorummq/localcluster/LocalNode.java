@@ -31,7 +31,6 @@ public final class LocalNode {
 
     private static final Duration STOP_MAX = Duration.ofSeconds(30);
     private static final int LINES_TOLD = 20;
-    private static final int LAG_ENTRIES_MAX = 100;
 
     private final InstanceDirectory home;
     private final String host;
@@ -157,9 +156,14 @@ public final class LocalNode {
         return started().pid();
     }
 
-    /** Returns whether the node reports an active broker. Returns false if it does not respond. */
+    /** Returns whether the node reports an active broker on shard 0. Returns false if it does not respond. */
     public boolean isLeader() {
         return passesHealthCheck("leader");
+    }
+
+    /** Returns whether the node reports that it is the leader of the shard. Returns false if it does not respond. */
+    public boolean isLeader(int shard) {
+        return shard == 0 ? isLeader() : metricsIfLive().isLeader(shard);
     }
 
     /** Returns whether the node reports that it is ready for clients. Returns false if it does not respond. */
@@ -167,13 +171,9 @@ public final class LocalNode {
         return passesHealthCheck("ready");
     }
 
-    /** Returns whether the node is the leader and its followers have nearly caught up. */
+    /** Returns whether the node is the leader of shard 0 and its followers have nearly caught up. */
     public boolean isLeaderWithFollowersInSync() {
-        try {
-            return isLeader() && metric("quorummq_raft_lag_entries{") <= LAG_ENTRIES_MAX;
-        } catch (IOException notYetOrDead) {
-            return false;
-        }
+        return isLeader() && metricsIfLive().isLeaderWithFollowersInSync(0);
     }
 
     /** Describes the node's startup stage. */
@@ -203,12 +203,23 @@ public final class LocalNode {
 
     /** Returns the sum of all metric lines that start with the given prefix. */
     public double metric(String beginning) throws IOException {
+        return metrics().sum(beginning);
+    }
+
+    /** Scrapes the metrics that the node serves without a login. */
+    public NodeMetrics metrics() throws IOException {
         try (var body = adminRequest("/metrics", METRICS_MILLIS_MAX).getInputStream()) {
-            return new String(body.readAllBytes(), UTF_8)
-                    .lines()
-                    .filter(line -> line.startsWith(beginning))
-                    .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
-                    .sum();
+            return new NodeMetrics(
+                    new String(body.readAllBytes(), UTF_8).lines().toList());
+        }
+    }
+
+    /** Returns no samples if the node does not respond. The health check detects that much sooner than a scrape. */
+    NodeMetrics metricsIfLive() {
+        try {
+            return passesHealthCheck("live") ? metrics() : new NodeMetrics(List.of());
+        } catch (IOException notYetOrDead) {
+            return new NodeMetrics(List.of());
         }
     }
 

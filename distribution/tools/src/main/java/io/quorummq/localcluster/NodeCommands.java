@@ -41,6 +41,9 @@ final class NodeCommands implements AutoCloseable {
         command.add(launcherOfInstallation().toString());
         command.add("create");
         command.addAll(words);
+        if (settings.shards() > 1) {
+            command.add("--shards=" + settings.shards());
+        }
         var outcome = execute(command);
         if (!outcome.isSuccess()) {
             throw new ClusterFailure("failed to set up the test cluster with quorummq create: "

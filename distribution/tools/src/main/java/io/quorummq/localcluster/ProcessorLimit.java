@@ -6,15 +6,21 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Properties;
+import java.util.concurrent.TimeUnit;
 
 /** A control group that limits the total CPU time of a set of processes, like the CPU limit of a container. */
-final class ProcessorLimit implements AutoCloseable {
+public final class ProcessorLimit implements AutoCloseable {
+    /** The period that container runtimes use. */
+    static final Duration USUAL_PERIOD = Duration.ofMillis(100);
+
     private static final Path GROUPS = Path.of("/sys/fs/cgroup");
-    private static final long PERIOD_MICROS = 100_000;
+
     private static final String MEMBERS = "cgroup.procs";
 
     private final Path before;
@@ -33,8 +39,8 @@ final class ProcessorLimit implements AutoCloseable {
                 : Optional.of("cannot create a control group with a CPU limit");
     }
 
-    /** Limits the given processes, and any that they start later, to the given number of CPUs. */
-    static ProcessorLimit of(double processors, List<Long> processes) throws IOException {
+    /** Limits the given processes, and any that they start later, to the given number of CPUs in each period. */
+    static ProcessorLimit of(double processors, Duration period, List<Long> processes) throws IOException {
         var before = currentGroup()
                 .orElseThrow(() -> new IOException(
                         "no CPU control group is available on this machine, so the CPU time of the nodes cannot "
@@ -42,13 +48,14 @@ final class ProcessorLimit implements AutoCloseable {
         var limited = Files.createTempDirectory(before, "quorummq-torture-");
         var limit = new ProcessorLimit(before, limited);
         try {
-            var micros = Math.round(processors * PERIOD_MICROS);
+            var periodMicros = TimeUnit.MICROSECONDS.convert(period);
+            var micros = Math.round(processors * periodMicros);
             var ofOldKind = limited.resolve("cpu.cfs_quota_us");
             if (Files.exists(ofOldKind)) {
-                write(limited.resolve("cpu.cfs_period_us"), Long.toString(PERIOD_MICROS));
+                write(limited.resolve("cpu.cfs_period_us"), Long.toString(periodMicros));
                 write(ofOldKind, Long.toString(micros));
             } else {
-                write(limited.resolve("cpu.max"), String.format(Locale.ROOT, "%d %d", micros, PERIOD_MICROS));
+                write(limited.resolve("cpu.max"), String.format(Locale.ROOT, "%d %d", micros, periodMicros));
             }
             for (var process : processes) {
                 write(limited.resolve(MEMBERS), process.toString());
@@ -87,6 +94,17 @@ final class ProcessorLimit implements AutoCloseable {
         Files.writeString(file, text, UTF_8);
     }
 
+    /** Returns how many periods with any work have passed, and in how many of them the processes were throttled. */
+    public Periods periods() throws IOException {
+        var statistics = new Properties();
+        try (var reader = Files.newBufferedReader(limited.resolve("cpu.stat"), UTF_8)) {
+            statistics.load(reader);
+        }
+        return new Periods(
+                Long.parseLong(statistics.getProperty("nr_periods", "0")),
+                Long.parseLong(statistics.getProperty("nr_throttled", "0")));
+    }
+
     /**
      * Removes the limit by moving the processes back to their previous group. Processes that have exited are skipped.
      */
@@ -98,5 +116,13 @@ final class ProcessorLimit implements AutoCloseable {
             }
         }
         Files.delete(limited);
+    }
+
+    /** See {@link #periods}. */
+    public record Periods(long total, long throttled) {
+        /** Returns the share of the periods since the earlier reading in which the processes used up their quota. */
+        public double throttledShareSince(Periods earlier) {
+            return (double) (throttled - earlier.throttled) / Math.max(1, total - earlier.total);
+        }
     }
 }

@@ -1,0 +1,94 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.localcluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorummq.cluster.ShardListing;
+import io.quorummq.core.credential.Credential;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.IntStream;
+
+/** Manages the shards of a local test cluster and places tenants on them, with the commands that an operator uses. */
+public final class LocalShards {
+    private static final Duration WAIT_MAX = Duration.ofMinutes(2);
+    private static final int ATTEMPTS_MAX = 3;
+
+    private final LocalCluster cluster;
+    private final SecureRandom random;
+
+    LocalShards(LocalCluster cluster, SecureRandom random) {
+        this.cluster = cluster;
+        this.random = random;
+    }
+
+    /** Creates a tenant on the given shard, and returns a new credential of it. */
+    public Credential createTenant(String name, int shard) throws IOException, InterruptedException {
+        try (var cmq = cluster.cmq(cluster.awaitLeader(WAIT_MAX))) {
+            cmq.call("CreateTenant", Map.of("tenantName", name, "shard", Integer.toString(shard)))
+                    .get();
+        } catch (ExecutionException e) {
+            throw new ClusterFailure("failed to create tenant " + name + " on shard " + shard + ": " + e.getCause());
+        }
+        var login = Credential.generate(random).withTenant(name);
+        run("credential", "add", login.secretId(), "--secret-key=" + login.secretKey(), "--tenant=" + name);
+        return login;
+    }
+
+    /** Lists the shards, which must all have a leader. From now on, the cluster's health includes all of them. */
+    public ShardListing list() throws IOException, InterruptedException {
+        var listing = ShardListing.parse(run("shard", "list", "--json").getBytes(UTF_8));
+        cluster.setShardCount(listing.shards().size());
+        return listing;
+    }
+
+    /** Returns the highest term of each shard that any node reports. All nodes must respond. */
+    public List<Long> terms() throws IOException {
+        var scrapes = new ArrayList<NodeMetrics>();
+        for (var node : cluster.nodes()) {
+            scrapes.add(node.metrics());
+        }
+        return IntStream.range(0, cluster.shardCount())
+                .mapToObj(shard -> scrapes.stream()
+                        .mapToLong(node -> node.term(shard))
+                        .max()
+                        .orElseThrow())
+                .toList();
+    }
+
+    /** Makes the nodes the leaders of the shards in turn, beginning with n1 for shard 0. */
+    public void spreadLeaders() throws IOException, InterruptedException {
+        var nodes = cluster.nodes();
+        for (var shard = 0; shard < cluster.shardCount(); shard++) {
+            transfer(shard, nodes.get(shard % nodes.size()));
+        }
+    }
+
+    /** Makes the node the leader of the shard. A transfer is an election, so it is repeated if the node loses. */
+    public void transfer(int shard, LocalNode next) throws IOException, InterruptedException {
+        var output = "";
+        for (var attempt = 0; !next.isLeader(shard); attempt++) {
+            if (attempt == ATTEMPTS_MAX) {
+                throw new ClusterFailure(
+                        next + " is not the leader of shard " + shard + " after " + attempt + " transfers: " + output);
+            }
+            var outcome = next.command("cluster", "transfer", next.label(), "--shard=" + shard);
+            output = (outcome.out() + outcome.err()).strip();
+            cluster.awaitHealthy(WAIT_MAX);
+        }
+    }
+
+    private String run(String... words) throws IOException, InterruptedException {
+        var outcome = cluster.awaitLeader(WAIT_MAX).command(words);
+        if (!outcome.isSuccess()) {
+            throw new ClusterFailure("quorummq %s %s exited with code %d: %s"
+                    .formatted(words[0], words[1], outcome.exitCode(), (outcome.out() + outcome.err()).strip()));
+        }
+        return outcome.out();
+    }
+}

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Measures the heap and the disk usage of local processes. */
+/** Measures the heap, the disk usage and the availability of local nodes. */
 @NullMarked
 package io.quorummq.probe;
 

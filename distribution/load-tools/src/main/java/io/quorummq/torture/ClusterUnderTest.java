@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture;
 
+import io.quorummq.core.credential.Credential;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.LocalNode;
 import io.quorummq.replication.identity.RetrySleeper;
@@ -10,6 +11,7 @@ import io.quorummq.torture.fault.FaultFailure;
 import io.quorummq.torture.fault.TemporaryClients;
 import io.quorummq.torture.load.TortureLoad;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
@@ -21,18 +23,20 @@ final class ClusterUnderTest implements FaultContext {
     private static final Duration POLL = Duration.ofMillis(50);
 
     private final LocalCluster cluster;
-    private final TortureLoad load;
+    private final Workloads workloads;
     private final RandomGenerator random;
     private final Consumer<String> notes;
     private final LongSupplier nanoTime;
     private final RetrySleeper pause = RetrySleeper.real();
     private volatile String fault = "";
+    private volatile int shard;
     private volatile long brokenAt;
     private volatile boolean hasMissed;
 
-    ClusterUnderTest(LocalCluster cluster, TortureLoad load, long seed, Consumer<String> notes, LongSupplier nanoTime) {
+    ClusterUnderTest(
+            LocalCluster cluster, Workloads workloads, long seed, Consumer<String> notes, LongSupplier nanoTime) {
         this.cluster = cluster;
-        this.load = load;
+        this.workloads = workloads;
         this.random = new Random(seed);
         this.brokenAt = nanoTime.getAsLong();
         this.notes = notes;
@@ -46,20 +50,39 @@ final class ClusterUnderTest implements FaultContext {
     long inject(Fault next) throws Exception {
         awaitService();
         fault = next.name();
-        var before = acknowledged();
+        shard = 0;
+        if (cluster.shardCount() > 1 && next.targetsAnyShard()) {
+            shard = random.nextInt(cluster.shardCount());
+            note("shard " + shard);
+        }
+        var before = workloads.sum(TortureLoad::acknowledged);
         next.inject(this);
         awaitHealthy();
         // Requests that were served before the fault was fully repaired do not prove recovery.
         brokenAt = nanoTime.getAsLong();
         awaitService();
-        load.faultEnded();
-        load.requireNoDeaths();
-        return acknowledged() - before;
+        workloads.loads().forEach(TortureLoad::faultEnded);
+        workloads.loads().forEach(TortureLoad::requireNoDeaths);
+        return workloads.sum(TortureLoad::acknowledged) - before;
     }
 
     @Override
     public LocalCluster cluster() {
         return cluster;
+    }
+
+    @Override
+    public int shard() {
+        return shard;
+    }
+
+    @Override
+    public Credential loginOn(int number) {
+        return workloads.on(number).get(0).login();
+    }
+
+    private TortureLoad targetLoad() {
+        return workloads.on(shard).get(0).load();
     }
 
     @Override
@@ -69,52 +92,67 @@ final class ClusterUnderTest implements FaultContext {
 
     @Override
     public void markDisruption() {
-        load.faultStarted(fault);
+        for (var workload : workloads.all()) {
+            workload.load().faultStarted(workload.shard() == shard ? fault : fault + FaultStatistics.OTHER_SHARDS);
+        }
         brokenAt = nanoTime.getAsLong();
     }
 
     @Override
     public void awaitService(Duration max) throws InterruptedException {
         var end = nanoTime.getAsLong() + max.toNanos();
+        for (var workload : workloads.all()) {
+            awaitService(workload, end, max);
+        }
+        workloads.loads().forEach(TortureLoad::served);
+    }
+
+    private void awaitService(TenantWorkload workload, long end, Duration max) throws InterruptedException {
+        var load = workload.load();
         while (!load.everyProtocolServedSince(brokenAt)) {
             if (nanoTime.getAsLong() - end > 0) {
+                var where = cluster.shardCount() == 1
+                        ? ""
+                        : " of tenant " + workload.login().tenant() + " on shard " + workload.shard();
                 throw new FaultFailure(
                         "the cluster did not recover from the fault: no service for " + load.notServedSince(brokenAt)
-                                + " within " + max.toSeconds() + " s; last failures: " + load.lastFailures());
+                                + where + " within " + max.toSeconds() + " s; last failures: " + load.lastFailures());
             }
             pause(POLL);
         }
-        load.served();
     }
 
     @Override
     public List<String> queues() {
-        return load.queues();
+        return targetLoad().queues();
     }
 
     @Override
     public long acknowledged() {
-        return load.acknowledged();
+        return targetLoad().acknowledged();
     }
 
     @Override
     public long closedConnections() {
-        return load.closedConnections();
+        return workloads.sum(TortureLoad::closedConnections);
     }
 
     @Override
     public Duration longestWait() {
-        return load.outages().longestWait();
+        return workloads.loads().stream()
+                .map(load -> load.outages().longestWait())
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
     }
 
     @Override
     public void sendAtMost(double perSecond) {
-        load.sendAtMost(perSecond);
+        workloads.loads().forEach(load -> load.sendAtMost(perSecond));
     }
 
     @Override
     public void sendAsUsual() {
-        load.sendAsUsual();
+        workloads.loads().forEach(TortureLoad::sendAsUsual);
     }
 
     @Override
@@ -124,23 +162,24 @@ final class ClusterUnderTest implements FaultContext {
 
     @Override
     public void pauseConsumers() {
-        load.pauseConsumers();
+        workloads.loads().forEach(TortureLoad::pauseConsumers);
     }
 
     @Override
     public void resumeConsumers() {
-        load.resumeConsumers();
+        workloads.loads().forEach(TortureLoad::resumeConsumers);
     }
 
     @Override
     public TemporaryClients repeatSends(LocalNode through) throws Exception {
-        return new TemporaryClientsAdapter(load.repeatSends(cluster.nodes().indexOf(through)));
+        return new TemporaryClientsAdapter(
+                targetLoad().repeatSends(cluster.nodes().indexOf(through)));
     }
 
     @Override
     public TemporaryClients commitInTwoPhases(LocalNode through) throws Exception {
         return new TemporaryClientsAdapter(
-                load.commitInTwoPhases(cluster.nodes().indexOf(through)));
+                targetLoad().commitInTwoPhases(cluster.nodes().indexOf(through)));
     }
 
     @Override

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture;
 
+import io.quorummq.core.credential.Credential;
 import io.quorummq.localcluster.FaultPrerequisite;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.LocalNode;
@@ -40,6 +41,11 @@ record ConcurrentFaults(Fault first, Fault second) implements Fault {
     }
 
     @Override
+    public boolean targetsAnyShard() {
+        return first.targetsAnyShard() && second.targetsAnyShard();
+    }
+
+    @Override
     public void inject(FaultContext ground) throws Exception {
         var mine = new Random(ground.random().nextLong());
         var others = new Random(ground.random().nextLong());
@@ -70,6 +76,16 @@ record ConcurrentFaults(Fault first, Fault second) implements Fault {
         @Override
         public LocalCluster cluster() {
             return ground.cluster();
+        }
+
+        @Override
+        public int shard() {
+            return ground.shard();
+        }
+
+        @Override
+        public Credential loginOn(int shard) {
+            return ground.loginOn(shard);
         }
 
         @Override

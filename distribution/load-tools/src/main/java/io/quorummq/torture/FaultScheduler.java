@@ -39,7 +39,7 @@ final class FaultScheduler {
     /** Returns the next fault to inject. */
     Fault next() {
         var first = draw();
-        if (companions.isEmpty() || ++strikes % PAIR_EVERY != 0) {
+        if (companions.isEmpty() || !first.acceptsCompanion() || ++strikes % PAIR_EVERY != 0) {
             return first;
         }
         var second = companions.get(random.nextInt(companions.size()));

@@ -16,6 +16,9 @@ import java.util.stream.Collectors;
  * sends were acknowledged in the meantime.
  */
 final class FaultStatistics {
+    /** Follows the name of a fault in the outages of the tenants on the shards that it did not target. */
+    static final String OTHER_SHARDS = ", other shards";
+
     private final Map<String, FaultTally> byFault = new TreeMap<>();
 
     private record FaultTally(int strikes, long acknowledged) {
@@ -41,14 +44,27 @@ final class FaultStatistics {
         out.println();
         out.println("|---|---:|---:|" + "---:|".repeat(protocols.length));
         byFault.forEach((fault, tally) -> {
-            var ofFault = outages.stream()
-                    .filter(row -> row.fault().equals(fault))
-                    .sorted(Comparator.comparing(OutageStats::protocol))
-                    .map(row -> " %d, %d |"
-                            .formatted(row.median().toMillis(), row.worst().toMillis()))
-                    .collect(Collectors.joining());
-            out.printf(Locale.ROOT, "| %s | %d | %d |%s%n", fault, tally.strikes, tally.acknowledged, ofFault);
+            out.printf(
+                    Locale.ROOT,
+                    "| %s | %d | %d |%s%n",
+                    fault,
+                    tally.strikes,
+                    tally.acknowledged,
+                    cells(outages, fault));
+            var elsewhere = cells(outages, fault + OTHER_SHARDS);
+            if (!elsewhere.isEmpty()) {
+                out.printf("| %s | | |%s%n", fault + OTHER_SHARDS, elsewhere);
+            }
         });
         out.flush();
+    }
+
+    private static String cells(List<OutageStats> outages, String name) {
+        return outages.stream()
+                .filter(row -> row.fault().equals(name))
+                .sorted(Comparator.comparing(OutageStats::protocol))
+                .map(row -> " %d, %d |"
+                        .formatted(row.median().toMillis(), row.worst().toMillis()))
+                .collect(Collectors.joining());
     }
 }

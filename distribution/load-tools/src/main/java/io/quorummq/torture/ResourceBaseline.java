@@ -42,9 +42,14 @@ public record ResourceBaseline(Map<String, Long> heapBytes, Map<String, Long> di
 
     /** Describes each value that has grown well beyond this baseline. Returns an empty list if there is none. */
     public List<String> excess(ResourceBaseline now) {
+        return excess(now, 1);
+    }
+
+    /** Like {@link #excess(ResourceBaseline)}, for nodes that have a replica of each of several shards. */
+    List<String> excess(ResourceBaseline now, int shards) {
         var found = new ArrayList<String>();
-        addExcess(found, "heap", heapBytes, now.heapBytes, HEAP_SLACK);
-        addExcess(found, "disk", diskBytes, now.diskBytes, DISK_SLACK);
+        addExcess(found, "heap", heapBytes, now.heapBytes, shards * HEAP_SLACK);
+        addExcess(found, "disk", diskBytes, now.diskBytes, shards * DISK_SLACK);
         return found;
     }
 

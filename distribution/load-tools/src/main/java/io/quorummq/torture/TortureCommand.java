@@ -2,6 +2,7 @@
 package io.quorummq.torture;
 
 import io.quorummq.localcluster.FaultPrerequisite;
+import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.torture.fault.Fault;
 import io.quorummq.torture.fault.FaultCatalog;
 import io.quorummq.torture.load.LoadDestinationKind;
@@ -44,6 +45,7 @@ public final class TortureCommand implements Callable<Integer> {
     private static final int RATE_MAX = 100_000;
     private static final int BODY_MIN = 64;
     private static final int BODY_MAX = 65_536;
+    private static final int HEAP_MEGABYTES_PER_SHARD = 256;
 
     private final SecureRandom random;
     private final InstantSource clock;
@@ -71,6 +73,14 @@ public final class TortureCommand implements Callable<Integer> {
             description = "Comma-separated names of the faults to inject, or all for every fault that this machine"
                     + " supports (default: all)")
     private List<String> names = List.of(ALL);
+
+    @Option(
+            names = "--shards",
+            paramLabel = "N",
+            defaultValue = "1",
+            description =
+                    "Number of shards, each with a tenant that runs the whole workload. With more than one, all also includes the faults for shards (default: 1)")
+    private int shards;
 
     @Option(names = "--list", description = "List the faults and any prerequisites that this machine lacks, then exit")
     private boolean isList;
@@ -112,9 +122,8 @@ public final class TortureCommand implements Callable<Integer> {
     @Option(
             names = "--heap",
             paramLabel = "SIZE",
-            defaultValue = "256m",
-            description = "Heap size of each node, in the format of -Xmx (default: 256m)")
-    private String heap = "256m";
+            description = "Heap size of each node, in the format of -Xmx (default: 256m for each shard)")
+    private @Nullable String heap;
 
     @Option(
             names = "--optimizing-compiler",
@@ -165,7 +174,7 @@ public final class TortureCommand implements Callable<Integer> {
     }
 
     private void list(PrintWriter out) {
-        for (var fault : known()) {
+        for (var fault : known(true)) {
             var missing = missing(fault);
             out.printf("%-34s %s%n", fault.name(), fault.description());
             if (!missing.isEmpty()) {
@@ -181,11 +190,13 @@ public final class TortureCommand implements Callable<Integer> {
         require("--rate", rate, 1, RATE_MAX);
         require("--message-size", messageSize, BODY_MIN, BODY_MAX);
         require("--election-timeout", electionTimeout, 100, 60_000);
-        if (!heap.matches("[1-9][0-9]{0,6}[mg]")) {
+        require("--shards", shards, 1, ReplicationSettings.SHARDS_MAX);
+        if (heap != null && !heap.matches("[1-9][0-9]{0,6}[mg]")) {
             throw invalidOption("--heap=" + heap, "a number followed by m or g");
         }
         return new TortureSettings(
                 clusterDirectory(),
+                shards,
                 seed == null ? random.nextLong(Integer.MAX_VALUE) : seed,
                 faults(out),
                 minutes == null ? Duration.ZERO : Duration.ofMinutes(minutes),
@@ -194,7 +205,7 @@ public final class TortureCommand implements Callable<Integer> {
                 rate,
                 outlets,
                 messageSize,
-                heap,
+                heap == null ? shards * HEAP_MEGABYTES_PER_SHARD + "m" : heap,
                 usesOptimizingCompiler,
                 electionTimeout);
     }
@@ -213,7 +224,10 @@ public final class TortureCommand implements Callable<Integer> {
     private List<Fault> faults(PrintWriter out) {
         var isAll = names.equals(List.of(ALL));
         var chosen = new ArrayList<Fault>();
-        for (var fault : isAll ? known() : named()) {
+        for (var fault : isAll ? known(shards > 1) : named()) {
+            if (shards < fault.shardsMin()) {
+                throw invalidOption("--shards=" + shards, fault.shardsMin() + " or more for the fault " + fault.name());
+            }
             var missing = missing(fault);
             if (missing.isEmpty()) {
                 chosen.add(fault);
@@ -226,17 +240,17 @@ public final class TortureCommand implements Callable<Integer> {
         return chosen;
     }
 
-    private List<Fault> known() {
+    private List<Fault> known(boolean includesShardFaults) {
         try {
-            return FaultCatalog.upTo(Duration.ofSeconds(longest), backlog.size())
-                    .all();
+            var catalog = FaultCatalog.upTo(Duration.ofSeconds(longest), backlog.size());
+            return (includesShardFaults ? catalog.withShardFaults(Duration.ofSeconds(longest)) : catalog).all();
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }
     }
 
     private List<Fault> named() {
-        var known = known().stream().collect(Collectors.toMap(Fault::name, fault -> fault));
+        var known = known(true).stream().collect(Collectors.toMap(Fault::name, fault -> fault));
         var chosen = new ArrayList<Fault>();
         for (var name : names) {
             var fault = known.get(name);

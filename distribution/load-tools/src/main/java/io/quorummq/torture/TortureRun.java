@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorummq.cluster.VerifyReport;
 import io.quorummq.config.InstallationDirectory;
 import io.quorummq.localcluster.ClusterFailure;
 import io.quorummq.localcluster.ClusterSettings;
@@ -8,12 +11,8 @@ import io.quorummq.localcluster.FaultPrerequisite;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.replication.identity.RetrySleeper;
 import io.quorummq.torture.fault.FaultFailure;
-import io.quorummq.torture.history.ClientHistory;
-import io.quorummq.torture.history.GroupCheckResult;
-import io.quorummq.torture.history.GroupHistory;
-import io.quorummq.torture.load.HalfMessageCounts;
 import io.quorummq.torture.load.LoadFailure;
-import io.quorummq.torture.load.LoadSettings;
+import io.quorummq.torture.load.OutageTracker;
 import io.quorummq.torture.load.TortureLoad;
 import java.io.PrintWriter;
 import java.security.SecureRandom;
@@ -23,7 +22,6 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
@@ -33,7 +31,7 @@ import java.util.stream.Collectors;
  */
 public final class TortureRun {
     private static final Duration WHOLE_MAX = Duration.ofMinutes(2);
-    private static final Duration DRAIN_MAX = Duration.ofMinutes(10);
+
     private static final Duration DISK_BACK_MAX = Duration.ofMinutes(2);
     private static final Duration POLL = Duration.ofSeconds(1);
     /**
@@ -95,11 +93,15 @@ public final class TortureRun {
             var isSound = false;
             try {
                 cluster.setWarmUps(REHEARSALS);
+                // An unplanned transfer would hit a shard that a fault expects to be undisturbed.
+                cluster.disableLeaderBalancing();
+                for (var fault : settings.faults()) {
+                    fault.prepare(cluster);
+                }
                 cluster.startAll();
                 cluster.awaitStarted(WHOLE_MAX);
-                print(cluster.awaitLeader(WHOLE_MAX).label() + " is the leader");
-                isSound = torture(cluster, baseline(cluster))
-                        && cluster.outOfMemoryErrors().isEmpty();
+                spreadLeaders(cluster);
+                isSound = torture(cluster) && cluster.outOfMemoryErrors().isEmpty();
             } finally {
                 if (!isSound) {
                     cluster.outOfMemoryErrors().forEach(error -> print("FAILED: " + error));
@@ -115,6 +117,7 @@ public final class TortureRun {
 
     private ClusterSettings clusterSettings() {
         return ClusterSettings.plain(InstallationDirectory.ofThisProcess(), settings.directory())
+                .withShards(settings.shards())
                 .withNeeds(needs())
                 .withDisksOf(settings.diskMegabytes())
                 .withJavaOptions("-Xmx" + settings.heap() + (settings.usesOptimizingCompiler() ? "" : SHORT_LIVED))
@@ -137,131 +140,80 @@ public final class TortureRun {
         return settings.faults().stream().map(fault -> fault.name()).collect(Collectors.joining(" "));
     }
 
-    private LoadSettings loadSettings() {
-        return LoadSettings.of(settings.bodyLength(), settings.messagesPerSecond())
-                .to(settings.outlets());
+    private void spreadLeaders(LocalCluster cluster) throws Exception {
+        if (settings.shards() == 1) {
+            print(cluster.awaitLeader(WHOLE_MAX).label() + " is the leader");
+        } else {
+            cluster.shards().spreadLeaders();
+            print("the nodes are the leaders of " + settings.shards() + " shards in turn");
+        }
     }
 
-    private TortureLoad load(LocalCluster cluster, ClientHistory history) {
-        return load(cluster, history, loadSettings());
-    }
-
-    private TortureLoad load(LocalCluster cluster, ClientHistory history, LoadSettings load) {
-        return new TortureLoad(cluster.access(), history, load, nanoTime, clock, new SplittableRandom(settings.seed()));
+    private boolean torture(LocalCluster cluster) throws Exception {
+        var workloads = new Workloads(cluster, settings, nanoTime, clock, this::print);
+        var ground = new ClusterUnderTest(cluster, workloads, settings.seed(), this::print, nanoTime);
+        ResourceBaseline baseline;
+        boolean isWhole;
+        try (workloads) {
+            workloads.createForAllShards();
+            baseline = baseline(cluster, workloads);
+            start(workloads);
+            isWhole = injectFaults(ground);
+            strikes.print(
+                    out,
+                    OutageTracker.rowsOf(
+                            workloads.loads().stream().map(TortureLoad::outages).toList()));
+            print(connections.toString());
+            settings.faults().forEach(fault -> fault.summary().ifPresent(line -> print(fault.name() + ": " + line)));
+            if (isWhole) {
+                print("draining");
+                workloads.inParallel(TenantWorkload::drain);
+                restart(cluster, workloads);
+            }
+        }
+        var areValid = true;
+        for (var workload : workloads.all()) {
+            areValid &= workload.check(isWhole);
+        }
+        return isWhole
+                && areReplicasEqual(cluster)
+                && returnsToBaseline(cluster, baseline)
+                && areValid
+                && !ground.hasLimitViolation();
     }
 
     /**
      * Measures the baseline after a short period of load, because a node that has not served any client has not even
      * loaded its classes.
      */
-    private ResourceBaseline baseline(LocalCluster cluster) throws Exception {
-        var history = new ClientHistory(nanoTime);
-        try (var load = load(cluster, history, loadSettings().withDelaysTo(1))) {
-            load.start();
-            RetrySleeper.real().sleep(WARM_UP);
-            load.stopSending();
-            load.drain(DRAIN_MAX);
-        }
-        requireValidWithoutFaults(history);
+    private ResourceBaseline baseline(LocalCluster cluster, Workloads workloads) throws Exception {
+        workloads.inParallel(workload -> workload.warmUp(WARM_UP));
         var baseline = ResourceBaseline.of(cluster.nodes());
         print("baseline with empty queues: " + baseline);
         return baseline;
     }
 
-    private static void requireValidWithoutFaults(ClientHistory history) {
-        var verdict = history.check();
-        if (!verdict.isValid()) {
-            throw new FaultFailure(
-                    "guarantees were violated before any fault was injected: " + verdict.describeViolations());
-        }
-    }
-
-    private boolean torture(LocalCluster cluster, ResourceBaseline baseline) throws Exception {
-        var history = new ClientHistory(nanoTime);
-        var groups = new GroupHistory(nanoTime);
-        boolean isWhole;
-        boolean isInTime;
-        HalfMessageCounts halfMessages;
-        try (var load = load(cluster, history)) {
-            halfMessages = load.halfMessageCounts();
-            load.failEndpoint(true);
-            if (settings.outlets().hasQueues()) {
-                load.keepForRewind();
-            }
-            load.start();
-            if (settings.outlets().hasQueues()) {
-                load.startGroups(groups);
-            }
-            RetrySleeper.real().sleep(BEGINNING);
-            var before = load.messages();
-            RetrySleeper.real().sleep(WARM_UP);
-            print("%d messages per second are acknowledged"
-                    .formatted((load.messages() - before) / WARM_UP.toSeconds()));
-            var ground = new ClusterUnderTest(cluster, load, settings.seed(), this::print, nanoTime);
-            isWhole = injectFaults(ground);
-            isInTime = !ground.hasLimitViolation();
-            strikes.print(out, load.outages().rows());
-            print(connections.toString());
-            if (isWhole) {
-                print("draining");
-                load.stopSending();
-                load.drain(DRAIN_MAX);
-                if (load.hasReconnected()) {
-                    print("a JMS consumer did not receive some messages until it reconnected");
-                }
-                load.failEndpoint(false);
-                if (settings.outlets().hasQueues()) {
-                    load.rewind();
-                }
-                restart(cluster, history, groups);
-            }
-        }
-        var verdict = history.check();
-        print(verdict.summary());
-        if (settings.outlets().hasQueues()) {
-            print((halfMessages.arePlausible() ? "" : "FAILED: ") + halfMessages);
-        }
-        if (isWhole && !verdict.isValid()) {
-            print("FAILED: " + verdict.describeViolations());
-        }
-        var areGroupsValid = !isWhole || !settings.outlets().hasQueues() || report(groups.check());
-        return isWhole
-                && areReplicasEqual(cluster)
-                && returnsToBaseline(cluster, baseline)
-                && verdict.isValid()
-                && halfMessages.arePlausible()
-                && areGroupsValid
-                && isInTime;
-    }
-
-    /** Prints the result and returns whether it is valid. */
-    private boolean report(GroupCheckResult groups) {
-        print(groups.summary());
-        if (!groups.isValid()) {
-            print("FAILED: " + groups.describeFailure());
-        }
-        return groups.isValid();
+    private void start(Workloads workloads) throws Exception {
+        workloads.inParallel(TenantWorkload::start);
+        RetrySleeper.real().sleep(BEGINNING);
+        var before = workloads.sum(TortureLoad::messages);
+        RetrySleeper.real().sleep(WARM_UP);
+        print("%d messages per second are acknowledged"
+                .formatted((workloads.sum(TortureLoad::messages) - before) / WARM_UP.toSeconds()));
     }
 
     /**
      * Kills and restarts all nodes, then drains again. This redelivers messages that were deleted only in memory, and
      * delivers those that were waiting for the failing push endpoint.
      */
-    private void restart(LocalCluster cluster, ClientHistory history, GroupHistory groups) throws Exception {
+    private void restart(LocalCluster cluster, Workloads workloads) throws Exception {
         print("drained; killing and restarting all nodes");
-        history.faultStarted();
+        workloads.all().forEach(workload -> workload.history().faultStarted());
         cluster.killAll();
         cluster.startAll();
         cluster.awaitStarted(WHOLE_MAX);
-        history.faultEnded();
-        try (var load = load(cluster, history)) {
-            if (settings.outlets().hasQueues()) {
-                print(load.consumeRewound() + " messages were redelivered after a rewind");
-                load.startGroupConsumers(groups);
-            }
-            load.startConsumers();
-            load.drain(DRAIN_MAX);
-        }
+        workloads.all().forEach(workload -> workload.history().faultEnded());
+        workloads.inParallel(TenantWorkload::drainAgain);
     }
 
     /** Injects the faults and returns whether the cluster recovered from each of them. */
@@ -294,22 +246,29 @@ public final class TortureRun {
     }
 
     private boolean areReplicasEqual(LocalCluster cluster) throws Exception {
-        var outcome = cluster.command(cluster.awaitLeader(WHOLE_MAX), "cluster", "verify");
+        var outcome = cluster.command(cluster.awaitLeader(WHOLE_MAX), "cluster", "verify", "--json");
+        if (!outcome.isSuccess()) {
+            print("FAILED: the replicas differ: " + outcome.out() + outcome.err());
+            return false;
+        }
+        var verified =
+                VerifyReport.parse(outcome.out().getBytes(UTF_8)).shards().size();
+        var isComplete = verified == cluster.shardCount();
         print(
-                outcome.exitCode() == 0
+                isComplete
                         ? "all replicas are equal"
-                        : "FAILED: the replicas differ: " + outcome.out() + outcome.err());
-        return outcome.exitCode() == 0;
+                        : "FAILED: %d of %d shards were verified".formatted(verified, cluster.shardCount()));
+        return isComplete;
     }
 
     private boolean returnsToBaseline(LocalCluster cluster, ResourceBaseline baseline) throws Exception {
         var end = nanoTime.getAsLong() + DISK_BACK_MAX.toNanos();
         var now = ResourceBaseline.of(cluster.nodes());
-        while (!baseline.excess(now).isEmpty() && nanoTime.getAsLong() < end) {
+        while (!baseline.excess(now, cluster.shardCount()).isEmpty() && nanoTime.getAsLong() < end) {
             RetrySleeper.real().sleep(POLL);
             now = ResourceBaseline.of(cluster.nodes());
         }
-        var excess = baseline.excess(now);
+        var excess = baseline.excess(now, cluster.shardCount());
         print("drained: " + now);
         excess.forEach(what -> print("FAILED: " + what));
         return excess.isEmpty();

@@ -11,6 +11,7 @@ import java.util.List;
  * The settings of one run of the fault-injection test ({@code quorummq torture}).
  *
  * @param directory the directory in which the cluster is created; it does not exist yet
+ * @param shards the number of shards with which the cluster begins
  * @param seed determines the order of the faults and all their random choices
  * @param faults the faults to inject, each once per round
  * @param time no fault is started after this time; zero to run the given number of rounds instead
@@ -25,6 +26,7 @@ import java.util.List;
  */
 record TortureSettings(
         Path directory,
+        int shards,
         long seed,
         List<Fault> faults,
         Duration time,
@@ -38,6 +40,9 @@ record TortureSettings(
         int electionTimeoutMillis) {
     private static final int DISK_MEGABYTES_MIN = 1 << 10;
     private static final int DISK_MEGABYTES_MAX = 256 << 10;
+    /** Allows for the Raft log and the journal files of each shard but the first. */
+    private static final int SHARD_MEGABYTES = 256;
+
     /** A message can be in the files, the Raft log and a snapshot transfer at the same time. */
     private static final int COPIES_PER_DISK = 3;
     /** The allowance for a message's headers, journal records and trace events. */
@@ -58,6 +63,6 @@ record TortureSettings(
         var loadBytes = (double) duration.toSeconds() * messagesPerSecond * (bodyLength + MESSAGE_OVERHEAD_BYTES);
         var backlogBytes = faults.stream().mapToLong(Fault::backlogBytes).max().orElse(0);
         var megabytes = COPIES_PER_DISK * (loadBytes + (double) backlogBytes) / (1 << 20);
-        return (int) Math.min(DISK_MEGABYTES_MAX, DISK_MEGABYTES_MIN + megabytes);
+        return (int) Math.min(DISK_MEGABYTES_MAX, DISK_MEGABYTES_MIN + (shards - 1) * SHARD_MEGABYTES + megabytes);
     }
 }

@@ -47,6 +47,7 @@ final class TortureSettingsTest {
         var settings = new TortureSettings(
                 Path.of("cluster"),
                 1,
+                1,
                 faults,
                 time,
                 rounds,

@@ -47,6 +47,11 @@ final class BacklogFault implements Fault {
     }
 
     @Override
+    public boolean targetsAnyShard() {
+        return false;
+    }
+
+    @Override
     public void inject(FaultContext ground) throws Exception {
         var pids = new HashMap<LocalNode, Long>();
         for (var node : ground.cluster().nodes()) {

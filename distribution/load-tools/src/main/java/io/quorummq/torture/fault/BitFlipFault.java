@@ -43,7 +43,7 @@ final class BitFlipFault implements Fault {
         var node = FaultTargetRole.FOLLOWER.pickNode(ground);
         ground.markDisruption();
         node.kill();
-        var flipped = target.flip(NodeFiles.of(node), ground.random());
+        var flipped = target.flip(NodeFiles.of(node, ground.shard()), ground.random());
         ground.note("%s of %s".formatted(flipped, node.label()));
         node.start();
         if (target.preventsStartup()) {
@@ -89,7 +89,7 @@ final class BitFlipFault implements Fault {
     }
 
     private static boolean isNamed(LocalNode node, FlippedBit flipped) throws IOException {
-        return (Files.readString(NodeFiles.of(node).log()) + node.recentOutput()).contains(name(flipped.file()));
+        return (Files.readString(NodeFiles.log(node)) + node.recentOutput()).contains(name(flipped.file()));
     }
 
     /**

@@ -3,7 +3,9 @@ package io.quorummq.torture.fault;
 
 import io.quorummq.config.Port;
 import io.quorummq.localcluster.FaultPrerequisite;
+import io.quorummq.localcluster.LocalNode;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * A fault in which a firewall blocks only the relay ports. The followers must then refuse clients, so that those find
@@ -36,7 +38,8 @@ final class BlockedRelayFault implements Fault {
                 ground,
                 FaultWaits.WHOLE_MAX,
                 "a follower still accepts clients although the relay ports are blocked",
-                () -> ground.cluster().followers().stream().allMatch(GatewayCheck::refuses));
+                () -> ground.cluster().nodes().stream()
+                        .allMatch(node -> leadsAnyShard(ground, node) || GatewayCheck.refuses(node)));
         ground.markDisruption();
         ground.awaitService();
 
@@ -47,5 +50,9 @@ final class BlockedRelayFault implements Fault {
         ground.awaitHealthy();
         gateways.requireAllServe();
         ground.awaitService();
+    }
+
+    private static boolean leadsAnyShard(FaultContext ground, LocalNode node) {
+        return IntStream.range(0, ground.cluster().shardCount()).anyMatch(node::isLeader);
     }
 }

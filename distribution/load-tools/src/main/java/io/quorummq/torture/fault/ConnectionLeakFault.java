@@ -45,6 +45,11 @@ final class ConnectionLeakFault implements Fault {
     }
 
     @Override
+    public boolean targetsAnyShard() {
+        return false;
+    }
+
+    @Override
     public void inject(FaultContext ground) throws Exception {
         var check = new LeakCheck(ground);
         ground.markDisruption();

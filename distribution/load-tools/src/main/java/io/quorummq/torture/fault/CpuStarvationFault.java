@@ -7,11 +7,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 
 /**
- * A fault that limits all nodes together to a quarter of a CPU, as in containers with a tight limit, so that everything
+ * A fault that limits all nodes together to a quarter of a CPU for each shard, as in containers with a tight limit, so that everything
  * is slow but no node is down. The leader must remain the leader, or be replaced by one that does.
  */
 final class CpuStarvationFault implements Fault {
@@ -50,9 +52,9 @@ final class CpuStarvationFault implements Fault {
     @Override
     public void inject(FaultContext ground) throws Exception {
         awaitWarmUps(ground);
-        var termBefore = term(ground);
+        var before = terms(ground);
         ground.markDisruption();
-        ground.cluster().limitProcessors(PROCESSORS);
+        ground.cluster().limitProcessors(PROCESSORS * ground.cluster().shardCount());
         Duration wait;
         try {
             ground.sendAtMost(MESSAGES_PER_SECOND);
@@ -63,7 +65,11 @@ final class CpuStarvationFault implements Fault {
             ground.sendAsUsual();
         }
         ground.awaitHealthy();
-        var elections = term(ground) - termBefore;
+        var after = terms(ground);
+        var elections = IntStream.range(0, before.size())
+                .mapToLong(shard -> after.get(shard) - before.get(shard))
+                .max()
+                .orElseThrow();
         ground.note("%d elections; the longest wait was %d ms".formatted(elections, wait.toMillis()));
         if (elections > ELECTIONS_MAX || wait.compareTo(WAIT_MAX) > 0) {
             ground.reportLimitViolation("%d elections, allowed: %d; a client waited for %d ms, allowed: %d"
@@ -99,18 +105,15 @@ final class CpuStarvationFault implements Fault {
         }
     }
 
-    private static long term(FaultContext ground) throws Exception {
-        var latest = new AtomicLong();
-        for (var node : ground.cluster().nodes()) {
-            FaultWaits.until(ground, FaultWaits.WHOLE_MAX, node.label() + " has not reported its term", () -> {
-                try {
-                    latest.accumulateAndGet((long) node.metric("quorummq_raft_term{"), Math::max);
-                    return true;
-                } catch (IOException busy) {
-                    return false;
-                }
-            });
-        }
-        return latest.get();
+    private static List<Long> terms(FaultContext ground) throws Exception {
+        var terms = new ArrayList<Long>();
+        FaultWaits.until(ground, FaultWaits.WHOLE_MAX, "a node has not reported its term", () -> {
+            try {
+                return terms.addAll(ground.cluster().shards().terms());
+            } catch (IOException busy) {
+                return false;
+            }
+        });
+        return terms;
     }
 }

@@ -31,11 +31,15 @@ record DiskUsageSnapshot(Map<LocalNode, Long> bytes) {
 
     /** Waits until no node uses much more disk space than in this snapshot, and fails on timeout. */
     void awaitReclaimed(FaultContext ground) throws Exception {
-        FaultWaits.until(ground, GIVEN_BACK_MAX, "the disk space has not been reclaimed", () -> isMetBy(of(ground)));
+        FaultWaits.until(
+                ground,
+                GIVEN_BACK_MAX,
+                "the disk space has not been reclaimed",
+                () -> isMetBy(of(ground), ground.cluster().shardCount()));
     }
 
-    private boolean isMetBy(DiskUsageSnapshot now) {
+    private boolean isMetBy(DiskUsageSnapshot now, int shards) {
         return now.bytes().entrySet().stream()
-                .allMatch(node -> node.getValue() < bytes.getOrDefault(node.getKey(), 0L) + SLACK_BYTES);
+                .allMatch(node -> node.getValue() < bytes.getOrDefault(node.getKey(), 0L) + shards * SLACK_BYTES);
     }
 }

@@ -2,6 +2,9 @@
 package io.quorummq.torture.fault;
 
 import io.quorummq.localcluster.FaultPrerequisite;
+import io.quorummq.localcluster.LocalCluster;
+import java.io.IOException;
+import java.util.Optional;
 import java.util.Set;
 
 /** A failure that is injected into a cluster under load and that the cluster must tolerate. */
@@ -26,6 +29,29 @@ public interface Fault {
      */
     default boolean isCombinable() {
         return false;
+    }
+
+    /** Returns whether a {@linkplain #isCombinable combinable} fault may be injected at the same time as this one. */
+    default boolean acceptsCompanion() {
+        return true;
+    }
+
+    /** Returns false if the fault works on queues of the default tenant, and therefore always targets shard 0. */
+    default boolean targetsAnyShard() {
+        return true;
+    }
+
+    /** Returns the smallest number of shards with which the fault can be injected. */
+    default int shardsMin() {
+        return 1;
+    }
+
+    /** Adjusts the configuration of the nodes before they are first started. */
+    default void prepare(LocalCluster cluster) throws IOException {}
+
+    /** Returns a line about all injections so far, for the report at the end of the run. */
+    default Optional<String> summary() {
+        return Optional.empty();
     }
 
     /**

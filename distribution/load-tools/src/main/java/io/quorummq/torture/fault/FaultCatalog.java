@@ -2,6 +2,7 @@
 package io.quorummq.torture.fault;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -77,6 +78,14 @@ public final class FaultCatalog {
                 new PowerCutFault(PowerCutFault.AffectedNodes.MAJORITY),
                 new PowerCutFault(PowerCutFault.AffectedNodes.ALL),
                 new PowerCutAfterVoteFault()));
+    }
+
+    /** Returns a catalog that also has the faults for shards. */
+    public FaultCatalog withShardFaults(Duration longest) {
+        var more = new ArrayList<>(all);
+        more.add(new KillShardLeaderFault());
+        more.add(new ShardFloodFault(longest));
+        return new FaultCatalog(more);
     }
 
     /** Returns all faults. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.fault;
 
+import io.quorummq.core.credential.Credential;
 import io.quorummq.endpoints.RandomNodes;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.LocalNode;
@@ -12,6 +13,17 @@ import java.util.random.RandomGenerator;
 public interface FaultContext {
     /** Returns the cluster, which is healthy when a fault begins. */
     LocalCluster cluster();
+
+    /** Returns the shard that this injection targets. "The leader" and "a follower" are those of this shard. */
+    int shard();
+
+    /** Waits until the targeted shard has a leader. */
+    default LocalNode awaitLeader(Duration max) throws InterruptedException {
+        return cluster().awaitLeader(shard(), max);
+    }
+
+    /** Returns the credential of a tenant that runs the load on the given shard. On shard 0, it is the default tenant. */
+    Credential loginOn(int shard);
 
     /** Returns the generator for all of a fault's random choices, so that a seed reproduces them. */
     RandomGenerator random();
@@ -43,7 +55,7 @@ public interface FaultContext {
     /** Returns the names of the queues that the load uses. */
     List<String> queues();
 
-    /** Returns the number of sends acknowledged so far, across all protocols. */
+    /** Returns the number of sends acknowledged so far on the targeted shard, across all protocols. */
     long acknowledged();
 
     /** Returns how often a JMS client found its connection closed instead of failed over to the new leader. */
@@ -53,7 +65,7 @@ public interface FaultContext {
     Duration longestWait();
 
     /**
-     * Limits the total send rate of all clients to the given messages per second, until {@link #sendAsUsual} is called.
+     * Limits the send rate of each tenant to the given messages per second, until {@link #sendAsUsual} is called.
      */
     void sendAtMost(double perSecond);
 
@@ -96,7 +108,7 @@ public interface FaultContext {
     }
 
     /**
-     * Waits until every node is running and ready and there is a leader. Fails if the cluster does not recover unaided
+     * Waits until every node is running and ready and every shard has a leader. Fails if the cluster does not recover unaided
      * within a timeout that allows for a busy machine.
      */
     default void awaitHealthy() throws InterruptedException {

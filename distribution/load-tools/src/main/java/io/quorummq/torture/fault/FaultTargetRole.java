@@ -4,13 +4,13 @@ package io.quorummq.torture.fault;
 import io.quorummq.localcluster.LocalNode;
 import java.time.Duration;
 
-/** Selects the node that a fault targets by its Raft role. */
+/** Selects the node that a fault targets by its Raft role in the targeted shard. */
 public enum FaultTargetRole {
     /** The current leader. */
     LEADER {
         @Override
         public LocalNode pickNode(FaultContext ground) throws InterruptedException {
-            return ground.cluster().awaitLeader(LEADER_MAX);
+            return ground.awaitLeader(LEADER_MAX);
         }
     },
     /** A randomly chosen follower. */

@@ -29,8 +29,9 @@ final class FillerQueue implements AutoCloseable {
     }
 
     static FillerQueue create(FaultContext ground) throws Exception {
-        var leader = ground.cluster().awaitLeader(FaultWaits.WHOLE_MAX);
-        var ballast = new FillerQueue(ground.cluster().cmq(leader), "b".repeat(BODY_BYTES));
+        var leader = ground.awaitLeader(FaultWaits.WHOLE_MAX);
+        var ballast =
+                new FillerQueue(ground.cluster().cmq(leader, ground.loginOn(ground.shard())), "b".repeat(BODY_BYTES));
         await(ballast.cmq.createQueue(QUEUE, Map.of()));
         return ballast;
     }

@@ -2,6 +2,7 @@
 package io.quorummq.torture.fault;
 
 import io.quorummq.cmqclient.CmqClient;
+import io.quorummq.cmqclient.ReceivedMessage;
 import io.quorummq.core.credential.Credential;
 import jakarta.jms.ConnectionFactory;
 import java.time.Duration;
@@ -22,6 +23,8 @@ import org.slf4j.LoggerFactory;
 final class FloodingProducers implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FloodingProducers.class);
     private static final String BODY = "f".repeat(60_000);
+    /** Small enough to be stored in the journal itself, and not as a large message. */
+    private static final String JOURNAL_BODY = "j".repeat(16_000);
     /** A batch of this many bodies is just below CMQ's size limit. */
     private static final int BATCH = 16;
 
@@ -39,6 +42,29 @@ final class FloodingProducers implements AutoCloseable {
                 accepted.addAndGet(cmq.batchSendMessage(queue, Collections.nCopies(BATCH, BODY), Duration.ZERO)
                         .get()
                         .size());
+            }
+            return null;
+        });
+    }
+
+    /**
+     * Starts a CMQ client that sends batches and deletes them again, so that they pass through the journal instead of being paged. It also leaves small messages in a second queue, which keep the journal's files from being reused until they are compacted.
+     */
+    void addJournalChurn(CmqClient cmq, String queue, String keptQueue) {
+        runUntilClosed(() -> {
+            while (!isOver()) {
+                var sent = cmq.batchSendMessage(queue, Collections.nCopies(BATCH, JOURNAL_BODY), Duration.ZERO)
+                        .get();
+                accepted.addAndGet(sent.size());
+                cmq.sendMessage(keptQueue, "kept", Duration.ZERO).get();
+                var received =
+                        cmq.batchReceiveMessage(queue, BATCH, Duration.ZERO).get();
+                cmq.batchDeleteMessage(
+                                queue,
+                                received.stream()
+                                        .map(ReceivedMessage::receiptHandle)
+                                        .toList())
+                        .get();
             }
             return null;
         });

@@ -23,8 +23,8 @@ final class LeaderClients {
      */
     static void run(FaultContext ground, Attempt attempt) throws Exception {
         for (var failovers = 0; ; failovers++) {
-            var leader = ground.cluster().awaitLeader(LEADER_MAX);
-            var term = term(leader);
+            var leader = ground.awaitLeader(LEADER_MAX);
+            var term = term(ground, leader);
             try {
                 attempt.run(leader, failovers > 0);
                 return;
@@ -43,12 +43,12 @@ final class LeaderClients {
     static boolean hasEnded(FaultContext ground, long term) throws Exception {
         return FaultWaits.holdsWithin(ground, ELECTION_MAX, () -> {
             ground.cluster().requireAlive();
-            return term(ground.cluster().awaitLeader(LEADER_MAX)) != term;
+            return term(ground, ground.awaitLeader(LEADER_MAX)) != term;
         });
     }
 
-    static long term(LocalNode node) throws IOException {
-        return (long) node.metric("quorummq_raft_term");
+    static long term(FaultContext ground, LocalNode node) throws IOException {
+        return node.metrics().term(ground.shard());
     }
 
     /** The work that the clients perform against one leader. */

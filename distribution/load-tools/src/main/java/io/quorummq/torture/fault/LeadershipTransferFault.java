@@ -41,12 +41,13 @@ final class LeadershipTransferFault implements Fault {
             if (leader == next) {
                 return;
             }
-            var term = LeaderClients.term(leader);
+            var term = LeaderClients.term(ground, leader);
             ground.note(leader.label() + " to " + next.label());
             ground.markDisruption();
-            var outcome = ground.cluster().command(leader, "cluster", "transfer", next.label());
+            var outcome =
+                    ground.cluster().command(leader, "cluster", "transfer", next.label(), "--shard=" + ground.shard());
             if (outcome.isSuccess()) {
-                ground.cluster().awaitOtherLeader(leader, LEADER_MAX);
+                ground.cluster().awaitOtherLeader(ground.shard(), leader, LEADER_MAX);
                 ground.awaitHealthy();
                 ground.awaitService();
                 return;

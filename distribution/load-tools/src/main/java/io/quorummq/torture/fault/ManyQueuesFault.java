@@ -58,6 +58,11 @@ final class ManyQueuesFault implements Fault {
     }
 
     @Override
+    public boolean targetsAnyShard() {
+        return false;
+    }
+
+    @Override
     public void inject(FaultContext ground) throws Exception {
         requireDiskSpace(ground);
         var disks = DiskUsageSnapshot.of(ground);

@@ -11,17 +11,17 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
-/** Locates a node's files on disk, for faults that corrupt or inspect them. */
-record NodeFiles(Path home) {
+/** Locates the files of a node's replica of one shard, for faults that corrupt or inspect them. */
+record NodeFiles(Path home, int shardNumber) {
     private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_)?(\\d+)(?:-\\d+)?");
 
-    static NodeFiles of(LocalNode node) {
-        return new NodeFiles(node.home());
+    static NodeFiles of(LocalNode node, int shard) {
+        return new NodeFiles(node.home(), shard);
     }
 
     /** Returns the node's application log file. */
-    Path log() {
-        return home.resolve("log").resolve("quorummq.log");
+    static Path log(LocalNode node) {
+        return node.home().resolve("log").resolve("quorummq.log");
     }
 
     /** Returns the segment files of the Raft log, oldest first. */
@@ -72,7 +72,7 @@ record NodeFiles(Path home) {
     }
 
     private Path shard() {
-        return home.resolve("data").resolve("shard-0");
+        return home.resolve("data").resolve("shard-" + shardNumber);
     }
 
     private static List<Path> list(Path directory) throws IOException {

@@ -45,6 +45,11 @@ final class OperatorActionsFault implements Fault {
     }
 
     @Override
+    public boolean targetsAnyShard() {
+        return false;
+    }
+
+    @Override
     public void inject(FaultContext ground) throws Exception {
         var rounds = 0;
         try (var admin = new QueueAdmin(ground)) {

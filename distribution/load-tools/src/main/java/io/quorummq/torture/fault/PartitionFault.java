@@ -52,7 +52,7 @@ final class PartitionFault implements Fault {
                 ground,
                 FaultWaits.WHOLE_MAX,
                 node + " still reports that it is the leader",
-                () -> role != FaultTargetRole.LEADER || !node.isLeader());
+                () -> role != FaultTargetRole.LEADER || !node.isLeader(ground.shard()));
         FaultWaits.until(ground, FaultWaits.WHOLE_MAX, node + " still reports that it is ready", () -> !node.isReady());
         new GatewayCheck(ground).requireRefusal(node, "it is cut off from the majority");
         ground.pause(longer);

@@ -39,6 +39,11 @@ final class PoisonMessageFault implements Fault {
     }
 
     @Override
+    public boolean targetsAnyShard() {
+        return false;
+    }
+
+    @Override
     public void inject(FaultContext ground) throws Exception {
         var message = encodeNestedLists();
         try (var admin = new QueueAdmin(ground)) {

@@ -72,7 +72,7 @@ final class PowerCutAfterVoteFault implements Fault {
                 voter.label() + " did not vote",
                 () -> !voter.sync().isPowerCutPending());
         FaultWaits.holdsWithin(ground, VOTED_MAX, () -> {
-            term[0] = Math.max(term[0], termIfLeader(next));
+            term[0] = Math.max(term[0], termIfLeader(next, ground.shard()));
             return !voter.isAlive();
         });
         return term[0];
@@ -82,17 +82,17 @@ final class PowerCutAfterVoteFault implements Fault {
      * Returns the node's term if it is the leader, or 0. The term is read first, so a node that then reports being the
      * leader is so in that term or a later one.
      */
-    private static long termIfLeader(LocalNode node) {
+    private static long termIfLeader(LocalNode node, int shard) {
         try {
-            var term = (long) node.metric("quorummq_raft_term{");
-            return node.metric("quorummq_raft_leader{") == 1 ? term : 0;
+            var term = node.metrics().term(shard);
+            return node.metrics().isLeader(shard) ? term : 0;
         } catch (IOException noAnswer) {
             return 0;
         }
     }
 
     private static void requireDurable(FaultContext ground, LocalNode voter, long counted) throws IOException {
-        var vote = NodeFiles.of(voter).vote();
+        var vote = NodeFiles.of(voter, ground.shard()).vote();
         var properties = new Properties();
         properties.load(new StringReader(Files.readString(vote)));
         var kept = Long.parseLong(properties.getProperty("term", "0"));

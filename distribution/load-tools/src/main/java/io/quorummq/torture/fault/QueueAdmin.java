@@ -3,6 +3,7 @@ package io.quorummq.torture.fault;
 
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqErrorResponseException;
+import io.quorummq.core.credential.Credential;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,9 +38,15 @@ final class QueueAdmin implements AutoCloseable {
     private final FaultContext ground;
     private final CmqClient cmq;
 
+    /** Creates an instance for the queues of the default tenant. */
     QueueAdmin(FaultContext ground) throws InterruptedException {
+        this(ground, ground.cluster().access().credential());
+    }
+
+    /** Creates an instance for the queues of any tenant. {@link #change} is available only for the default tenant. */
+    QueueAdmin(FaultContext ground, Credential login) throws InterruptedException {
         this.ground = ground;
-        this.cmq = ground.cluster().cmq(ground.cluster().awaitLeader(FaultWaits.WHOLE_MAX));
+        this.cmq = ground.cluster().cmq(ground.cluster().awaitLeader(FaultWaits.WHOLE_MAX), login);
     }
 
     CmqClient cmq() {

@@ -54,6 +54,11 @@ final class QueueChurnFault implements Fault {
     }
 
     @Override
+    public boolean targetsAnyShard() {
+        return false;
+    }
+
+    @Override
     public void inject(FaultContext ground) throws Exception {
         var disks = DiskUsageSnapshot.of(ground);
         var rounds = 0;

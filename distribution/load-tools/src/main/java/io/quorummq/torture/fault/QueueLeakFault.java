@@ -30,6 +30,11 @@ final class QueueLeakFault implements Fault {
     }
 
     @Override
+    public boolean targetsAnyShard() {
+        return false;
+    }
+
+    @Override
     public void inject(FaultContext ground) throws Exception {
         var names = new ArrayList<String>();
         try (var admin = new QueueAdmin(ground)) {

@@ -47,7 +47,7 @@ final class SnapshotTransferFault implements Fault {
         ground.markDisruption();
         away.kill();
         ground.awaitService();
-        var installed = snapshotTransfers(away);
+        var installed = snapshotTransfers(away, ground.shard());
         try (var ballast = FillerQueue.create(ground)) {
             awaitPurge(ground, ballast, others);
             away.start();
@@ -56,7 +56,7 @@ final class SnapshotTransferFault implements Fault {
             ground.awaitService();
         }
         ReplicaAdmin.awaitEqual(ground);
-        if (snapshotTransfers(away) == installed) {
+        if (snapshotTransfers(away, ground.shard()) == installed) {
             throw new FaultFailure("%s rejoined after a long downtime without a snapshot transfer:%n%s"
                     .formatted(away.label(), away.recentOutput()));
         }
@@ -66,18 +66,24 @@ final class SnapshotTransferFault implements Fault {
     private static void awaitPurge(FaultContext ground, FillerQueue ballast, List<LocalNode> others) throws Exception {
         var newest = new HashMap<LocalNode, Long>();
         for (var node : others) {
-            var segments = NodeFiles.of(node).segments();
+            var segments = NodeFiles.of(node, ground.shard()).segments();
             newest.put(node, firstIndex(segments, segments.size() - 1));
         }
-        for (int added = 0; added < BALLAST_MEGABYTES_MAX && !isPurged(newest); added += BALLAST_MEGABYTES) {
+        for (int added = 0;
+                added < BALLAST_MEGABYTES_MAX && !isPurged(newest, ground.shard());
+                added += BALLAST_MEGABYTES) {
             ballast.add(BALLAST_MEGABYTES);
         }
-        FaultWaits.until(ground, PURGED_MAX, "the other nodes have not purged their Raft logs", () -> isPurged(newest));
+        FaultWaits.until(
+                ground,
+                PURGED_MAX,
+                "the other nodes have not purged their Raft logs",
+                () -> isPurged(newest, ground.shard()));
     }
 
-    private static boolean isPurged(Map<LocalNode, Long> newest) throws IOException {
+    private static boolean isPurged(Map<LocalNode, Long> newest, int shard) throws IOException {
         for (var node : newest.entrySet()) {
-            if (firstIndex(NodeFiles.of(node.getKey()).segments(), 0) <= node.getValue()) {
+            if (firstIndex(NodeFiles.of(node.getKey(), shard).segments(), 0) <= node.getValue()) {
                 return false;
             }
         }
@@ -90,8 +96,10 @@ final class SnapshotTransferFault implements Fault {
 
     private static void killDuringTransfer(FaultContext ground, LocalNode away) throws Exception {
         var begun = FaultWaits.holdsWithin(
-                ground, BEGUN_MAX, () -> Files.exists(NodeFiles.of(away).installation()));
-        var killed = ground.random().nextBoolean() ? away : ground.cluster().awaitLeader(FaultWaits.WHOLE_MAX);
+                ground,
+                BEGUN_MAX,
+                () -> Files.exists(NodeFiles.of(away, ground.shard()).installation()));
+        var killed = ground.random().nextBoolean() ? away : ground.awaitLeader(FaultWaits.WHOLE_MAX);
         ground.note("%s is killed %s"
                 .formatted(
                         killed.label(),
@@ -101,9 +109,10 @@ final class SnapshotTransferFault implements Fault {
         killed.start();
     }
 
-    private static long snapshotTransfers(LocalNode node) throws IOException {
-        try (var lines = Files.lines(NodeFiles.of(node).log())) {
-            return lines.filter(line -> line.contains(INSTALLED)).count();
+    private static long snapshotTransfers(LocalNode node, int shard) throws IOException {
+        try (var lines = Files.lines(NodeFiles.log(node))) {
+            return lines.filter(line -> line.contains("Shard " + shard + ": ") && line.contains(INSTALLED))
+                    .count();
         }
     }
 }

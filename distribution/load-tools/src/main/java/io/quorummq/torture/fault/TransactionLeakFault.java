@@ -17,8 +17,10 @@ import java.util.stream.IntStream;
 final class TransactionLeakFault implements Fault {
     private static final String QUEUE = "leak-transactions";
 
-    /** Even a paged message is charged a tenth of this, and open transactions may use less than a tenth of the heap. */
-    private static final int HEAP_BYTES_PER_MESSAGE = 5000;
+    /** Even a paged message is charged more than this against the limit for all open transactions. */
+    private static final int LIMIT_BYTES_PER_MESSAGE = 400;
+
+    private static final String LIMIT = "quorummq_limit_max{limit=\"broker-transaction-bytes-max\"";
 
     /** With this many transactions, each one is below the limit for a single transaction. */
     private static final int MANY = 32;
@@ -40,6 +42,11 @@ final class TransactionLeakFault implements Fault {
     @Override
     public Set<FaultPrerequisite> prerequisites() {
         return Set.of();
+    }
+
+    @Override
+    public boolean targetsAnyShard() {
+        return false;
     }
 
     @Override
@@ -68,7 +75,7 @@ final class TransactionLeakFault implements Fault {
         ground.markDisruption();
         LeaderClients.run(ground, (leader, isAfterFailover) -> {
             admin.perform("clear " + QUEUE, cmq -> cmq.clearQueue(QUEUE));
-            var messages = (long) leader.metric("jvm_memory_max_bytes{area=\"heap\"") / HEAP_BYTES_PER_MESSAGE;
+            var messages = (long) leader.metrics().ofShard(0).sum(LIMIT) / LIMIT_BYTES_PER_MESSAGE;
             long committed;
             try (var transactions = new OpenTransactions(ground, QUEUE)) {
                 for (var protocol : protocols) {

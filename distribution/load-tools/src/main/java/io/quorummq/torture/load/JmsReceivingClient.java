@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.load;
 
+import io.quorummq.core.tenant.TenantName;
 import io.quorummq.jms.CmqTags;
 import jakarta.jms.IllegalStateException;
 import jakarta.jms.JMSException;
@@ -147,11 +148,11 @@ final class JmsReceivingClient implements ReceivingClient {
         }
 
         /** Returns a source for a shared durable subscription, which is not tied to a connection. */
-        static ConsumerSource subscription(LoadSubscription subscription) {
+        static ConsumerSource subscription(TenantName tenant, LoadSubscription subscription) {
             var tag = subscription.tag();
             var selector = tag.isEmpty() ? null : CmqTags.selector(tag);
             return session -> session.createSharedDurableConsumer(
-                    session.createTopic(LoadTopic.NAME), subscription.targetName(), selector);
+                    session.createTopic(tenant.addressOf(LoadTopic.NAME)), subscription.targetName(), selector);
         }
     }
 }

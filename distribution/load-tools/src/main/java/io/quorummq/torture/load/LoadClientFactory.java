@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.load;
 
+import io.quorummq.core.tenant.TenantName;
 import io.quorummq.endpoints.ClusterEndpoints;
 import io.quorummq.endpoints.RandomNodes;
 import io.quorummq.jms.QuorumMqConnectionFactory;
@@ -42,6 +43,11 @@ final class LoadClientFactory implements AutoCloseable {
         return nodes;
     }
 
+    /** Returns the tenant of all clients. Those that do not use CMQ must put its prefix before every name. */
+    TenantName tenant() {
+        return access.credential().tenant();
+    }
+
     /** Returns a caller for the CMQ HTTP API. Successive callers start with different nodes. */
     CmqCaller caller() {
         return http.caller(callers++);
@@ -49,12 +55,12 @@ final class LoadClientFactory implements AutoCloseable {
 
     /** Returns a client that uses the Artemis core API directly, without JMS. */
     SendingClient sendingByCoreApi(String queue, RandomNodes through) {
-        return new CoreSendingClient(through.split(), access.credential(), queue, clock);
+        return new CoreSendingClient(through.split(), access.credential(), tenant().addressOf(queue), clock);
     }
 
     SendingClient sending(LoadProtocol protocol, LoadDestination outlet, RandomNodes through) {
         return protocol != LoadProtocol.HTTP
-                ? new JmsSendingClient(link(protocol, through), outlet)
+                ? new JmsSendingClient(link(protocol, through), outlet.addressedIn(tenant()))
                 : outlet.isTopic()
                         ? new HttpPublishingClient(caller(), outlet)
                         : new HttpSendingClient(caller(), outlet.name());
@@ -79,7 +85,8 @@ final class LoadClientFactory implements AutoCloseable {
                         : order -> new QuorumMqConnectionFactory(order.adapterUri());
             // Disable the client's duplicate check, which would hide duplicate deliveries from the checker.
             case OPENWIRE ->
-                order -> ClassicClient.at(order.openWireUri() + "&randomize=false&jms.checkForDuplicates=false");
+                order -> ClassicClient.at(order.openWireUri() + "&randomize=false&jms.checkForDuplicates=false"
+                        + (tenant().isDefault() ? "" : "&jms.watchTopicAdvisories=false"));
         };
         return new LoadJmsConnection(through.factory(library), access.credential(), interruptions);
     }
@@ -98,7 +105,7 @@ final class LoadClientFactory implements AutoCloseable {
         return new JmsReceivingClient(
                 new LoadJmsConnection(
                         nodes.factory(LoadClientFactory::coreWithoutPrefetch), access.credential(), interruptions),
-                ConsumerSource.queue(queue),
+                ConsumerSource.queue(tenant().addressOf(queue)),
                 10);
     }
 

@@ -65,7 +65,8 @@ final class LoadConsumerLauncher {
                     LoadQueues.LEASE,
                     false);
         } else {
-            var client = clients.receivingByJms(protocol, ConsumerSource.queue(queue), MESSAGES_TOGETHER);
+            var client = clients.receivingByJms(
+                    protocol, ConsumerSource.queue(clients.tenant().addressOf(queue)), MESSAGES_TOGETHER);
             receive(name, client, new RollbackBehavior(client, history, random()), null, false);
         }
     }
@@ -115,7 +116,8 @@ final class LoadConsumerLauncher {
     }
 
     private void receive(LoadSubscription subscription, LoadProtocol protocol, int number) throws JMSException {
-        var client = clients.receivingByJms(protocol, ConsumerSource.subscription(subscription), COPIES_TOGETHER);
+        var client = clients.receivingByJms(
+                protocol, ConsumerSource.subscription(clients.tenant(), subscription), COPIES_TOGETHER);
         client.subscribe();
         var name = names.client(protocol, subscription.targetName(), "c", number);
         var habit = new RollbackBehavior(client, history, random());

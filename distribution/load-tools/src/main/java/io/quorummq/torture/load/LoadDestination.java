@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.load;
 
+import io.quorummq.core.tenant.TenantName;
 import io.quorummq.jms.CmqTags;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
@@ -29,6 +30,11 @@ record LoadDestination(String name, boolean isTopic, List<String> tags) {
                         .map(subscription -> subscription.copyOf(producer))
                         .toList()
                 : List.of(producer);
+    }
+
+    /** Returns the destination under the address by which JMS clients of the given tenant know it. */
+    LoadDestination addressedIn(TenantName tenant) {
+        return new LoadDestination(tenant.addressOf(name), isTopic, tags);
     }
 
     Destination destination(Session session) throws JMSException {

@@ -146,7 +146,7 @@ final class LoadProducerLauncher {
                     workers -> new TwoPhaseSender(
                             name,
                             links,
-                            LoadQueues.SHARED,
+                            clients.tenant().addressOf(LoadQueues.SHARED),
                             settings.bodyLength(),
                             pace,
                             workers,

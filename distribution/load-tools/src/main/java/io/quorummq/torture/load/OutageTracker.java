@@ -97,11 +97,25 @@ public final class OutageTracker {
     }
 
     /** Returns the statistics of the completed rounds, by fault name and protocol. */
-    public synchronized List<OutageStats> rows() {
+    public List<OutageStats> rows() {
+        return rowsOf(List.of(this));
+    }
+
+    /** Returns the statistics of the completed rounds of all given trackers together. */
+    public static List<OutageStats> rowsOf(List<OutageTracker> trackers) {
+        var outages = new TreeMap<String, Map<LoadProtocol, List<Duration>>>();
+        trackers.forEach(tracker -> tracker.addTo(outages));
         var rows = new ArrayList<OutageStats>();
         outages.forEach((name, protocols) ->
                 protocols.forEach((protocol, all) -> rows.add(OutageStats.of(name, protocol, all))));
         return rows;
+    }
+
+    private synchronized void addTo(Map<String, Map<LoadProtocol, List<Duration>>> all) {
+        outages.forEach((name, protocols) -> protocols.forEach(
+                (protocol, rounds) -> all.computeIfAbsent(name, unused -> new EnumMap<>(LoadProtocol.class))
+                        .computeIfAbsent(protocol, unused -> new ArrayList<>())
+                        .addAll(rounds)));
     }
 
     /** Formats {@link #rows} as a human-readable table. */

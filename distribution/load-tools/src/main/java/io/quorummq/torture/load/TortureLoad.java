@@ -314,10 +314,11 @@ public final class TortureLoad implements AutoCloseable {
     }
 
     /**
-     * Makes one queue, which an earlier load must have created, retain all messages for {@link #rewind}. Must be called
+     * Makes one queue retain all messages for {@link #rewind}. Must be called
      * before {@link #start}.
      */
     public void keepForRewind() throws Exception {
+        queues.create();
         rewinding.enableRetention();
     }
 

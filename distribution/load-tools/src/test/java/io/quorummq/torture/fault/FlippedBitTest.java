@@ -45,7 +45,7 @@ final class FlippedBitTest {
         write(current.resolve("log_0-99"), bytes);
         var newest = write(current.resolve("log_inprogress_100"), bytes);
         write(current.resolve("raft-meta"), new byte[10]);
-        var files = new NodeFiles(home);
+        var files = new NodeFiles(home, 0);
 
         for (int seed = 0; seed < 50; seed++) {
             var flipped = BitFlipTarget.LOG.flip(files, new Random(seed));
@@ -71,7 +71,7 @@ final class FlippedBitTest {
 
         for (int seed = 0; seed < 20; seed++) {
             assertThat(BitFlipTarget.DATA
-                            .flip(new NodeFiles(home), new Random(seed))
+                            .flip(new NodeFiles(home, 0), new Random(seed))
                             .file())
                     .isEqualTo(data.resolve("2"));
         }

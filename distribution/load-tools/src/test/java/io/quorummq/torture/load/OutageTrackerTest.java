@@ -4,6 +4,7 @@ package io.quorummq.torture.load;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -89,6 +90,26 @@ final class OutageTrackerTest {
                 .containsExactly(LoadProtocol.HTTP, LoadProtocol.AMQP, LoadProtocol.OPENWIRE);
         assertThat(silences.acknowledged()).isEqualTo(3);
         assertThat(silences.messages()).isEqualTo(18);
+    }
+
+    @Test
+    void roundsOfSeveralTrackersAreCombinedByName() {
+        var trackers = List.of(silences, new OutageTracker(clock), new OutageTracker(clock));
+        trackers.get(0).beginRound("kill-leader");
+        trackers.get(1).beginRound("elsewhere");
+        trackers.get(2).beginRound("elsewhere");
+        for (var tracker : trackers) {
+            clock.advance(Duration.ofSeconds(1));
+            tracker.endRound();
+        }
+
+        assertThat(OutageTracker.rowsOf(trackers))
+                .filteredOn(row -> row.protocol() == LoadProtocol.CORE)
+                .containsExactly(
+                        new OutageTracker.OutageStats(
+                                "elsewhere", LoadProtocol.CORE, 2, Duration.ofSeconds(3), Duration.ofSeconds(3)),
+                        new OutageTracker.OutageStats(
+                                "kill-leader", LoadProtocol.CORE, 1, Duration.ofSeconds(1), Duration.ofSeconds(1)));
     }
 
     @Test

@@ -1,0 +1,134 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.torture.fault;
+
+import io.quorummq.localcluster.FaultPrerequisite;
+import io.quorummq.localcluster.LocalNode;
+import io.quorummq.probe.SendProbe;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
+
+/**
+ * A fault that kills the leader of one shard and measures whether that interrupts the shards that other nodes lead. The load cannot show this, because some of its connections go through the killed node.
+ */
+final class KillShardLeaderFault implements Fault {
+    /** Allows for a machine that is busy with the failover. */
+    private static final Duration GAP_MAX = Duration.ofSeconds(5);
+
+    private Duration longestGap = Duration.ZERO;
+    private long failures;
+    private int observed;
+
+    @Override
+    public String name() {
+        return "kill-shard-leader";
+    }
+
+    @Override
+    public String description() {
+        return "kill -9 of the leader of one shard; shards with other leaders must not stall for more than "
+                + GAP_MAX.toSeconds() + " s";
+    }
+
+    @Override
+    public Set<FaultPrerequisite> prerequisites() {
+        return Set.of();
+    }
+
+    @Override
+    public int shardsMin() {
+        return 2;
+    }
+
+    @Override
+    public boolean acceptsCompanion() {
+        return false;
+    }
+
+    @Override
+    public void inject(FaultContext ground) throws Exception {
+        var victim = FaultTargetRole.LEADER.pickNode(ground);
+        var survivors =
+                ground.cluster().nodes().stream().filter(node -> node != victim).toList();
+        var probes = new TreeMap<Integer, SendProbe>();
+        try {
+            for (var shard : shardsLedElsewhere(ground, victim, survivors)) {
+                probes.put(shard, new SendProbe(survivors, ground.loginOn(shard)));
+            }
+            awaitService(probes.values());
+            probes.values().forEach(SendProbe::reset);
+            ground.note(victim.label());
+            ground.markDisruption();
+            victim.kill();
+            ground.awaitService();
+            awaitService(probes.values());
+            probes.forEach((shard, probe) -> record(ground, shard, probe));
+        } finally {
+            probes.values().forEach(SendProbe::close);
+        }
+        victim.start();
+        ground.awaitHealthy();
+        for (var shard : probes.keySet()) {
+            try (var admin = new QueueAdmin(ground, ground.loginOn(shard))) {
+                admin.deleteAll(List.of(SendProbe.QUEUE));
+            }
+        }
+        ground.awaitService();
+    }
+
+    /** Returns the shards that the victim does not lead. If earlier faults have left it with all, one is moved. */
+    private static List<Integer> shardsLedElsewhere(FaultContext ground, LocalNode victim, List<LocalNode> survivors)
+            throws Exception {
+        var count = ground.cluster().shardCount();
+        var others = IntStream.range(0, count)
+                .filter(shard -> shard != ground.shard() && !victim.isLeader(shard))
+                .boxed()
+                .toList();
+        if (!others.isEmpty()) {
+            return others;
+        }
+        var moved = (ground.shard() + 1) % count;
+        ground.markDisruption();
+        ground.cluster().shards().transfer(moved, RandomChoices.one(ground.random(), survivors));
+        ground.markDisruption();
+        ground.awaitService();
+        return List.of(moved);
+    }
+
+    private static void awaitService(Collection<SendProbe> probes) throws InterruptedException {
+        try {
+            for (var probe : probes) {
+                probe.awaitService(FaultWaits.WHOLE_MAX);
+            }
+        } catch (TimeoutException e) {
+            throw new FaultFailure(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void record(FaultContext ground, int shard, SendProbe probe) {
+        var gap = probe.longestGap();
+        observed++;
+        failures += probe.failures();
+        longestGap = gap.compareTo(longestGap) > 0 ? gap : longestGap;
+        ground.note("shard %d, whose leader survived: at most %d ms between confirmations, %d failed sends"
+                .formatted(shard, gap.toMillis(), probe.failures()));
+        if (gap.compareTo(GAP_MAX) > 0) {
+            ground.reportLimitViolation("shard %d stalled for %d ms although its leader survived, allowed: %d"
+                    .formatted(shard, gap.toMillis(), GAP_MAX.toMillis()));
+        }
+    }
+
+    @Override
+    public Optional<String> summary() {
+        return observed == 0
+                ? Optional.empty()
+                : Optional.of(
+                        "shards whose leader survived had at most %d ms between confirmations and %d failed sends, in %d observations"
+                                .formatted(longestGap.toMillis(), failures, observed));
+    }
+}

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -58,7 +59,7 @@ final class CommandReference {
         var usage = command.usageMessage();
         var heading = (name.contains(" ") ? "#### " : "### ") + name + "\n\n";
         var description = (Markdown.sentence(usage.description()) + " " + Markdown.sentence(usage.footer())).strip();
-        if (!command.subcommands().isEmpty()) {
+        if (!command.subcommands().isEmpty() && !(command.userObject() instanceof Callable)) {
             return heading + description + "\n";
         }
         var groups = GROUPS.stream()

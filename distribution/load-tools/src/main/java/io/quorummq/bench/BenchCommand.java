@@ -10,6 +10,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -117,6 +118,31 @@ public final class BenchCommand implements Callable<Integer> {
         }
     }
 
+    @Command(
+            name = "scale",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description = {
+                "Measure how throughput grows with shards. Starts two clusters on this machine, gives every node the same CPU quota, and puts the same load on both in turns.",
+                "Exits with code 1 if a message was lost or duplicated, if any operation failed, or if no round was limited by the quota alone."
+            })
+    int scale(@Mixin ScaleOptions options) throws Exception {
+        ScaleSettings settings;
+        try {
+            settings = options.settings();
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(
+                    Objects.requireNonNull(spec.subcommands().get("scale")), e.getMessage(), e);
+        }
+        var report = new ScaleBenchmark(settings, clock, random, this::progress).run();
+        if (options.isJson() || json) {
+            report.printJson(spec.commandLine().getOut());
+        } else {
+            report.print(spec.commandLine().getOut());
+        }
+        return report.isConclusive() ? 0 : FAILED;
+    }
+
     private int load(List<BenchTarget> targets, BenchSettings settings, long seed) throws IOException {
         var results = new ArrayList<RoundResult>();
         var turns = new ArrayList<>(targets);
@@ -204,7 +230,7 @@ public final class BenchCommand implements Callable<Integer> {
         }
     }
 
-    private static String describeFailures(RoundResult result) {
+    static String describeFailures(RoundResult result) {
         var reasons = new ArrayList<String>();
         if (result.drained() && result.missing() > 0) {
             reasons.add(result.missing() + " of " + result.confirmed() + " confirmed messages were never received");

@@ -29,6 +29,7 @@ final class BenchRound {
     private Optional<ServerUsageSnapshot.Change> change = Optional.empty();
     private String phase = "";
     private String fate = "";
+    private WindowListener listener = () -> {};
 
     /**
      * Creates a round.
@@ -42,6 +43,12 @@ final class BenchRound {
         this.clock = load.clock();
         this.server = server;
         this.progress = progress;
+    }
+
+    /** Sets a listener that is called when the measured time of a round with consumers begins, and when it ends. */
+    BenchRound observedBy(WindowListener observer) {
+        listener = observer;
+        return this;
     }
 
     /**
@@ -77,6 +84,7 @@ final class BenchRound {
     private List<PhaseMeasurements> load(BenchWorkerFactory workers) throws Exception {
         addConsumers(workers);
         var window = startAndWarmUp("load", consumers);
+        listener.sample();
         boolean counted = load.settings().messages().isPresent();
         awaitCondition(() -> timeIsUp() || ended(producers));
         if (load.delays().range().isPresent()) {
@@ -86,6 +94,7 @@ final class BenchRound {
             awaitAllReceived();
         }
         window.close();
+        listener.sample();
         endSending();
         awaitAllReceived();
         endReceiving();
@@ -263,5 +272,10 @@ final class BenchRound {
                 meter.lateness(),
                 change,
                 meter.failures());
+    }
+
+    /** See {@link #observedBy}. */
+    interface WindowListener {
+        void sample() throws IOException;
     }
 }

@@ -90,7 +90,7 @@ record BenchSettings(
                 .toList();
     }
 
-    private static void checkRange(String option, long value, long least, long most) {
+    static void checkRange(String option, long value, long least, long most) {
         if (value < least || value > most) {
             throw new IllegalArgumentException(option + "=" + value + ", allowed: " + least + " to " + most);
         }

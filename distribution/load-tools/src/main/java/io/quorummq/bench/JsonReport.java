@@ -13,7 +13,7 @@ import org.HdrHistogram.Histogram;
 
 /** Prints the results of a benchmark run as a single machine-readable JSON object. */
 final class JsonReport {
-    private static final JsonFactory JSON =
+    static final JsonFactory JSON =
             JsonFactory.builder().disable(StreamWriteFeature.AUTO_CLOSE_TARGET).build();
 
     private final PrintWriter out;
@@ -159,7 +159,7 @@ final class JsonReport {
         json.writeEndObject();
     }
 
-    private static void optional(JsonGenerator json, String name, OptionalDouble value) throws IOException {
+    static void optional(JsonGenerator json, String name, OptionalDouble value) throws IOException {
         if (value.isPresent()) {
             json.writeNumberField(name, value.getAsDouble());
         }

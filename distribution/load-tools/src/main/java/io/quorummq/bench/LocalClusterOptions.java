@@ -1,0 +1,66 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.bench;
+
+import io.quorummq.config.InstallationDirectory;
+import io.quorummq.localcluster.ClusterSettings;
+import io.quorummq.localcluster.LocalCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Map;
+import picocli.CommandLine.Option;
+
+/** The command-line options of the benchmarks that start their own clusters. */
+final class LocalClusterOptions {
+    @Option(
+            names = "--heap",
+            paramLabel = "SIZE",
+            description = "Heap size of each node, in the format of -Xmx (default: 2g)")
+    private String heap = "2g";
+
+    @Option(
+            names = "--directory",
+            paramLabel = "DIR",
+            description =
+                    "Existing directory in which the nodes' files are created and afterward deleted (default: the system's temporary directory)")
+    private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
+
+    /** Throws {@link IllegalArgumentException} if an option is invalid. */
+    Template settings() {
+        if (!heap.matches("[1-9][0-9]{0,6}[mg]")) {
+            throw new IllegalArgumentException("--heap=" + heap + ", allowed: a number followed by m or g");
+        }
+        if (!Files.isDirectory(directory)) {
+            throw new IllegalArgumentException("--directory=" + directory + ", allowed: an existing directory");
+        }
+        return new Template(heap, directory);
+    }
+
+    /** The settings that all clusters of a run share. */
+    record Template(String heap, Path parent) {
+        private static final Duration START_MAX = Duration.ofMinutes(2);
+
+        /** Starts a cluster whose leaders stay where they are put, and returns when it is healthy. */
+        LocalCluster start(int nodes, int shards, Map<String, String> properties)
+                throws IOException, InterruptedException {
+            var settings = ClusterSettings.plain(
+                            InstallationDirectory.ofThisProcess(), Files.createTempDirectory(parent, "quorummq-bench-"))
+                    .withNodes(nodes)
+                    .withShards(shards)
+                    .withJavaOptions("-Xmx" + heap)
+                    .withProperties(properties);
+            var cluster = LocalCluster.create(settings, new SecureRandom(), System::nanoTime);
+            try {
+                cluster.disableLeaderBalancing();
+                cluster.startAll();
+                cluster.awaitStarted(START_MAX);
+                return cluster;
+            } catch (IOException | InterruptedException | RuntimeException e) {
+                cluster.close();
+                throw e;
+            }
+        }
+    }
+}

@@ -5,15 +5,13 @@ import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.config.Port;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.LocalNode;
 import io.quorummq.replication.identity.RetrySleeper;
-import java.net.URI;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -35,15 +33,19 @@ public final class SendProbe implements AutoCloseable {
 
     private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreadFactory("send-probe"));
     private final List<ConfirmationGaps> producers = new ArrayList<>();
+    private final List<CmqClient> clients = new ArrayList<>();
     private final AtomicLong failures = new AtomicLong();
     private final Credential login;
     private volatile String lastFailure = "none";
 
     /** Starts the producers. */
-    public SendProbe(List<LocalNode> nodes, Credential login) {
+    public SendProbe(LocalCluster cluster, List<LocalNode> nodes, Credential login) {
         this.login = login;
         for (var node : nodes) {
-            start(gaps -> sendOverCmq(node, gaps));
+            var cmq = cluster.cmq(node, login);
+            clients.add(cmq);
+            start(gaps -> repeat(
+                    gaps, () -> cmq.sendMessage(QUEUE, "probe", Duration.ZERO).get()));
             start(gaps -> sendOverAmqp(node, gaps));
         }
     }
@@ -62,13 +64,6 @@ public final class SendProbe implements AutoCloseable {
                 }
             }
         });
-    }
-
-    private void sendOverCmq(LocalNode node, ConfirmationGaps gaps) throws Exception {
-        try (var cmq = CmqClient.blocking(
-                URI.create("http://" + node.at(Port.CMQ)), login, InstantSource.system(), new Random())) {
-            repeat(gaps, () -> cmq.sendMessage(QUEUE, "probe", Duration.ZERO).get());
-        }
     }
 
     /** The AMQP producers create the queue. */
@@ -135,6 +130,7 @@ public final class SendProbe implements AutoCloseable {
             threads.shutdownNow();
             Thread.currentThread().interrupt();
         }
+        clients.forEach(CmqClient::close);
     }
 
     private interface Producer {

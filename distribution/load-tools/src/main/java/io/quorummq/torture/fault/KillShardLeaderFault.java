@@ -58,7 +58,7 @@ final class KillShardLeaderFault implements Fault {
         var probes = new TreeMap<Integer, SendProbe>();
         try {
             for (var shard : shardsLedElsewhere(ground, victim, survivors)) {
-                probes.put(shard, new SendProbe(survivors, ground.loginOn(shard)));
+                probes.put(shard, new SendProbe(ground.cluster(), survivors, ground.loginOn(shard)));
             }
             awaitService(probes.values());
             probes.values().forEach(SendProbe::reset);

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -312,6 +313,18 @@ public final class Store implements AutoCloseable {
             holds++;
             return new SnapshotExport(this, manifest, data);
         }
+    }
+
+    /** Captures the current metadata of the selected files, for a {@link StoreCopy}. */
+    public StoreImage image(Predicate<FileName> selected) {
+        requireRedoFinished("copy");
+        requireHealthy();
+        var files = table.ids().stream()
+                .flatMap(id -> table.ifLive(id).stream())
+                .filter(file -> selected.test(file.name()))
+                .map(StoredFile::concurrentImage)
+                .toList();
+        return new StoreImage(table, files, blockBytes, onDamage);
     }
 
     /** Closes the files. Entries after the last checkpoint are replayed at the next start. */

@@ -90,6 +90,13 @@ final class StoredFile {
         return current;
     }
 
+    /** Returns an image of the file's current metadata. Unlike {@link #image}, this may be called from any thread. */
+    FileImage concurrentImage() {
+        synchronized (change) {
+            return new FileImage(id, name, length, zeroFrom, Arrays.copyOf(sums, blocks()));
+        }
+    }
+
     /** Marks the file as deleted, so that readers do not mistake missing bytes for damage. */
     void delete() {
         deleted = true;

@@ -7,11 +7,14 @@ import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.core.memory.MemoryBudget.Share;
 import io.quorummq.replication.artemis.ReplicatedFileFactory.WritePolicy;
 import io.quorummq.replication.leadership.LeaderFile;
+import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.store.FileName;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -81,12 +84,14 @@ final class ReplicatedPagingStoreFactory extends PagingStoreFactoryNIO {
             return List.of();
         }
         var stores = new ArrayList<PagingStore>();
-        for (var directory : directories()) {
-            var address = addressOf(directory);
+        for (var directory : directories(errors.files())) {
+            var address = errors.files()
+                    .readAll(addressFile(directory))
+                    .flatMap(ReplicatedPagingStoreFactory::addressIn)
+                    .map(SimpleString::of);
             if (address.isEmpty()) {
                 LOG.warn(
-                        "Ignoring paging directory {}/{}: {} is missing or empty, so the address that its pages belong to is unknown",
-                        PAGES,
+                        "Ignoring paging directory {}: {} is missing or empty, so the address that its pages belong to is unknown",
                         directory,
                         ADDRESS_FILE);
                 continue;
@@ -98,7 +103,7 @@ final class ReplicatedPagingStoreFactory extends PagingStoreFactoryNIO {
                     answers,
                     address.get(),
                     settings.getMatch(address.get().toString()),
-                    newFileFactory(directory),
+                    newFileFactory(directory.substring(PAGES.length() + 1)),
                     getExecutorFactory().getExecutor()));
         }
         return stores;
@@ -110,21 +115,27 @@ final class ReplicatedPagingStoreFactory extends PagingStoreFactoryNIO {
         return new PageCleanup(store, storage);
     }
 
-    private Iterable<String> directories() {
+    /** Returns the directories of all addresses, such as {@code paging/<uuid>}. */
+    static SortedSet<String> directories(LeaderFiles files) {
         var directories = new TreeSet<String>();
-        for (var name : errors.files().list(PAGES + "/")) {
-            directories.add(name.value().split("/", -1)[1]);
-        }
+        files.list(PAGES + "/").forEach(name -> directoryOf(name).ifPresent(directories::add));
         return directories;
     }
 
-    private Optional<SimpleString> addressOf(String directory) throws IOException {
-        return errors.files()
-                .readAll(new FileName(PAGES + "/" + directory + "/" + ADDRESS_FILE))
-                // Spaces are part of the address. Only the final line break is not.
-                .map(bytes -> UTF_8.decode(bytes).toString().replaceFirst("\\r?\\n\\z", ""))
-                .filter(address -> !address.isEmpty())
-                .map(SimpleString::of);
+    /** Returns the directory of the address that a file belongs to, or empty if it is not a paging file. */
+    static Optional<String> directoryOf(FileName name) {
+        var parts = name.value().split("/", -1);
+        return parts.length > 1 && parts[0].equals(PAGES) ? Optional.of(PAGES + "/" + parts[1]) : Optional.empty();
+    }
+
+    static FileName addressFile(String directory) {
+        return new FileName(directory + "/" + ADDRESS_FILE);
+    }
+
+    /** Returns the address that an address file holds. Spaces are part of it, and only the final line break is not. */
+    static Optional<String> addressIn(ByteBuffer addressFile) {
+        return Optional.of(UTF_8.decode(addressFile).toString().replaceFirst("\\r?\\n\\z", ""))
+                .filter(address -> !address.isEmpty());
     }
 
     @Override

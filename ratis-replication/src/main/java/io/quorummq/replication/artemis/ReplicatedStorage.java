@@ -43,7 +43,7 @@ public final class ReplicatedStorage implements Storage {
     public StorageManager storageManager(Engine engine) {
         var config = engine.server().getConfiguration();
         enforceReplicationSettings(config);
-        requireSameFileSize(config.getJournalFileSize());
+        requireSameFileSize(errors.files(), config.getJournalFileSize());
         var journals = new ReplicatedStorageManager(engine, errors, disk.toFile());
         engine.server().getCriticalAnalyzer().add(journals);
         return journals;
@@ -67,8 +67,7 @@ public final class ReplicatedStorage implements Storage {
     }
 
     /** Rejects a changed journal file size. Artemis would treat files of another size as damaged and remove them. */
-    private void requireSameFileSize(int bytes) {
-        var files = errors.files();
+    static void requireSameFileSize(LeaderFiles files, int bytes) {
         for (var name : files.list(ReplicatedStorageManager.MESSAGES + "/")) {
             var length = files.find(name).map(file -> file.length()).orElse((long) bytes);
             if (name.value().endsWith(".amq") && length != bytes) {

@@ -29,7 +29,7 @@ final class ReplicatedStorageManager extends JournalStorageManager {
     static final String BINDINGS = "bindings";
     private static final String LARGE_MESSAGES = "large";
 
-    private static final int BINDINGS_FILE_BYTES = 1 << 20;
+    static final int BINDINGS_FILE_BYTES = 1 << 20;
     private static final int BINDINGS_FILES_MIN = 2;
 
     private final File local;

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** A leader's log, backed by real files, whose commits the test can hold back and release. */
 public final class HeldLog implements AutoCloseable {
@@ -32,6 +33,7 @@ public final class HeldLog implements AutoCloseable {
     private final ExecutorService callbacks = Executors.newSingleThreadExecutor();
     private boolean holds;
     private long index;
+    private volatile Consumer<Entry> onCommit = entry -> {};
 
     public HeldLog(Path directory, LogWriterLimits limits) throws IOException {
         store = Store.open(new LocalDisk(directory), StoreSettings.DEFAULT);
@@ -77,6 +79,11 @@ public final class HeldLog implements AutoCloseable {
         return submission.reply();
     }
 
+    /** Sets the listener that sees each entry just before it is applied. */
+    public void onCommit(Consumer<Entry> listener) {
+        onCommit = listener;
+    }
+
     /** Holds back all commits from now on. */
     public synchronized void hold() {
         holds = true;
@@ -113,6 +120,7 @@ public final class HeldLog implements AutoCloseable {
     }
 
     private void commit(Submission next) {
+        onCommit.accept(Entry.decode(next.entry().duplicate()));
         var result = store.apply(new LogPosition(TERM, index++), Entry.decode(next.entry()));
         next.reply().complete(result == ApplyResult.APPLIED ? Outcome.APPLIED : Outcome.DROPPED);
     }

@@ -53,6 +53,7 @@ import io.quorummq.core.artemis.security.CallerPermissions;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.security.RevokedConnectionCloser;
 import io.quorummq.core.artemis.security.SessionlessCreateQueueBlocker;
+import io.quorummq.core.artemis.split.SplitCheck;
 import io.quorummq.core.artemis.storage.PageTransactionCleaner;
 import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.core.artemis.storage.message.BodySizeLimit;
@@ -138,6 +139,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         return List.of(
                 limits,
                 tenants,
+                new SplitCheck(server, security.owners(), server.owners(), credentials),
                 creationTimes,
                 new QueueAliases(server, queues),
                 new CaseConflicts(server, queues, context.level()),
@@ -279,6 +281,11 @@ public final class EmbeddedArtemis implements AutoCloseable {
      */
     public void catchUp() {
         new ClockAdvanceHandler(context).catchUp();
+    }
+
+    /** Returns the check of whether a tenant can be moved to a new shard. */
+    public SplitCheck splitCheck() {
+        return context.part(SplitCheck.class);
     }
 
     /** Returns whether clients can connect. */

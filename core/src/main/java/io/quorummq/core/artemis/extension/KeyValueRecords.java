@@ -10,7 +10,8 @@ import org.apache.activemq.artemis.core.persistence.config.PersistedKeyValuePair
 
 /**
  * Stores small key-value records of one kind, such as queue attributes, in Artemis' bindings journal, which is read
- * before the queues are created.
+ * before the queues are created. If a kind belongs to tenants, {@code BindingsPruner} must know it, or a split leaves its
+ * records on both shards.
  */
 public final class KeyValueRecords {
     private final String kind;

@@ -66,7 +66,10 @@ public final class TenantRecords {
 
     /** Returns the text of a stored record with another owner, for changing a journal that no engine is using. */
     public static String withOwner(String stored, int shard) {
-        return format(read(TenantName.DEFAULT, List.of(stored.split(" ", -1))).onShard(shard));
+        return stored.startsWith(ENDED)
+                ? stored
+                : format(
+                        read(TenantName.DEFAULT, List.of(stored.split(" ", -1))).onShard(shard));
     }
 
     void store(Tenant tenant) throws Exception {

@@ -53,6 +53,11 @@ public final class TopicEngine implements EnginePart, ActiveMQServerQueuePlugin,
         this.rules = new PublishRulesPlugin(subscribers, policy.limits(), clock);
     }
 
+    /** Returns the address of the topic in a subscription's stored record, or empty if the record is a tombstone. */
+    public static Optional<String> topicOfStoredSubscription(String record) {
+        return RecordFields.parse(record).find("topic");
+    }
+
     /** Returns the view of the topics that message tracing needs. */
     public TracedTopics traced() {
         return new TracedTopicsAdapter(catalog, subscriptions);

@@ -70,6 +70,11 @@ public final class MqttEngine implements EnginePart {
         return Map.of(MqttSessionJournal.SESSION, journal::readSession, MqttSessionJournal.PACKET, journal::readPacket);
     }
 
+    /** Returns whether journal records of this type hold the state of MQTT sessions. */
+    public static boolean ownsRecordType(byte type) {
+        return type == MqttSessionJournal.SESSION || type == MqttSessionJournal.PACKET;
+    }
+
     /**
      * Restores the stored sessions when the first MQTT acceptor is created. Without such an acceptor, they are left
      * untouched.

@@ -49,7 +49,7 @@ public final class XaOwnerRegistry implements ActiveMQServerResourcePlugin {
     public void afterPutTransaction(Xid xid, Transaction tx, @Nullable RemotingConnection connection) {
         var key = key(xid);
         // A transaction recovered from the journal has no connection.
-        var user = connection == null ? records.find(key) : CredentialSecurityManager.userOf(connection);
+        var user = connection == null ? storedOwner(xid) : CredentialSecurityManager.userOf(connection);
         if (user.isPresent() && !mayManage(user.get())) {
             tx.addOperation(new OwnerRecordOperation(key, user.get()));
         }
@@ -57,7 +57,12 @@ public final class XaOwnerRegistry implements ActiveMQServerResourcePlugin {
 
     /** Returns whether the user may see and complete the prepared transaction. A null user is the broker itself. */
     boolean mayComplete(@Nullable String user, Xid xid) {
-        return user == null || mayManage(user) || records.find(key(xid)).equals(Optional.of(user));
+        return user == null || mayManage(user) || storedOwner(xid).equals(Optional.of(user));
+    }
+
+    /** Returns the owner of a prepared transaction, unless that user may manage the broker. */
+    public Optional<String> storedOwner(Xid xid) {
+        return records.find(key(xid));
     }
 
     void recordTenant(@Nullable String user, Transaction tx) {
@@ -79,7 +84,8 @@ public final class XaOwnerRegistry implements ActiveMQServerResourcePlugin {
                 .isEmpty();
     }
 
-    private static String key(Xid xid) {
+    /** Returns the key of the record that holds the owner of a branch. */
+    public static String key(Xid xid) {
         return xid.getFormatId() + ":" + HEX.formatHex(xid.getGlobalTransactionId()) + ":"
                 + HEX.formatHex(xid.getBranchQualifier());
     }

@@ -1,0 +1,128 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.split;
+
+import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.feature.tenant.TenantResolver;
+import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import io.quorummq.core.artemis.storage.commit.XaOwnerRegistry;
+import io.quorummq.core.credential.Credential;
+import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.tenant.TenantName;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import javax.transaction.xa.Xid;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.server.RoutingContext;
+import org.apache.activemq.artemis.core.server.impl.RefsOperation;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerResourcePlugin;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
+import org.apache.activemq.artemis.core.transaction.TransactionPropertyIndexes;
+import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks which tenants each prepared XA transaction involves. The journal cannot tell, because it does not say where
+ * the paged messages of a transaction are. A branch is tracked from before its prepare is written until its outcome is
+ * durable, so after the engine has stopped, every branch that is prepared in the journal is known here.
+ */
+final class PreparedBranchTenants implements ActiveMQServerResourcePlugin, ActiveMQServerMessagePlugin {
+    /** The index of the transaction property that holds the branch. Artemis numbers its own properties from 1. */
+    private static final int BRANCH = 1101;
+
+    private final TenantResolver tenants;
+    private final XaOwnerRegistry owners;
+    private final Credentials credentials;
+    private final Set<Branch> prepared = ConcurrentHashMap.newKeySet();
+
+    PreparedBranchTenants(TenantResolver tenants, XaOwnerRegistry owners, Credentials credentials) {
+        this.tenants = tenants;
+        this.owners = owners;
+        this.credentials = credentials;
+    }
+
+    @Override
+    public void afterPutTransaction(Xid xid, Transaction tx, @Nullable RemotingConnection connection) {
+        // A transaction recovered from the journal has no connection, and no stored owner if it is an operator's.
+        var user = connection == null ? owners.storedOwner(xid) : CredentialSecurityManager.userOf(connection);
+        var tenant = user.flatMap(credentials::find).map(Credential::tenant);
+        var branch = new Branch(xid, tx.getID(), connection == null && tenant.isEmpty());
+        branch.involved.add(tenant.orElse(TenantName.DEFAULT));
+        tx.putProperty(BRANCH, branch);
+        tx.addOperation(branch);
+        if (tx.getState() == Transaction.State.PREPARED) {
+            prepared.add(branch);
+        }
+    }
+
+    @Override
+    public void beforeMessageRoute(Message message, RoutingContext context, boolean direct, boolean rejectDuplicates) {
+        var tx = context.getTransaction();
+        if (tx != null && tx.getXid() != null && tx.getProperty(BRANCH) instanceof Branch branch) {
+            branch.involve(context.getAddress(message));
+        }
+    }
+
+    /** Returns the journal ids of the prepared transactions that involve the tenant. */
+    Set<Long> of(TenantName tenant) {
+        return prepared.stream()
+                .filter(branch -> branch.involved.contains(tenant))
+                .map(branch -> branch.id)
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns a prepared transaction that involves, or may involve, both the tenant and another one. */
+    Optional<Xid> spanning(TenantName tenant) {
+        return prepared.stream()
+                .filter(branch -> branch.isUnknown || (branch.involved.contains(tenant) && branch.involved.size() > 1))
+                .map(branch -> branch.xid)
+                .findAny();
+    }
+
+    private final class Branch extends TransactionOperationAbstract {
+        private final Xid xid;
+        private final long id;
+        private final boolean isUnknown;
+
+        /** The tenant of the branch's user, and those of the addresses that it uses. */
+        private final Set<TenantName> involved = ConcurrentHashMap.newKeySet(1);
+
+        Branch(Xid xid, long id, boolean isUnknown) {
+            this.xid = xid;
+            this.id = id;
+            this.isUnknown = isUnknown;
+        }
+
+        void involve(@Nullable SimpleString address) {
+            if (address != null && !InternalQueues.DELAY.include(address)) {
+                involved.add(tenants.of(address.toString()));
+            }
+        }
+
+        @Override
+        public void beforePrepare(Transaction tx) {
+            if (tx.getProperty(TransactionPropertyIndexes.REFS_OPERATION) instanceof RefsOperation acks) {
+                for (var ack : acks.getReferencesToAcknowledge()) {
+                    if (ack.getQueue().isDurable()) {
+                        involve(ack.getQueue().getAddress());
+                    }
+                }
+            }
+            prepared.add(this);
+        }
+
+        @Override
+        public void afterCommit(Transaction tx) {
+            prepared.remove(this);
+        }
+
+        @Override
+        public void afterRollback(Transaction tx) {
+            prepared.remove(this);
+        }
+    }
+}

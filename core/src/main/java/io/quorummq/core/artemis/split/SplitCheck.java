@@ -1,0 +1,94 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.split;
+
+import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.feature.tenant.TenantResolver;
+import io.quorummq.core.artemis.storage.commit.XaOwnerRegistry;
+import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.tenant.TenantName;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.postoffice.Binding;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Divert;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
+import org.apache.activemq.artemis.core.transaction.impl.XidImpl;
+
+/** Finds the reasons why a tenant cannot be separated from the other tenants of an engine. */
+public final class SplitCheck implements EnginePart {
+    private final ActiveMQServer server;
+    private final TenantResolver tenants;
+    private final PreparedBranchTenants branches;
+
+    public SplitCheck(ActiveMQServer server, TenantResolver tenants, XaOwnerRegistry owners, Credentials credentials) {
+        this.server = server;
+        this.tenants = tenants;
+        this.branches = new PreparedBranchTenants(tenants, owners, credentials);
+    }
+
+    @Override
+    public List<ActiveMQServerBasePlugin> plugins() {
+        return List.of(branches);
+    }
+
+    /**
+     * Describes a divert, dead-letter address or expiry address that leads into or out of the tenant, and would lose
+     * its messages after a split. The engine must be running.
+     */
+    public Optional<String> crossingRoute(TenantName tenant) {
+        return server.getPostOffice()
+                .getAllBindings()
+                .filter(binding -> !InternalQueues.DELAY.include(binding.getAddress()))
+                .flatMap(binding -> targetsOf(binding)
+                        .filter(target -> owns(tenant, target)
+                                != owns(tenant, binding.getAddress().toString()))
+                        .map(target -> describe(binding, target)))
+                .findAny();
+    }
+
+    private Stream<String> targetsOf(Binding binding) {
+        if (binding.getBindable() instanceof Divert divert) {
+            return Arrays.stream(divert.getForwardAddress().toString().split(",", -1))
+                    .map(String::strip);
+        }
+        var settings = server.getAddressSettingsRepository()
+                .getMatch(binding.getAddress().toString());
+        return Stream.of(settings.getDeadLetterAddress(), settings.getExpiryAddress())
+                .filter(Objects::nonNull)
+                .map(SimpleString::toString)
+                .filter(address -> !address.isEmpty());
+    }
+
+    private boolean owns(TenantName tenant, String address) {
+        return tenants.of(address).equals(tenant);
+    }
+
+    private static String describe(Binding binding, String target) {
+        var route = binding.getBindable() instanceof Divert
+                ? "divert " + binding.getUniqueName()
+                : "the dead-letter or expiry address in the address settings";
+        return route + " leads from " + binding.getAddress() + " to " + target
+                + ", which would be on different shards; keep it within one tenant";
+    }
+
+    /** Describes why the tenant cannot move at this moment. The answer is final once the engine has stopped. */
+    public Optional<String> obstacle(TenantName tenant) {
+        if (!owns(tenant, tenant.addressOf("")) || tenants.isForeign(tenant)) {
+            return Optional.of("tenant " + tenant + " does not exist on shard " + tenants.shard());
+        }
+        return branches.spanning(tenant)
+                .map(xid -> "the prepared XA transaction " + XidImpl.toBase64String(xid) + " may involve both tenant "
+                        + tenant + " and another tenant; commit it or roll it back first");
+    }
+
+    /** Returns the journal ids of the tenant's prepared transactions. The answer is final once the engine has stopped. */
+    public Set<Long> preparedTransactions(TenantName tenant) {
+        return branches.of(tenant);
+    }
+}

@@ -222,6 +222,7 @@ final class ActionMatrix {
             Map.entry("cluster remove", "needs a second node"),
             Map.entry("cluster replace", "needs a second node"),
             Map.entry("cluster transfer", "needs a second node"),
+            Map.entry("shard split", "changes the node of the table for good"),
             Map.entry("shard add", "changes the node of the table for good"),
             Map.entry("cluster renew-certificates", "needs certificates"),
             Map.entry("run", "starts the node of the table"),

@@ -44,6 +44,15 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
     /** Adds an empty shard. The response is a {@link ShardAddedResponse}. */
     public static final String SHARD_ADD = "shard-add";
 
+    /**
+     * Starts moving a tenant to a new shard, or with {@value #DRY_RUN} only checks that this is possible. Takes
+     * {@value #TENANT}; the response is a {@link SplitStatus}.
+     */
+    public static final String SHARD_SPLIT = "shard-split";
+
+    /** Requests the {@link SplitStatus} of the split that is running or ended last. */
+    public static final String SHARD_SPLIT_STATUS = "shard-split-status";
+
     /** Verifies the replicas. The response is a {@link VerifyReport}. */
     public static final String VERIFY = "verify";
     /**
@@ -102,6 +111,9 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
     /** A flag argument; its value is ignored. */
     public static final String DROP_OLDER_KEY = "dropOlderKey";
 
+    /** A flag argument; its value is ignored. */
+    public static final String DRY_RUN = "dryRun";
+
     public static final String CERTIFICATE = "certificate";
     public static final String AUTHORITY = "authority";
 
@@ -157,6 +169,7 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
     boolean isReadOnly() {
         return command.equals(STATUS)
                 || command.equals(SHARD_LIST)
+                || command.equals(SHARD_SPLIT_STATUS)
                 || command.equals(CREDENTIAL_LIST)
                 || command.equals(VERIFY);
     }

@@ -99,6 +99,12 @@ public final class Json {
         throw missing(name, "true or false");
     }
 
+    @Nullable
+    Json objectOrNull(String name) {
+        var value = members.get(name);
+        return value == null ? null : of(asObject(name, value));
+    }
+
     /** Returns the objects in an array member, or an empty list if there is no such array. */
     List<Json> objects(String name) {
         var objects = new ArrayList<Json>();

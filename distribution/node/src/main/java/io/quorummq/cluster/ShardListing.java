@@ -6,8 +6,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The shards of a cluster, in the order of their numbers. */
-public record ShardListing(List<Entry> shards) {
+/**
+ * The shards of a cluster, in the order of their numbers.
+ *
+ * @param split the split that is running or ended last, or null if there has never been one
+ */
+public record ShardListing(List<Entry> shards, @Nullable SplitStatus split) {
     /**
      * One shard.
      *
@@ -57,12 +61,18 @@ public record ShardListing(List<Entry> shards) {
      * @throws IllegalArgumentException if the bytes are not a valid response
      */
     public static ShardListing parse(byte[] bytes) {
-        return new ShardListing(Json.of(Json.parse(bytes)).objects("shards").stream()
-                .map(Entry::of)
-                .toList());
+        var json = Json.of(Json.parse(bytes));
+        var split = json.objectOrNull("split");
+        return new ShardListing(
+                json.objects("shards").stream().map(Entry::of).toList(), split == null ? null : SplitStatus.of(split));
     }
 
     public byte[] bytes() {
-        return Json.bytes(Map.of("shards", shards.stream().map(Entry::members).toList()));
+        var members = new LinkedHashMap<String, Object>();
+        members.put("shards", shards.stream().map(Entry::members).toList());
+        if (split != null) {
+            members.put("split", split.members());
+        }
+        return Json.bytes(members);
     }
 }

@@ -48,6 +48,8 @@ import io.quorummq.node.sharding.LeaderBalancer;
 import io.quorummq.node.sharding.MetadataPropagation;
 import io.quorummq.node.sharding.ShardCommandHandler;
 import io.quorummq.node.sharding.ShardPortCheck;
+import io.quorummq.node.split.SplitCommandHandler;
+import io.quorummq.node.split.Splits;
 import io.quorummq.node.warmup.LeaderWarmup;
 import io.quorummq.replication.consensus.HaltHandler;
 import io.quorummq.replication.identity.AdmissionService;
@@ -83,6 +85,7 @@ public final class ClusterMember implements AutoCloseable {
     private final ClusterCredentials credentials;
     private final ReplicatedLayout layout;
     private final LeaderInitializer duties;
+    private final Splits splits;
     private final Gateway gateway;
     private final RelayPortService relayPort;
     private final ClientRouter router;
@@ -125,6 +128,15 @@ public final class ClusterMember implements AutoCloseable {
         credentials = new ClusterCredentials(files, new DurableFile(home.credentials()));
         layout = new ReplicatedLayout(files, new DurableFile(home.data().resolve("layout")));
         duties = leaderInitializer(files);
+        splits = new Splits(
+                cluster.self(),
+                shards,
+                layout,
+                peers,
+                home.data(),
+                disk.space(),
+                Math.toIntExact(configuration.journalFileBytes()),
+                System::nanoTime);
         var relay = node.relaySettings();
         gateway = new Gateway(configuration, node.budget(), System::nanoTime);
         relayPort = new RelayPortService(gateway, relay, peers);
@@ -146,7 +158,7 @@ public final class ClusterMember implements AutoCloseable {
                 new LayoutLoginRouting(layout, credentials, shard.id().groupId()));
         portCheck = new ShardPortCheck(shard, node.newPeerPort(), peers);
         dataReplicas = new DataReplicas(node, shared, shards, portCheck);
-        propagation = new MetadataPropagation(shard, layout, peers, node.threads(), dataReplicas::openNewShards);
+        propagation = new MetadataPropagation(shard, layout, peers, node.threads(), this::actOnMetadata);
         joinCoordinator = new JoinCoordinator(shard, peers);
         reports = new ClusterReports(cluster.self(), shards, layout, metadata.status(), metadata.verifier());
         balancer = new LeaderBalancer(
@@ -165,6 +177,11 @@ public final class ClusterMember implements AutoCloseable {
                 .add(cmqEndpoints);
         registerClusterCommands(shard.commands());
         nodeTasks = nodeTasks();
+    }
+
+    private void actOnMetadata() {
+        dataReplicas.openNewShards();
+        splits.check();
     }
 
     private Store metadataStore() {
@@ -196,6 +213,7 @@ public final class ClusterMember implements AutoCloseable {
                 credentials,
                 layout,
                 duties,
+                splits,
                 gateway,
                 router,
                 acceptors,
@@ -210,8 +228,12 @@ public final class ClusterMember implements AutoCloseable {
 
     /** Registers the commands that concern the whole cluster. They are sent to shard 0. */
     private void registerClusterCommands(ShardCommands commands) {
-        reports.register(commands);
-        new BackupHandler(cluster.clusterId(), shards, layout, node.wall(), node.threads()).register();
+        var backups = new BackupHandler(cluster.clusterId(), shards, layout, node.wall(), node.threads());
+        backups.register();
+        var splitCommands = new SplitCommandHandler(shards, layout, level, portCheck, propagation, node.peers());
+        splitCommands.register();
+        splits.register(dataReplicas::openNewShards, backups::isRunning);
+        reports.register(commands, splitCommands::lastSplit);
         dataMembership.register(commands);
         new ClusterCommandHandler(cluster.self(), shards.metadata(), joinCoordinator, dataMembership, node.peers())
                 .register(commands);
@@ -356,6 +378,7 @@ public final class ClusterMember implements AutoCloseable {
                 new PeriodicTask("process pending admissions", joinCoordinator::advanceAdmissions),
                 new PeriodicTask("update cluster member list", nodes::check),
                 new PeriodicTask("save the layout", layout::saveCopy),
+                new PeriodicTask("continue a shard split", splits::check),
                 new PeriodicTask("open new shards", dataReplicas::openNewShards),
                 new PeriodicTask("update the members of data shards", dataMembership::check),
                 new PeriodicTask("balance leaders", balancer::check));
@@ -430,6 +453,7 @@ public final class ClusterMember implements AutoCloseable {
     @Override
     public void close() {
         router.close();
+        splits.close();
         dataReplicas.stop();
         portCheck.close();
         disk.close();

@@ -109,7 +109,8 @@ final class DataReplicas {
                 ? shared.identity().initialMembers()
                 : shared.layout().current().dataShard(number).founders();
         var self = shared.identity().self().id();
-        if (founders.stream().anyMatch(founder -> founder.id().equals(self))) {
+        if (founders.stream().anyMatch(founder -> founder.id().equals(self))
+                && (state == ReplicaMarker.State.RESTORED || shared.splits().provideInitialFiles(replica.shard()))) {
             replica.open(founders, RaftMember.StartupMode.FIRST_START);
         } else {
             replica.open(List.of(), RaftMember.StartupMode.JOINING);

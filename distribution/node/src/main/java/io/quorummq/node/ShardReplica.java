@@ -25,6 +25,7 @@ import io.quorummq.node.routing.ClientRouter;
 import io.quorummq.node.shard.ActiveBroker;
 import io.quorummq.node.shard.ReplicaSpec;
 import io.quorummq.node.shard.Shard;
+import io.quorummq.node.split.Splits;
 import io.quorummq.replication.artemis.ReplicatedStorage;
 import io.quorummq.replication.consensus.LocalNodeContext;
 import io.quorummq.replication.consensus.RaftMember;
@@ -63,6 +64,7 @@ final class ShardReplica {
             ClusterCredentials credentials,
             ReplicatedLayout layout,
             LeaderInitializer initializer,
+            Splits splits,
             Gateway gateway,
             ClientRouter router,
             AcceptorMonitor acceptors,
@@ -150,6 +152,7 @@ final class ShardReplica {
         } else {
             shared.initializer().prepareDataShard(files);
         }
+        shared.splits().beforeEngineStart(shard, files);
         var broker = new ActiveBroker(
                 node.configuration().forShard(shard.number()),
                 node.budgetPerShard(shardCount()),

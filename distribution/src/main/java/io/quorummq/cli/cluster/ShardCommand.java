@@ -12,6 +12,8 @@ import io.quorummq.cluster.ClusterConnector;
 import io.quorummq.cluster.ClusterRequest;
 import io.quorummq.cluster.ShardAddedResponse;
 import io.quorummq.cluster.ShardListing;
+import io.quorummq.cluster.SplitStatus;
+import io.quorummq.cluster.SplitStep;
 import io.quorummq.replication.identity.RetrySleeper;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +30,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "shard",
         addMethodSubcommands = false,
-        description = "List and add the shards among which a running cluster divides its tenants.",
+        description = "List, add and split the shards among which a running cluster divides its tenants.",
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class)
 public final class ShardCommand implements Runnable {
@@ -50,7 +52,7 @@ public final class ShardCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "missing subcommand: list or add");
+        throw new ParameterException(spec.commandLine(), "missing subcommand: list, add or split");
     }
 
     @Command(
@@ -69,6 +71,11 @@ public final class ShardCommand implements Runnable {
                 rows.add(List.of("SHARD", "LEADER", "UP TO DATE", "TENANTS"));
                 listing.shards().forEach(shard -> rows.add(row(shard)));
                 new TextTable(rows).lines(column -> false).forEach(out::println);
+                var split = listing.split();
+                if (split != null && !split.step().hasEnded()) {
+                    out.println("Moving tenant " + split.tenant() + " from shard " + split.source() + " to shard "
+                            + split.target() + ": " + split.step());
+                }
             }
             return listing.hasLeaders() ? 0 : CliErrorHandler.FAILED;
         }
@@ -116,6 +123,45 @@ public final class ShardCommand implements Runnable {
                     .getErr()
                     .println("quorummq: shard " + added + " has no leader after " + ELECTION_MAX.toSeconds()
                             + " s: see 'quorummq cluster status'");
+            return CliErrorHandler.FAILED;
+        }
+    }
+
+    @Command(
+            name = "split",
+            mixinStandardHelpOptions = true,
+            description =
+                    "Move a tenant with all its data to a new shard while it is in use. All nodes must be running. Exits with code 1 if the split is cancelled.")
+    int split(
+            @Mixin HomeOption home,
+            @Option(names = "--tenant", required = true, paramLabel = "NAME", description = "The tenant to move")
+                    String tenant,
+            @Option(names = "--dry-run", description = "Check that the split is possible, and change nothing")
+                    boolean isDryRun)
+            throws InterruptedException {
+        var out = spec.commandLine().getOut();
+        var request = ClusterRequest.of(ClusterRequest.SHARD_SPLIT).with(ClusterRequest.TENANT, tenant);
+        try (var session = connector.open(home.home())) {
+            var started = session.client()
+                    .call(
+                            isDryRun ? request.with(ClusterRequest.DRY_RUN, "true") : request,
+                            RESPONSE_MAX,
+                            SplitStatus::parse);
+            out.println((isDryRun ? "Would move " : "Moving ") + SplitFollower.plan(started));
+            if (isDryRun) {
+                return 0;
+            }
+            var ended = new SplitFollower(session.client(), pause, out).follow(started);
+            if (ended.isPresent() && ended.get().step() == SplitStep.FINISHED) {
+                out.println("Tenant " + tenant + " is on shard " + started.target());
+                return 0;
+            }
+            spec.commandLine()
+                    .getErr()
+                    .println("quorummq: "
+                            + ended.map(split -> "the split was cancelled, and tenant " + tenant + " stays on shard "
+                                            + split.source() + ": " + split.reason())
+                                    .orElse("the split has ended and another has begun: see 'quorummq shard list'"));
             return CliErrorHandler.FAILED;
         }
     }

@@ -127,6 +127,7 @@ public final class Backup {
 
     private List<TableHash> copy(Path directory, List<Long> barriers) throws IOException, InterruptedException {
         var count = barriers.size();
+        var splits = source.endedSplits();
         var copies = new ArrayList<ReplicaCopy>();
         try {
             for (var shard = 0; shard < count; shard++) {
@@ -137,6 +138,9 @@ public final class Backup {
                 copy.copyCheckpoint();
             }
             var lastEntries = count == 1 ? barriers : chooseLastEntries(count);
+            if (source.endedSplits() != splits) {
+                throw new IOException("a shard was split while the backup was being written; start the backup again");
+            }
             if (source.shardCount() != count) {
                 throw new IOException("a shard was added while the backup was being written; start the backup again");
             }

@@ -16,6 +16,13 @@ public interface BackupSource {
     long layoutRevision();
 
     /**
+     * Returns the number of shard splits that the cluster has begun.
+     *
+     * @throws IOException if one of them is still running
+     */
+    long endedSplits() throws IOException;
+
+    /**
      * Makes the shard's leader append an entry with {@link RaftMember#verify}, and returns its position once it is
      * committed.
      */

@@ -203,6 +203,9 @@ final class BackupTest {
             load.awaitAcknowledged(100);
             load.end();
 
+            source.afterBarrier = shard -> source.endedSplits++;
+            assertThatThrownBy(() -> source.write(backup)).hasMessageContaining("a shard was split");
+
             source.afterBarrier = shard -> source.layoutRevision++;
             assertThatThrownBy(() -> source.write(backup)).hasMessageContaining("tenants were created or deleted");
             assertThat(backup).doesNotExist();
@@ -319,6 +322,7 @@ final class BackupTest {
         final Map<Integer, LogPosition> lastBarriers = new HashMap<>();
         int shardCount;
         long layoutRevision;
+        long endedSplits;
         IntConsumer afterBarrier = shard -> {};
         private final List<Replica> replicas;
 
@@ -339,6 +343,11 @@ final class BackupTest {
         @Override
         public long layoutRevision() {
             return layoutRevision;
+        }
+
+        @Override
+        public long endedSplits() {
+            return endedSplits;
         }
 
         @Override

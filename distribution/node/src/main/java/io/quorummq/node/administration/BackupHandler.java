@@ -43,6 +43,11 @@ public final class BackupHandler {
                 .onLeader(ClusterRequest.BARRIER, (request, serving) -> LocalBackupSource.appendBarrier(shard)));
     }
 
+    /** Returns whether this node is writing a backup. */
+    public boolean isRunning() {
+        return busy.get();
+    }
+
     private CompletableFuture<byte[]> write(ClusterRequest request) throws PeerRejectedException {
         var directory = Path.of(request.argument(ClusterRequest.DIRECTORY));
         if (!directory.isAbsolute()) {

@@ -5,6 +5,7 @@ import io.quorummq.cluster.BackupResponse;
 import io.quorummq.cluster.ClusterRequest;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.node.layout.ReplicatedLayout;
+import io.quorummq.node.layout.ShardSplit;
 import io.quorummq.node.shard.Shard;
 import io.quorummq.node.shard.Shards;
 import io.quorummq.replication.backup.BackupSource;
@@ -41,6 +42,15 @@ record LocalBackupSource(Shards shards, ReplicatedLayout layout) implements Back
     @Override
     public long layoutRevision() {
         return layout.current().revision();
+    }
+
+    @Override
+    public long endedSplits() throws IOException {
+        var now = layout.current();
+        if (now.runningSplit().isPresent()) {
+            throw new IOException("a shard is being split; start the backup again when the split has ended");
+        }
+        return now.lastSplit().map(ShardSplit::number).orElse(0L);
     }
 
     @Override

@@ -1,14 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node.layout;
 
+import io.quorummq.cluster.SplitStep;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.replication.identity.Member;
+import io.quorummq.replication.peer.PeerRejectedException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The shards of a cluster and the tenants on them. Nodes route by it, but a node's copy may be outdated, so only a
@@ -17,17 +20,20 @@ import java.util.Map;
  * @param revision increases with every change
  * @param dataShards the shards after shard 0, in the order of their numbers
  * @param tenants the shard of each tenant; a tenant that is not listed is on shard 0
+ * @param lastSplit the split that is running, or else the one that ended last
  */
-public record Layout(long revision, List<DataShard> dataShards, Map<TenantName, Integer> tenants) {
+public record Layout(
+        long revision, List<DataShard> dataShards, Map<TenantName, Integer> tenants, Optional<ShardSplit> lastSplit) {
     /** The layout of a cluster that has never had a second shard. It is not stored. */
-    public static final Layout SINGLE_SHARD = new Layout(0, List.of(), Map.of());
+    public static final Layout SINGLE_SHARD = new Layout(0, List.of(), Map.of(), Optional.empty());
 
     /**
      * A shard other than shard 0.
      *
      * @param founders the nodes that form its Raft group, with their peer endpoints; other nodes join it later
+     * @param initialHash the hash of the files with which it begins, if it results from a split
      */
-    public record DataShard(List<Member> founders) {
+    public record DataShard(List<Member> founders, Optional<String> initialHash) {
         public DataShard {
             founders = List.copyOf(founders);
         }
@@ -73,9 +79,46 @@ public record Layout(long revision, List<DataShard> dataShards, Map<TenantName, 
 
     /** Returns a layout with one more shard, whose number is the current {@link #shardCount}. */
     public Layout withShard(List<Member> founders) {
+        if (runningSplit().isPresent()) {
+            throw new IllegalStateException("cannot add a shard while the split '"
+                    + runningSplit().get().text() + "' is running");
+        }
+        return with(new DataShard(founders, Optional.empty()));
+    }
+
+    private Layout with(DataShard added) {
         var more = new ArrayList<>(dataShards);
-        more.add(new DataShard(founders));
-        return new Layout(revision + 1, more, tenants);
+        more.add(added);
+        return new Layout(revision + 1, more, tenants, lastSplit);
+    }
+
+    /** Returns the split that has not ended yet, if there is one. It has reserved the number of its new shard. */
+    public Optional<ShardSplit> runningSplit() {
+        return lastSplit.filter(split -> !split.step().hasEnded());
+    }
+
+    /** Rejects a request that cannot be executed during a split. */
+    public void requireNoRunningSplit() throws PeerRejectedException {
+        var running = runningSplit();
+        if (running.isPresent()) {
+            throw new PeerRejectedException("tenant " + running.get().tenant() + " is being moved to shard "
+                    + running.get().target() + ": try again when 'quorummq shard list' no longer shows that split");
+        }
+    }
+
+    public Layout withSplit(ShardSplit split) {
+        return new Layout(revision + 1, dataShards, tenants, Optional.of(split));
+    }
+
+    /** Returns a layout in which the running split has created its shard and moved its tenant there. */
+    public Layout withSplitDone(String hash) {
+        var split = runningSplit()
+                .filter(running -> running.target() == shardCount())
+                .orElseThrow(() ->
+                        new IllegalStateException("no split has reserved shard " + shardCount() + ": " + lastSplit));
+        return with(new DataShard(split.founders(), Optional.of(hash)))
+                .withTenant(split.tenant(), split.target())
+                .withSplit(split.at(SplitStep.DONE));
     }
 
     /** Returns a layout with at least the given number of shards. */
@@ -90,7 +133,7 @@ public record Layout(long revision, List<DataShard> dataShards, Map<TenantName, 
         }
         var changed = new HashMap<>(tenants);
         changed.compute(tenant, (name, before) -> shard == 0 ? null : shard);
-        return new Layout(revision + 1, dataShards, changed);
+        return new Layout(revision + 1, dataShards, changed, lastSplit);
     }
 
     public Layout withoutTenant(TenantName tenant) {

@@ -6,6 +6,7 @@ import io.quorummq.core.tenant.TenantName;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The stored form of a {@link Layout}, with one entry per line:
@@ -13,7 +14,9 @@ import java.util.List;
  * <pre>
  * revision 2
  * shard 1 n1/UUID/10.0.0.1:7400 n2/UUID/10.0.0.2:7400 n3/UUID/10.0.0.3:7400
+ * copy 1 HASH
  * tenant acme 1
+ * split 1 acme 0 1 finished n1/UUID/10.0.0.1:7400,n2/UUID/10.0.0.2:7400,n3/UUID/10.0.0.3:7400
  * </pre>
  */
 final class LayoutFormat {
@@ -26,10 +29,20 @@ final class LayoutFormat {
         for (int shard = 1; shard < layout.shardCount(); shard++) {
             var founders = MemberListFormat.text(layout.dataShard(shard).founders());
             text.append("shard ").append(shard).append(' ').append(founders).append('\n');
+            var hash = layout.dataShard(shard).initialHash();
+            if (hash.isPresent()) {
+                text.append("copy ")
+                        .append(shard)
+                        .append(' ')
+                        .append(hash.get())
+                        .append('\n');
+            }
             for (var tenant : layout.tenantsOn(shard)) {
                 text.append("tenant ").append(tenant).append(' ').append(shard).append('\n');
             }
         }
+        layout.lastSplit()
+                .ifPresent(split -> text.append("split ").append(split.text()).append('\n'));
         return text.toString();
     }
 
@@ -38,6 +51,7 @@ final class LayoutFormat {
         long revision = -1;
         var shards = new ArrayList<Layout.DataShard>();
         var tenants = new HashMap<TenantName, Integer>();
+        var split = Optional.<ShardSplit>empty();
         for (var line : text.lines().toList()) {
             var words = List.of(line.split(" ", 3));
             var kind = words.get(0);
@@ -46,7 +60,15 @@ final class LayoutFormat {
             } else if (kind.equals("shard")
                     && words.size() == 3
                     && words.get(1).equals(Integer.toString(shards.size() + 1))) {
-                shards.add(new Layout.DataShard(MemberListFormat.parse(words.get(2))));
+                shards.add(new Layout.DataShard(MemberListFormat.parse(words.get(2)), Optional.empty()));
+            } else if (kind.equals("copy")
+                    && words.size() == 3
+                    && !shards.isEmpty()
+                    && words.get(1).equals(Integer.toString(shards.size()))) {
+                var founders = shards.remove(shards.size() - 1).founders();
+                shards.add(new Layout.DataShard(founders, Optional.of(words.get(2))));
+            } else if (kind.equals("split") && words.size() == 3) {
+                split = Optional.of(ShardSplit.parse(words.get(1) + " " + words.get(2)));
             } else if (kind.equals("tenant") && words.size() == 3 && TenantName.isValid(words.get(1))) {
                 tenants.put(new TenantName(words.get(1)), Integer.parseInt(words.get(2)));
             } else {
@@ -57,6 +79,6 @@ final class LayoutFormat {
         if (revision < 0) {
             throw new IllegalArgumentException("the revision is missing");
         }
-        return new Layout(revision, shards, tenants);
+        return new Layout(revision, shards, tenants, split);
     }
 }

@@ -7,6 +7,7 @@ import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.artemis.engine.EmbeddedArtemis;
 import io.quorummq.core.artemis.gateway.Gateway;
+import io.quorummq.core.artemis.split.SplitCheck;
 import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.memory.MemoryAlarm;
@@ -29,6 +30,7 @@ public final class ActiveBroker implements AutoCloseable {
     private @Nullable PushListener pusher;
     private @Nullable Gateway gateway;
     private int shard;
+    private volatile Runnable afterClose = () -> {};
 
     /** Creates the broker without starting it. */
     public ActiveBroker(
@@ -83,6 +85,15 @@ public final class ActiveBroker implements AutoCloseable {
         return engine.broker();
     }
 
+    public SplitCheck splitCheck() {
+        return engine.splitCheck();
+    }
+
+    /** Sets an action that runs after a graceful stop, while the leader can still write to the log. */
+    public void afterClose(Runnable action) {
+        afterClose = action;
+    }
+
     public void catchUp() {
         engine.catchUp();
     }
@@ -104,6 +115,7 @@ public final class ActiveBroker implements AutoCloseable {
     @Override
     public void close() {
         engine.close();
+        afterClose.run();
     }
 
     /**

@@ -4,6 +4,7 @@ package io.quorummq.node.sharding;
 import io.quorummq.cluster.ClusterRequest;
 import io.quorummq.cluster.ClusterStatus;
 import io.quorummq.cluster.ShardListing;
+import io.quorummq.cluster.SplitStatus;
 import io.quorummq.cluster.VerifyReport;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.node.administration.ClusterStatusCollector;
@@ -13,8 +14,11 @@ import io.quorummq.node.shard.ShardCommands;
 import io.quorummq.node.shard.Shards;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Combines the status and the verification reports of all shards into those of the cluster. */
 public final class ClusterReports {
@@ -39,13 +43,16 @@ public final class ClusterReports {
     }
 
     /** Registers the commands on shard 0. */
-    public void register(ShardCommands commands) {
+    public void register(ShardCommands commands, Supplier<Optional<SplitStatus>> lastSplit) {
         commands.onReplica(
                 ClusterRequest.STATUS,
                 request -> ClusterStatusCollector.isLocalStatusRequest(request)
                         ? metadataStatus.of(request)
                         : status().thenApply(ClusterStatus::bytes));
-        commands.onReplica(ClusterRequest.SHARD_LIST, request -> status().thenApply(this::listing));
+        commands.onReplica(
+                ClusterRequest.SHARD_LIST,
+                request -> status().thenApply(
+                                status -> listing(status, lastSplit.get().orElse(null))));
         commands.onLeader(ClusterRequest.VERIFY, (request, serving) -> verify());
     }
 
@@ -68,21 +75,27 @@ public final class ClusterReports {
                 .exceptionally(failure -> new ClusterStatus.ShardStatus(Integer.toString(shard), null, 0, List.of()));
     }
 
-    private byte[] listing(ClusterStatus status) {
+    private byte[] listing(ClusterStatus status, @Nullable SplitStatus split) {
         var now = layout.current();
-        return new ShardListing(status.shards().stream()
-                        .map(shard -> {
-                            var number = Integer.parseInt(shard.shard());
-                            var upToDate = shard.replicas().stream()
-                                    .filter(ClusterStatus.ReplicaStatus::isUpToDate)
-                                    .count();
-                            var tenants = now.tenantsOn(number).stream()
-                                    .map(TenantName::value)
-                                    .toList();
-                            return new ShardListing.Entry(
-                                    number, shard.leader(), shard.replicas().size(), (int) upToDate, tenants);
-                        })
-                        .toList())
+        return new ShardListing(
+                        status.shards().stream()
+                                .map(shard -> {
+                                    var number = Integer.parseInt(shard.shard());
+                                    var upToDate = shard.replicas().stream()
+                                            .filter(ClusterStatus.ReplicaStatus::isUpToDate)
+                                            .count();
+                                    var tenants = now.tenantsOn(number).stream()
+                                            .map(TenantName::value)
+                                            .toList();
+                                    return new ShardListing.Entry(
+                                            number,
+                                            shard.leader(),
+                                            shard.replicas().size(),
+                                            (int) upToDate,
+                                            tenants);
+                                })
+                                .toList(),
+                        split)
                 .bytes();
     }
 

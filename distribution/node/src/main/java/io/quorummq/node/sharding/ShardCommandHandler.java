@@ -55,6 +55,7 @@ public final class ShardCommandHandler {
             throw new PeerRejectedException("shards need feature level " + FeatureLevel.SHARDS
                     + ": upgrade all nodes first, and see 'quorummq cluster status'");
         }
+        layout.current().requireNoRunningSplit();
         var number = layout.current().shardCount();
         if (number >= ReplicationSettings.SHARDS_MAX) {
             throw new PeerRejectedException(
@@ -74,6 +75,7 @@ public final class ShardCommandHandler {
     private Layout withShard(Layout before, int number, List<Member> founders) {
         var metadata = shards.metadata();
         if (before.shardCount() != number
+                || before.runningSplit().isPresent()
                 || metadata.raft().membership().changing()
                 || !metadata.members().equals(founders)) {
             throw new CompletionException(new PeerRejectedException(

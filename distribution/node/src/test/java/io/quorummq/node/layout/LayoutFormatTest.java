@@ -4,6 +4,7 @@ package io.quorummq.node.layout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorummq.cluster.SplitStep;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.replication.identity.Member;
 import java.util.List;
@@ -27,6 +28,21 @@ final class LayoutFormatTest {
 
         assertThat(LayoutFormat.text(layout)).isEqualTo(text);
         assertThat(LayoutFormat.parse(text)).isEqualTo(layout);
+    }
+
+    @Test
+    void splitReservesItsShardUntilItIsDoneOrCancelled() {
+        var split = new ShardSplit(1, ACME, 0, 1, SplitStep.COPYING, FOUNDERS, "");
+        var copying = Layout.SINGLE_SHARD.withSplit(split);
+        var done = copying.withSplitDone("c0ffee");
+        var cancelled = copying.withSplit(split.cancelled("two\nlines with spaces"));
+
+        assertThatThrownBy(() -> copying.withShard(FOUNDERS)).hasMessageContaining("is running");
+        assertThat(cancelled.withShard(FOUNDERS).dataShard(1).initialHash()).isEmpty();
+        assertThat(LayoutFormat.text(done)).contains("\ncopy 1 c0ffee\ntenant acme 1\nsplit 1 acme 0 1 done n1/");
+        assertThat(List.of(copying, done, cancelled))
+                .allSatisfy(layout -> assertThat(LayoutFormat.parse(LayoutFormat.text(layout)))
+                        .isEqualTo(layout));
     }
 
     @ParameterizedTest

@@ -1,0 +1,141 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.node.split;
+
+import io.quorummq.cluster.SplitCopyReport;
+import io.quorummq.cluster.SplitStep;
+import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.node.layout.ShardSplit;
+import io.quorummq.node.shard.LeaderBrokerLifecycle.LeaderContext;
+import io.quorummq.node.shard.Shard;
+import io.quorummq.replication.identity.Member;
+import io.quorummq.replication.peer.PeerClient;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What the source shard's leader does for one split during one term. When the copies are nearly current, it stops its
+ * engine, writes "prepared" and gives up leadership. The end of the term guarantees that nothing of that engine is
+ * written later, and leaves every decision to {@link SplitActivation}, whether or not this leader crashes.
+ */
+final class SourcePreparation {
+    private static final Logger LOG = LoggerFactory.getLogger(SourcePreparation.class);
+
+    /** How long a majority that is ready waits for nodes that are not copying. Those get a snapshot later. */
+    private static final Duration ABSENCE_MAX = Duration.ofSeconds(3);
+
+    private final ShardSplit split;
+    private final Shard source;
+    private final LeaderContext leader;
+    private final CopyPoll poll;
+    private final LongSupplier nanoTicker;
+    private OptionalLong readySince = OptionalLong.empty();
+    private boolean isOver;
+
+    SourcePreparation(ShardSplit split, Shard source, LeaderContext leader, PeerClient peers, LongSupplier nanoTicker)
+            throws IOException {
+        this.split = split;
+        this.source = source;
+        this.leader = leader;
+        this.poll = new CopyPoll(split, peers);
+        this.nanoTicker = nanoTicker;
+        // This node's layout may still show a split that the shard has decided.
+        isOver = SplitRecord.read(leader.files())
+                .filter(last -> last.split().number() >= split.number())
+                .isPresent();
+    }
+
+    /** Describes why the running engine's shard cannot be split as planned, if there is a reason. */
+    static Optional<String> obstacle(ShardSplit split, Shard source, LeaderContext leader) {
+        if (!ids(source.members()).equals(ids(split.founders()))) {
+            return Optional.of("the nodes of shard " + source.name() + " are being changed");
+        }
+        var check = leader.broker().splitCheck();
+        return check.obstacle(split.tenant()).or(() -> check.crossingRoute(split.tenant()));
+    }
+
+    private static Set<UUID> ids(List<Member> members) {
+        return members.stream().map(Member::id).collect(Collectors.toSet());
+    }
+
+    boolean isFor(ShardSplit planned, LeaderContext serving) {
+        return split.equals(planned) && leader.equals(serving);
+    }
+
+    /** Takes the next step if it is due. Must be called periodically, from one thread. */
+    void advance() throws IOException {
+        if (isOver) {
+            return;
+        }
+        poll.refresh();
+        var reports = poll.reports();
+        var failed =
+                reports.stream().filter(report -> !report.failure().isEmpty()).findAny();
+        if (failed.isPresent()) {
+            isOver = true;
+            cancel("node " + failed.get().node() + " failed to copy the files: "
+                    + failed.get().failure());
+        } else if (areReady(reports) || !ids(source.members()).equals(ids(split.founders()))) {
+            var obstacle = obstacle(split, source, leader);
+            isOver = true;
+            if (obstacle.isPresent()) {
+                cancel(obstacle.get());
+            } else {
+                stopEngine();
+            }
+        }
+    }
+
+    private boolean areReady(List<SplitCopyReport> reports) {
+        if (reports.size() < split.majority() || !reports.stream().allMatch(SplitCopyReport::isReady)) {
+            readySince = OptionalLong.empty();
+            return false;
+        }
+        var now = nanoTicker.getAsLong();
+        readySince = OptionalLong.of(readySince.orElse(now));
+        return reports.size() == split.founders().size() || now - readySince.getAsLong() >= ABSENCE_MAX.toNanos();
+    }
+
+    private void stopEngine() {
+        LOG.info("Stopping shard {} to move tenant {} to shard {}", source.name(), split.tenant(), split.target());
+        leader.broker().afterClose(this::prepare);
+        BackgroundTasks.logFailure(
+                source.raft().leaderRole().resign(), "stopping shard " + source.name() + " for a split");
+    }
+
+    private void prepare() {
+        var check = leader.broker().splitCheck();
+        try {
+            var obstacle = check.obstacle(split.tenant());
+            if (obstacle.isPresent()) {
+                cancel(obstacle.get());
+                return;
+            }
+            new SplitRecord(
+                            split.at(SplitStep.PREPARED),
+                            leader.leadership().term(),
+                            source.clock().millis(),
+                            check.preparedTransactions(split.tenant()),
+                            "")
+                    .write(leader.files());
+        } catch (IOException e) {
+            LOG.info(
+                    "Shard {} lost its leader during a split, which the next leader continues: {}",
+                    source.name(),
+                    e.getMessage());
+        }
+    }
+
+    private void cancel(String reason) throws IOException {
+        LOG.warn("Cancelling the split of tenant {} from shard {}: {}", split.tenant(), source.name(), reason);
+        SplitRecord.cancelled(split, reason).write(leader.files());
+    }
+}

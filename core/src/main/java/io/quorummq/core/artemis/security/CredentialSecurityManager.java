@@ -279,7 +279,7 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
                 user,
                 connection.getRemoteAddress(),
                 owners().shard());
-        connection.getTransportConnection().forceClose();
+        MisroutedConnectionCloser.close(connection);
     }
 
     private @Nullable Subject rejectLogin(

@@ -23,6 +23,7 @@ final class OpenWireOpening implements Opening {
 
     private static final int CONNECTION_INFO = 3;
     private static final int KEEP_ALIVE_INFO = 10;
+    private static final int CONNECTION_CONTROL = 18;
 
     /** The length, type, magic and version of a {@code WireFormatInfo}. */
     private static final int BYTES_BEFORE_OPTIONS = 17;
@@ -78,6 +79,9 @@ final class OpenWireOpening implements Opening {
             if (!isNegotiated) {
                 isTight = wantsTightEncoding(frame.slice().skipBytes(BYTES_BEFORE_OPTIONS));
                 isNegotiated = true;
+                replay.writeBytes(input, frame.readableBytes());
+            } else if (type == CONNECTION_CONTROL) {
+                // A client with failover starts with this command when it reconnects.
                 replay.writeBytes(input, frame.readableBytes());
             } else if (type == KEEP_ALIVE_INFO) {
                 responses.writeBytes(input, frame.readableBytes());

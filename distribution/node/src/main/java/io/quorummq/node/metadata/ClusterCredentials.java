@@ -34,6 +34,7 @@ public final class ClusterCredentials implements Credentials {
     private final ClusterCredentialStore book;
     private final DurableFile copy;
     private volatile @Nullable FileId read;
+    private volatile boolean haveHashes;
     private boolean isToldWhoNeedsNoRole;
 
     /**
@@ -48,6 +49,7 @@ public final class ClusterCredentials implements Credentials {
                 .orElseThrow(() -> new ConfigurationException(
                         "there are no credentials in " + copy + ": restore the file, or copy it from another node"));
         book = new ClusterCredentialStore(copy.toString(), seed);
+        findHashes();
     }
 
     @Override
@@ -65,7 +67,15 @@ public final class ClusterCredentials implements Credentials {
 
     @Override
     public boolean haveHashes() {
-        return list().stream().flatMap(credential -> credential.keys().stream()).anyMatch(HashedKey::isHashed);
+        refresh();
+        return haveHashes;
+    }
+
+    /** Scans the credentials once per change, because the gateway of a sharded cluster asks for every connection. */
+    private void findHashes() {
+        haveHashes = book.list().stream()
+                .flatMap(credential -> credential.keys().stream())
+                .anyMatch(HashedKey::isHashed);
     }
 
     /**
@@ -93,6 +103,7 @@ public final class ClusterCredentials implements Credentials {
         }
         // Apply the change locally right away, for clients that connect before it is replicated.
         book.replaceBy(book.withAll(TAKEN_OVER, added));
+        findHashes();
         LOG.info("Imported users from the Artemis user files: {}", ids);
         return true;
     }
@@ -175,6 +186,7 @@ public final class ClusterCredentials implements Credentials {
         files.text(version).ifPresent(text -> {
             try {
                 book.replaceBy(text);
+                findHashes();
                 updateLocalCopy(text);
             } catch (CredentialException e) {
                 LOG.error(

@@ -46,11 +46,12 @@ import io.quorummq.node.sharding.ClusterReports;
 import io.quorummq.node.sharding.DataShardMembership;
 import io.quorummq.node.sharding.LeaderBalancer;
 import io.quorummq.node.sharding.MetadataPropagation;
+import io.quorummq.node.sharding.NewShardCheck;
 import io.quorummq.node.sharding.ShardCommandHandler;
-import io.quorummq.node.sharding.ShardPortCheck;
 import io.quorummq.node.split.SplitCommandHandler;
 import io.quorummq.node.split.Splits;
 import io.quorummq.node.warmup.LeaderWarmup;
+import io.quorummq.replication.ReplicationPlugin;
 import io.quorummq.replication.consensus.HaltHandler;
 import io.quorummq.replication.identity.AdmissionService;
 import io.quorummq.replication.identity.ClusterConfiguration;
@@ -93,7 +94,7 @@ public final class ClusterMember implements AutoCloseable {
     private final ClockSkewMonitor clockWatch;
     private final DataShardMembership dataMembership = new DataShardMembership(shards);
     private final ShardReplica metadata;
-    private final ShardPortCheck portCheck;
+    private final NewShardCheck newShardCheck;
     private final DataReplicas dataReplicas;
     private final MetadataPropagation propagation;
     private final JoinCoordinator joinCoordinator;
@@ -156,8 +157,8 @@ public final class ClusterMember implements AutoCloseable {
         });
         gateway.routeByLogin(
                 new LayoutLoginRouting(layout, credentials, shard.id().groupId()));
-        portCheck = new ShardPortCheck(shard, node.newPeerPort(), peers);
-        dataReplicas = new DataReplicas(node, shared, shards, portCheck);
+        newShardCheck = new NewShardCheck(shard, node.newPeerPort(), peers, node.budget());
+        dataReplicas = new DataReplicas(node, shared, shards, newShardCheck);
         propagation = new MetadataPropagation(shard, layout, peers, node.threads(), this::actOnMetadata);
         joinCoordinator = new JoinCoordinator(shard, peers);
         reports = new ClusterReports(cluster.self(), shards, layout, metadata.status(), metadata.verifier());
@@ -230,14 +231,14 @@ public final class ClusterMember implements AutoCloseable {
     private void registerClusterCommands(ShardCommands commands) {
         var backups = new BackupHandler(cluster.clusterId(), shards, layout, node.wall(), node.threads());
         backups.register();
-        var splitCommands = new SplitCommandHandler(shards, layout, level, portCheck, propagation, node.peers());
+        var splitCommands = new SplitCommandHandler(shards, layout, level, newShardCheck, propagation, node.peers());
         splitCommands.register();
         splits.register(dataReplicas::openNewShards, backups::isRunning);
         reports.register(commands, splitCommands::lastSplit);
         dataMembership.register(commands);
         new ClusterCommandHandler(cluster.self(), shards.metadata(), joinCoordinator, dataMembership, node.peers())
                 .register(commands);
-        new ShardCommandHandler(shards, layout, level, portCheck, propagation, balancer).register(commands);
+        new ShardCommandHandler(shards, layout, level, newShardCheck, propagation, balancer).register(commands);
         new CredentialCommandHandler(credentials, level, node.configuration().hasPermissions())
                 .register(commands, propagation::awaitAllNodes);
         var certificates = new CertificateRenewalHandler(
@@ -263,6 +264,12 @@ public final class ClusterMember implements AutoCloseable {
         // A member of a cluster starts without its TLS files, because the others may need its vote.
         if (cluster.others().isEmpty() && !tlsMonitor.loadFailures().isEmpty()) {
             throw new ConfigurationException(String.join("; ", tlsMonitor.loadFailures()));
+        }
+        if (new IdentityFiles(home.data()).identity().isEmpty()) {
+            NewShardCheck.heapShortage(node.budget(), node.settings().initialShards())
+                    .ifPresent(shortage -> {
+                        throw new ConfigurationException(ReplicationPlugin.INITIAL_SHARDS + ": " + shortage);
+                    });
         }
         try {
             identity.determine();
@@ -455,7 +462,7 @@ public final class ClusterMember implements AutoCloseable {
         router.close();
         splits.close();
         dataReplicas.stop();
-        portCheck.close();
+        newShardCheck.close();
         disk.close();
         shards.close();
         gateway.close();

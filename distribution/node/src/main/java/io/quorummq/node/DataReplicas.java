@@ -6,7 +6,7 @@ import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.DaemonThreadFactory;
 import io.quorummq.node.shard.ReplicaMarker;
 import io.quorummq.node.shard.Shards;
-import io.quorummq.node.sharding.ShardPortCheck;
+import io.quorummq.node.sharding.NewShardCheck;
 import io.quorummq.replication.consensus.RaftMember;
 import java.io.IOException;
 import java.time.Duration;
@@ -28,18 +28,18 @@ final class DataReplicas {
     private final NodeResources node;
     private final ShardReplica.NodeComponents shared;
     private final Shards shards;
-    private final ShardPortCheck portCheck;
+    private final NewShardCheck newShardCheck;
     private final List<ShardReplica> replicas = new CopyOnWriteArrayList<>();
     private final Map<Integer, String> loggedFailures = new HashMap<>();
     private final ScheduledExecutorService timer = new ScheduledThreadPoolExecutor(
             1, new DaemonThreadFactory("shard-opener"), new ThreadPoolExecutor.DiscardPolicy());
     private boolean isClosed;
 
-    DataReplicas(NodeResources node, ShardReplica.NodeComponents shared, Shards shards, ShardPortCheck portCheck) {
+    DataReplicas(NodeResources node, ShardReplica.NodeComponents shared, Shards shards, NewShardCheck newShardCheck) {
         this.node = node;
         this.shared = shared;
         this.shards = shards;
-        this.portCheck = portCheck;
+        this.newShardCheck = newShardCheck;
     }
 
     List<ShardReplica> all() {
@@ -99,7 +99,7 @@ final class DataReplicas {
         var number = replica.shard().number();
         var data = node.home().data();
         var state = ReplicaMarker.read(data, number);
-        portCheck.stopListening(number);
+        newShardCheck.stopListening(number);
         if (state == ReplicaMarker.State.STARTED) {
             replica.open(List.of(), RaftMember.StartupMode.RESTART);
             return;

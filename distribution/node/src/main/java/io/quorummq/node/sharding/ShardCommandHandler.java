@@ -25,7 +25,7 @@ public final class ShardCommandHandler {
     private final Shards shards;
     private final ReplicatedLayout layout;
     private final FeatureLevel level;
-    private final ShardPortCheck portCheck;
+    private final NewShardCheck newShardCheck;
     private final MetadataPropagation propagation;
     private final LeaderBalancer balancer;
 
@@ -33,14 +33,14 @@ public final class ShardCommandHandler {
             Shards shards,
             ReplicatedLayout layout,
             FeatureLevel level,
-            ShardPortCheck portCheck,
+            NewShardCheck newShardCheck,
             MetadataPropagation propagation,
             LeaderBalancer balancer) {
         this.balancer = balancer;
         this.shards = shards;
         this.layout = layout;
         this.level = level;
-        this.portCheck = portCheck;
+        this.newShardCheck = newShardCheck;
         this.propagation = propagation;
     }
 
@@ -62,7 +62,7 @@ public final class ShardCommandHandler {
                     "the cluster has " + number + " shards; allowed: at most " + ReplicationSettings.SHARDS_MAX);
         }
         var founders = shards.metadata().members();
-        return portCheck
+        return newShardCheck
                 .check(number, founders)
                 .thenCompose(checked -> layout.update(files, before -> withShard(before, number, founders)))
                 .thenCompose(added -> {

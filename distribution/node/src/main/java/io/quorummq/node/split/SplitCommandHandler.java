@@ -16,7 +16,7 @@ import io.quorummq.node.layout.ShardSplit;
 import io.quorummq.node.shard.Shard;
 import io.quorummq.node.shard.Shards;
 import io.quorummq.node.sharding.MetadataPropagation;
-import io.quorummq.node.sharding.ShardPortCheck;
+import io.quorummq.node.sharding.NewShardCheck;
 import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.leadership.LeaderFiles;
@@ -37,7 +37,7 @@ public record SplitCommandHandler(
         Shards shards,
         ReplicatedLayout layout,
         FeatureLevel level,
-        ShardPortCheck portCheck,
+        NewShardCheck newShardCheck,
         MetadataPropagation propagation,
         PeerClient peers) {
     private static final Logger LOG = LoggerFactory.getLogger(SplitCommandHandler.class);
@@ -72,7 +72,7 @@ public record SplitCommandHandler(
         var checked = shards.execute(split.source(), ClusterRequest.of(CHECK).with(PLAN, split.text()))
                 .thenCompose(possible -> estimate(split))
                 .thenCompose(copies ->
-                        portCheck.check(split.target(), split.founders()).thenApply(free -> copies));
+                        newShardCheck.check(split.target(), split.founders()).thenApply(free -> copies));
         if (request.arguments().containsKey(ClusterRequest.DRY_RUN)) {
             return checked.thenApply(
                     copies -> statusOf(split, SplitStep.PLANNED, copies).bytes());

@@ -3,6 +3,7 @@ package io.quorummq.node.sharding;
 
 import io.quorummq.cluster.ClusterRequest;
 import io.quorummq.cluster.Json;
+import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.node.administration.IdentityService;
 import io.quorummq.node.shard.Shard;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -26,22 +28,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks, before a shard is added, that every node can listen on that shard's port and reach it on the other nodes. A
- * shard cannot be removed, so one that is blocked by a firewall would stay without a leader.
+ * Checks, before a shard is added, that every node has the heap for it, can listen on its port, and can reach that port on
+ * the other nodes. A shard cannot be removed, so one that is blocked by a firewall would stay without a leader.
  */
-public final class ShardPortCheck implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(ShardPortCheck.class);
+public final class NewShardCheck implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NewShardCheck.class);
 
     private static final String LISTEN = "shard-port-listen";
     private static final String CONNECT = "shard-port-connect";
     private static final Duration CONNECT_MAX = Duration.ofSeconds(3);
     private static final Duration RESPONSE_MAX = Duration.ofSeconds(10);
     private static final Duration LISTEN_TIME = RESPONSE_MAX.multipliedBy(3);
+
+    /** The smallest part of the heap with which a replica and its engine work. */
+    private static final long SHARD_HEAP_BYTES_MIN = 64 << 20;
+
     private static final byte[] DONE = Json.bytes(Map.of());
 
     private final Shard metadata;
     private final PeerPort port;
     private final PeerClient peers;
+    private final MemoryBudget budget;
     private @Nullable Listener listener;
 
     private record Listener(int shard, StandalonePort port) {}
@@ -51,13 +58,23 @@ public final class ShardPortCheck implements AutoCloseable {
      *
      * @param port a port without services, on which this node listens during a check
      */
-    public ShardPortCheck(Shard metadata, PeerPort port, PeerClient peers) {
+    public NewShardCheck(Shard metadata, PeerPort port, PeerClient peers, MemoryBudget budget) {
+        this.budget = budget;
         this.metadata = metadata;
         this.port = port;
         this.peers = peers;
         port.services().add(new IdentityService(() -> metadata.member().map(RaftMember::id)));
         metadata.commands().onReplica(LISTEN, request -> listen(shardIn(request)));
         metadata.commands().onReplica(CONNECT, request -> connect(shardIn(request)));
+    }
+
+    /** Returns why a node's heap is too small for the given number of shards, if it is. */
+    public static Optional<String> heapShortage(MemoryBudget budget, int shardCount) {
+        var needed = shardCount * SHARD_HEAP_BYTES_MIN;
+        return shardCount == 1 || budget.heapBytes() >= needed
+                ? Optional.empty()
+                : Optional.of("the heap is " + (budget.heapBytes() >> 20) + " MB; allowed for " + shardCount
+                        + " shards: at least " + (needed >> 20) + " MB. Increase -Xmx in QUORUMMQ_JAVA_OPTS");
     }
 
     private static int shardIn(ClusterRequest request) {
@@ -74,10 +91,14 @@ public final class ShardPortCheck implements AutoCloseable {
         return forAll(
                 nodes,
                 node -> peers.call(address(node), ClusterRequest.SERVICE, request.bytes(), RESPONSE_MAX),
-                node -> "cannot add shard " + shard + ", because the port check failed on node " + node.label());
+                node -> "cannot add shard " + shard + ", because the check failed on node " + node.label());
     }
 
     private synchronized CompletableFuture<byte[]> listen(int shard) throws PeerRejectedException {
+        var shortage = heapShortage(budget, shard + 1);
+        if (shortage.isPresent()) {
+            throw new PeerRejectedException(shortage.get());
+        }
         close();
         try {
             var opened = new Listener(shard, port.listen(Shard.replicaAddress(shard, metadata.address())));

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Properties;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.activemq.artemis.jms.client.ActiveMQXAConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
@@ -205,17 +206,26 @@ final class StoredCluster implements AutoCloseable, InstantSource {
     }
 
     /** Returns the cluster status as the first node reports it to an operator. */
+    /** Returns the data directory of the first node. */
+    Path data() {
+        return homes.get(0).data();
+    }
+
     ClusterStatus status() {
+        return ClusterStatus.parse(command("cluster", "status", "--json").getBytes(UTF_8));
+    }
+
+    /** Runs a command on the first node, and returns everything that it printed. */
+    String command(String... words) {
         var out = new StringWriter();
         Main.commandLine()
                 .setOut(new PrintWriter(out, true))
-                .execute(
-                        "cluster",
-                        "status",
-                        "--json",
-                        "--home",
-                        homes.get(0).directory().toString());
-        return ClusterStatus.parse(out.toString().getBytes(UTF_8));
+                .setErr(new PrintWriter(out, true))
+                .execute(Stream.concat(
+                                Stream.of(words),
+                                Stream.of("--home=" + homes.get(0).directory()))
+                        .toArray(String[]::new));
+        return out.toString();
     }
 
     /** Returns the names of the nodes. */

@@ -52,7 +52,8 @@ final class ClusterUnderTest implements FaultContext {
         fault = next.name();
         shard = 0;
         if (cluster.shardCount() > 1 && next.targetsAnyShard()) {
-            shard = random.nextInt(cluster.shardCount());
+            var loaded = loadedShards();
+            shard = loaded.get(random.nextInt(loaded.size()));
             note("shard " + shard);
         }
         var before = workloads.sum(TortureLoad::acknowledged);
@@ -81,6 +82,27 @@ final class ClusterUnderTest implements FaultContext {
         return workloads.on(number).get(0).login();
     }
 
+    @Override
+    public Credential startTenant() throws Exception {
+        var workload = workloads.create(shard);
+        workload.start();
+        return workload.login();
+    }
+
+    @Override
+    public void tenantSettled(int number) throws InterruptedException {
+        workloads.settleNewest(number);
+    }
+
+    @Override
+    public List<Integer> loadedShards() {
+        return workloads.sending().stream()
+                .map(TenantWorkload::shard)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
     private TortureLoad targetLoad() {
         return workloads.on(shard).get(0).load();
     }
@@ -92,7 +114,10 @@ final class ClusterUnderTest implements FaultContext {
 
     @Override
     public void markDisruption() {
-        for (var workload : workloads.all()) {
+        workloads.all().stream()
+                .filter(workload -> !workload.isSending())
+                .forEach(workload -> workload.history().faultStarted());
+        for (var workload : workloads.sending()) {
             workload.load().faultStarted(workload.shard() == shard ? fault : fault + FaultStatistics.OTHER_SHARDS);
         }
         brokenAt = nanoTime.getAsLong();
@@ -101,7 +126,7 @@ final class ClusterUnderTest implements FaultContext {
     @Override
     public void awaitService(Duration max) throws InterruptedException {
         var end = nanoTime.getAsLong() + max.toNanos();
-        for (var workload : workloads.all()) {
+        for (var workload : workloads.sending()) {
             awaitService(workload, end, max);
         }
         workloads.loads().forEach(TortureLoad::served);
@@ -139,8 +164,8 @@ final class ClusterUnderTest implements FaultContext {
 
     @Override
     public Duration longestWait() {
-        return workloads.loads().stream()
-                .map(load -> load.outages().longestWait())
+        return workloads.sending().stream()
+                .map(workload -> workload.load().outages().longestWait())
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
     }

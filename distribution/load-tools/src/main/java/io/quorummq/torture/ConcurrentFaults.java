@@ -89,6 +89,21 @@ record ConcurrentFaults(Fault first, Fault second) implements Fault {
         }
 
         @Override
+        public Credential startTenant() throws Exception {
+            return ground.startTenant();
+        }
+
+        @Override
+        public void tenantSettled(int shard) throws InterruptedException {
+            ground.tenantSettled(shard);
+        }
+
+        @Override
+        public List<Integer> loadedShards() {
+            return ground.loadedShards();
+        }
+
+        @Override
         public void markDisruption() {
             ground.markDisruption();
         }

@@ -27,6 +27,7 @@ final class TenantWorkload implements AutoCloseable {
     private final GroupHistory groups;
     private volatile @Nullable TortureLoad load;
     private volatile int shard;
+    private volatile boolean isSending = true;
 
     TenantWorkload(
             Credential login,
@@ -91,9 +92,19 @@ final class TenantWorkload implements AutoCloseable {
         }
     }
 
+    boolean isSending() {
+        return isSending;
+    }
+
+    /** Stops the producers for good. The consumers continue. */
+    void stopSending() throws InterruptedException {
+        isSending = false;
+        load().stopSending();
+    }
+
     /** Stops the producers, receives everything, and rewinds one queue. */
     void drain() throws Exception {
-        load().stopSending();
+        stopSending();
         load().drain(DRAIN_MAX);
         if (load().hasReconnected()) {
             out.accept("a JMS consumer did not receive some messages until it reconnected");

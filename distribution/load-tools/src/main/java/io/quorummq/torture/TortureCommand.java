@@ -122,7 +122,8 @@ public final class TortureCommand implements Callable<Integer> {
     @Option(
             names = "--heap",
             paramLabel = "SIZE",
-            description = "Heap size of each node, in the format of -Xmx (default: 256m for each shard)")
+            description =
+                    "Heap size of each node, in the format of -Xmx (default: 256m for each shard, and 128m for each split fault)")
     private @Nullable String heap;
 
     @Option(
@@ -194,20 +195,26 @@ public final class TortureCommand implements Callable<Integer> {
         if (heap != null && !heap.matches("[1-9][0-9]{0,6}[mg]")) {
             throw invalidOption("--heap=" + heap, "a number followed by m or g");
         }
+        var faults = faults(out);
         return new TortureSettings(
                 clusterDirectory(),
                 shards,
                 seed == null ? random.nextLong(Integer.MAX_VALUE) : seed,
-                faults(out),
+                faults,
                 minutes == null ? Duration.ZERO : Duration.ofMinutes(minutes),
                 rounds,
                 pairs,
                 rate,
                 outlets,
                 messageSize,
-                heap == null ? shards * HEAP_MEGABYTES_PER_SHARD + "m" : heap,
+                heap == null ? defaultHeap(faults) : heap,
                 usesOptimizingCompiler,
                 electionTimeout);
+    }
+
+    private String defaultHeap(List<Fault> faults) {
+        var splits = faults.stream().filter(Fault::addsShard).count();
+        return ((long) shards * HEAP_MEGABYTES_PER_SHARD + splits * HEAP_MEGABYTES_PER_SHARD / 2) + "m";
     }
 
     private Path clusterDirectory() throws IOException {

@@ -63,6 +63,10 @@ record TortureSettings(
         var loadBytes = (double) duration.toSeconds() * messagesPerSecond * (bodyLength + MESSAGE_OVERHEAD_BYTES);
         var backlogBytes = faults.stream().mapToLong(Fault::backlogBytes).max().orElse(0);
         var megabytes = COPIES_PER_DISK * (loadBytes + (double) backlogBytes) / (1 << 20);
-        return (int) Math.min(DISK_MEGABYTES_MAX, DISK_MEGABYTES_MIN + (shards - 1) * SHARD_MEGABYTES + megabytes);
+        return (int) Math.min(
+                DISK_MEGABYTES_MAX,
+                DISK_MEGABYTES_MIN
+                        + (shards - 1 + faults.stream().filter(Fault::addsShard).count()) * SHARD_MEGABYTES
+                        + megabytes);
     }
 }

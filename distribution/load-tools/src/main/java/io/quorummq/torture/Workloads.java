@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
-/** The workloads of a run of the fault-injection test ({@code quorummq torture}). Every shard has at least one. */
+/** The workloads of a run of the fault-injection test ({@code quorummq torture}). Each shard with which the cluster began has one that sends until the end. */
 final class Workloads implements AutoCloseable {
     private final LocalCluster cluster;
     private final TortureSettings settings;
@@ -73,9 +73,22 @@ final class Workloads implements AutoCloseable {
         return List.copyOf(all);
     }
 
-    /** Returns the workloads on the given shard, oldest first. */
+    List<TenantWorkload> sending() {
+        return all.stream().filter(TenantWorkload::isSending).toList();
+    }
+
+    /** Records the shard of the newest workload, and stops the producers of the others that were added by faults. */
+    void settleNewest(int shard) throws InterruptedException {
+        var newest = all.size() - 1;
+        all.get(newest).movedTo(shard);
+        for (var earlier : all().subList(settings.shards(), newest)) {
+            earlier.stopSending();
+        }
+    }
+
+    /** Returns the sending workloads on the given shard, oldest first. */
     List<TenantWorkload> on(int shard) {
-        return all.stream().filter(workload -> workload.shard() == shard).toList();
+        return sending().stream().filter(workload -> workload.shard() == shard).toList();
     }
 
     List<TortureLoad> loads() {

@@ -46,6 +46,11 @@ public interface Fault {
         return 1;
     }
 
+    /** Returns whether an injection can leave the cluster with one more shard. */
+    default boolean addsShard() {
+        return false;
+    }
+
     /** Adjusts the configuration of the nodes before they are first started. */
     default void prepare(LocalCluster cluster) throws IOException {}
 

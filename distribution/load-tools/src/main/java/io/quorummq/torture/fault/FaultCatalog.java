@@ -85,6 +85,11 @@ public final class FaultCatalog {
         var more = new ArrayList<>(all);
         more.add(new KillShardLeaderFault());
         more.add(new ShardFloodFault(longest));
+        for (var moment : SplitMoment.values()) {
+            for (var role : FaultTargetRole.values()) {
+                more.add(new SplitFault(moment, role));
+            }
+        }
         return new FaultCatalog(more);
     }
 

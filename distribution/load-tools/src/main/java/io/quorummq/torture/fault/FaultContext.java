@@ -25,6 +25,17 @@ public interface FaultContext {
     /** Returns the credential of a tenant that runs the load on the given shard. On shard 0, it is the default tenant. */
     Credential loginOn(int shard);
 
+    /** Creates a tenant on the targeted shard and starts the whole load in it. The final checks include it. */
+    Credential startTenant() throws Exception;
+
+    /**
+     * Records on which shard the tenant of the last {@link #startTenant} has ended up. Tenants that were started before it stop sending, so that the load does not grow with every added shard.
+     */
+    void tenantSettled(int shard) throws InterruptedException;
+
+    /** Returns the shards on which a tenant is sending, in ascending order. */
+    List<Integer> loadedShards();
+
     /** Returns the generator for all of a fault's random choices, so that a seed reproduces them. */
     RandomGenerator random();
 

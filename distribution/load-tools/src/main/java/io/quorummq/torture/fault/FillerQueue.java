@@ -2,6 +2,7 @@
 package io.quorummq.torture.fault;
 
 import io.quorummq.cmqclient.CmqClient;
+import io.quorummq.core.credential.Credential;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -22,16 +23,21 @@ final class FillerQueue implements AutoCloseable {
 
     private final CmqClient cmq;
     private final String body;
+    private long messages;
 
     private FillerQueue(CmqClient cmq, String body) {
         this.cmq = cmq;
         this.body = body;
     }
 
+    /** Creates the queue on the targeted shard. */
     static FillerQueue create(FaultContext ground) throws Exception {
+        return create(ground, ground.loginOn(ground.shard()));
+    }
+
+    static FillerQueue create(FaultContext ground, Credential login) throws Exception {
         var leader = ground.awaitLeader(FaultWaits.WHOLE_MAX);
-        var ballast =
-                new FillerQueue(ground.cluster().cmq(leader, ground.loginOn(ground.shard())), "b".repeat(BODY_BYTES));
+        var ballast = new FillerQueue(ground.cluster().cmq(leader, login), "b".repeat(BODY_BYTES));
         await(ballast.cmq.createQueue(QUEUE, Map.of()));
         return ballast;
     }
@@ -41,6 +47,15 @@ final class FillerQueue implements AutoCloseable {
         var bodies = Collections.nCopies(BATCH, body);
         for (long sent = 0; sent < (long) megabytes << 20; sent += (long) BATCH * BODY_BYTES) {
             await(cmq.batchSendMessage(QUEUE, new ArrayList<>(bodies), Duration.ZERO));
+            messages += BATCH;
+        }
+    }
+
+    /** Fails unless the queue holds as many messages as were added. */
+    void requireAllStored() throws Exception {
+        var stored = await(cmq.queueAttributes(QUEUE)).activeMessages();
+        if (stored != messages) {
+            throw new FaultFailure("queue %s holds %d messages, but %d were sent".formatted(QUEUE, stored, messages));
         }
     }
 

@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.IntStream;
 
 /**
  * A fault that kills the leader of one shard and measures whether that interrupts the shards that other nodes lead. The load cannot show this, because some of its connections go through the killed node.
@@ -84,15 +83,14 @@ final class KillShardLeaderFault implements Fault {
     /** Returns the shards that the victim does not lead. If earlier faults have left it with all, one is moved. */
     private static List<Integer> shardsLedElsewhere(FaultContext ground, LocalNode victim, List<LocalNode> survivors)
             throws Exception {
-        var count = ground.cluster().shardCount();
-        var others = IntStream.range(0, count)
-                .filter(shard -> shard != ground.shard() && !victim.isLeader(shard))
-                .boxed()
+        var others = ground.loadedShards().stream()
+                .filter(shard -> shard != ground.shard())
                 .toList();
-        if (!others.isEmpty()) {
-            return others;
+        var elsewhere = others.stream().filter(shard -> !victim.isLeader(shard)).toList();
+        if (!elsewhere.isEmpty()) {
+            return elsewhere;
         }
-        var moved = (ground.shard() + 1) % count;
+        int moved = others.get(0);
         ground.markDisruption();
         ground.cluster().shards().transfer(moved, RandomChoices.one(ground.random(), survivors));
         ground.markDisruption();

@@ -56,7 +56,7 @@ final class PowerCutFault implements Fault {
         ground.awaitService();
     }
 
-    private static void cutPower(List<LocalNode> struck) throws Exception {
+    static void cutPower(List<LocalNode> struck) throws Exception {
         var threads = Executors.newFixedThreadPool(struck.size());
         try {
             var cuts = new ArrayList<Callable<Boolean>>();

@@ -49,7 +49,8 @@ final class ReplicaAdmin {
     static void replace(FaultContext ground, LocalNode lost) throws Exception {
         empty(lost.data());
         var by = ground.cluster().awaitLeader(FaultWaits.WHOLE_MAX);
-        var command = startReplaceCommand(ground, by, lost);
+        // The command waits for the node, which can start only once it has been admitted.
+        var command = startCommand(by, "cluster", "replace", lost.label());
         FaultWaits.until(ground, REPLACED_MAX, "%s has not been replaced".formatted(lost.label()), () -> {
             if (!lost.isAlive() && !command.isDone()) {
                 lost.start();
@@ -64,22 +65,18 @@ final class ReplicaAdmin {
         ground.awaitHealthy();
     }
 
-    /**
-     * Runs the replace command in the background, because it waits for the node, which can start only once it has been
-     * admitted.
-     */
-    private static CompletableFuture<NodeCommandResult> startReplaceCommand(
-            FaultContext ground, LocalNode by, LocalNode lost) {
+    /** Runs a command on the instance directory of the given node, in the background. */
+    static CompletableFuture<NodeCommandResult> startCommand(LocalNode by, String... words) {
         var done = new CompletableFuture<NodeCommandResult>();
         var thread = new Thread(
                 () -> {
                     try {
-                        done.complete(ground.cluster().command(by, "cluster", "replace", lost.label()));
+                        done.complete(by.command(words));
                     } catch (Exception e) {
                         done.completeExceptionally(new ExecutionException(e));
                     }
                 },
-                "replace-" + lost.label());
+                "command-" + by.label());
         thread.setDaemon(true);
         thread.start();
         return done;

@@ -143,6 +143,31 @@ public final class BenchCommand implements Callable<Integer> {
         return report.isConclusive() ? 0 : FAILED;
     }
 
+    @Command(
+            name = "split",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description = {
+                "Measure how long a shard split pauses producers, and how long a failover of the same shard does. Starts three nodes on this machine and builds a backlog in the tenant that moves.",
+                "Exits with code 1 if the split fails or the backlog has changed."
+            })
+    int split(@Mixin SplitOptions options) throws Exception {
+        SplitBenchmark.Settings settings;
+        try {
+            settings = options.settings();
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(
+                    Objects.requireNonNull(spec.subcommands().get("split")), e.getMessage(), e);
+        }
+        var report = new SplitBenchmark(settings, clock, random, this::progress).run();
+        if (options.isJson() || json) {
+            report.printJson(spec.commandLine().getOut());
+        } else {
+            report.print(spec.commandLine().getOut());
+        }
+        return report.isClean() ? 0 : FAILED;
+    }
+
     private int load(List<BenchTarget> targets, BenchSettings settings, long seed) throws IOException {
         var results = new ArrayList<RoundResult>();
         var turns = new ArrayList<>(targets);

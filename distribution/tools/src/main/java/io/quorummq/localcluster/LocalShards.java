@@ -47,6 +47,12 @@ public final class LocalShards {
         return listing;
     }
 
+    /** Moves a tenant to a new shard, and returns when that has finished. */
+    public void split(String tenant) throws IOException, InterruptedException {
+        run("shard", "split", "--tenant=" + tenant);
+        list();
+    }
+
     /** Returns the highest term of each shard that any node reports. All nodes must respond. */
     public List<Long> terms() throws IOException {
         var scrapes = new ArrayList<NodeMetrics>();

@@ -15,6 +15,8 @@ final class LoginReader extends ChannelInboundHandlerAdapter {
     /** The limit for responses that the socket has not accepted because the client does not read them. */
     private static final int UNSENT_BYTES_MAX = 16 << 10;
 
+    private static final String ANONYMOUS = "";
+
     private final PendingConnection connection;
     private final LoginScanner scanner;
     private final LoginRouting routing;
@@ -54,9 +56,9 @@ final class LoginReader extends ChannelInboundHandlerAdapter {
             var unused = context.writeAndFlush(responses).addListener(sent -> unsentBytes -= count);
         }
         if (user.isPresent()) {
-            routeTo(user.get().isEmpty() ? 0 : routing.shardOf(user.get()));
+            routeTo(user.get());
         } else if (unsentBytes > UNSENT_BYTES_MAX) {
-            routeTo(0);
+            routeTo(ANONYMOUS);
         } else if (isIdle) {
             router.idle().renew(this);
         }
@@ -71,23 +73,23 @@ final class LoginReader extends ChannelInboundHandlerAdapter {
                 router.idle().add(this);
                 connection.dispatch();
             } else {
-                routeTo(0);
+                routeTo(ANONYMOUS);
             }
         });
     }
 
     /** Leaves the connection to shard 0. May be called from any thread. */
     void giveUp() {
-        Network.execute(connection.channel(), () -> routeTo(0));
+        Network.execute(connection.channel(), () -> routeTo(ANONYMOUS));
     }
 
-    private void routeTo(int shard) {
+    private void routeTo(String user) {
         if (!isFinished) {
             finish();
             if (isIdle && !connection.isSettled()) {
                 router.held().add(connection);
             }
-            connection.routeTo(router.shard(shard));
+            connection.routeTo(() -> router.shard(user.isEmpty() ? 0 : routing.shardOf(user)));
         }
     }
 

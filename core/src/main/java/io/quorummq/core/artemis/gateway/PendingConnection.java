@@ -9,9 +9,11 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.DuplexChannel;
 import io.quorummq.core.thread.BackgroundTasks;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.activemq.artemis.utils.ProxyProtocolUtil;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,6 +34,12 @@ final class PendingConnection extends ChannelInboundHandlerAdapter implements Re
      * disconnected, even while reading is paused.
      */
     private static final int UNCOUNTED_BYTES_MAX = 32 << 10;
+
+    /**
+     * How long a connection that has logged in waits for a shard whose route is closed. Its client already counts as
+     * connected, so it would retry without a pause, and ActiveMQ Classic can overlook an immediate close for good.
+     */
+    private static final Duration CLOSED_SHARD_WAIT = Duration.ofMillis(500);
 
     /** The behavior in which a connection to a client port differs from one to the relay port. */
     interface Origin {
@@ -65,6 +73,9 @@ final class PendingConnection extends ChannelInboundHandlerAdapter implements Re
     private @Nullable ShardRouter shard;
 
     private @Nullable LoginReader login;
+    private @Nullable Supplier<ShardRouter> shardOfLogin;
+    private boolean isWaitingForClosedShard;
+    private volatile boolean hasWaitedForClosedShard;
 
     PendingConnection(
             Channel channel,
@@ -98,10 +109,21 @@ final class PendingConnection extends ChannelInboundHandlerAdapter implements Re
         login = reader;
     }
 
-    /** Starts to follow the route of the login's shard. */
-    void routeTo(ShardRouter found) {
-        shard = found;
+    /** Starts to follow the route of the login's shard, which a split can change while the connection is held. */
+    void routeTo(Supplier<ShardRouter> lookup) {
+        shardOfLogin = lookup;
         dispatch();
+    }
+
+    /** Looks up the login's shard again, and returns whether it has changed. */
+    boolean updateShard() {
+        var found = shardOfLogin == null ? shard : shardOfLogin.get();
+        if (found == shard) {
+            return false;
+        }
+        origin.cancel();
+        shard = found;
+        return true;
     }
 
     /** Starts to follow the route. */
@@ -119,6 +141,7 @@ final class PendingConnection extends ChannelInboundHandlerAdapter implements Re
         if (isSettled) {
             return;
         }
+        updateShard();
         var identity = client;
         if (identity == null || shard == null) {
             if (isRouteClosed()) {
@@ -130,11 +153,24 @@ final class PendingConnection extends ChannelInboundHandlerAdapter implements Re
         var acceptor = shard.localAcceptor(acceptorName);
         if (acceptor != null) {
             passTo(acceptor, identity);
+        } else if (route == Route.CLOSED && shardOfLogin != null && !hasWaitedForClosedShard && !router.isClosed()) {
+            waitForClosedShard();
         } else if (network.owns(channel.eventLoop())) {
             origin.follow(route, identity);
         } else {
             // The engine on whose thread the connection started is stopping.
             close();
+        }
+    }
+
+    private void waitForClosedShard() {
+        origin.cancel();
+        if (!isWaitingForClosedShard) {
+            isWaitingForClosedShard = true;
+            BackgroundTasks.after(channel.eventLoop(), CLOSED_SHARD_WAIT, () -> {
+                hasWaitedForClosedShard = true;
+                dispatchLater();
+            });
         }
     }
 

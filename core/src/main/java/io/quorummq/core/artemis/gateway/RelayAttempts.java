@@ -84,6 +84,11 @@ final class RelayAttempts implements PendingConnection.Origin {
 
     /** Acts on a response, and returns false if the client must still be held. */
     private boolean isFinal(RelayClient.Reply reply, Route.Relay relay, ClientIdentity client) {
+        if (connection.updateShard()) {
+            Network.abort(reply.channel());
+            connection.dispatch();
+            return true;
+        }
         var response = reply.response();
         if (response == RelayResponse.ACCEPTED
                 && relay.equals(connection.shard().route())) {

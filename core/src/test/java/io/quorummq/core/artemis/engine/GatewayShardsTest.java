@@ -88,6 +88,7 @@ final class GatewayShardsTest {
     void requireNoConnectionsLeft() {
         cluster.restoreRoutes();
         cluster.shardCount(2);
+        cluster.shardOfBob(1);
         cluster.hasHashedPasswords(false);
         eventually(() -> assertThat(cluster.nodes()).map(Gateway::connections).containsOnly(NONE));
         until(() -> connectionsOf(0).isEmpty() && connectionsOf(1).isEmpty());
@@ -477,6 +478,24 @@ final class GatewayShardsTest {
 
                 assertThat(receiver.receive(PATIENCE.toMillis())).isNotNull();
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void heldConnectionFollowsItsLoginToAnotherShard(boolean isRelayed) throws Exception {
+        var node = cluster.node(isRelayed);
+        cluster.shardOfBob(0);
+        node.route(0, Route.HOLD);
+        var lookups = cluster.lookups();
+        try (var bob = new GatewayClient(node, "all").write(BOB_CONNECT)) {
+            until(() -> cluster.lookups() > lookups);
+
+            cluster.shardOfBob(1);
+            cluster.restoreRoutes();
+
+            bob.requireConnected();
+            assertThat(connectionsOf(1)).hasSize(1);
         }
     }
 

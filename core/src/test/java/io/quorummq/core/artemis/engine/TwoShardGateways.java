@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Two nodes, each of which leads one shard and relays the other. Only the engine of shard 1 knows {@link #BOB}, so his
@@ -24,7 +25,9 @@ final class TwoShardGateways implements LoginRouting, AutoCloseable {
     private final GatewayCluster cluster;
     private final TestEngine second;
     private final String nodeId;
+    private final AtomicInteger lookups = new AtomicInteger();
     private volatile int shardCount = 2;
+    private volatile int shardOfBob = 1;
     private volatile boolean hasHashedPasswords;
 
     TwoShardGateways(Path home, String... moreAcceptors) throws Exception {
@@ -75,6 +78,10 @@ final class TwoShardGateways implements LoginRouting, AutoCloseable {
         cluster.advance(time);
     }
 
+    void shardOfBob(int shard) {
+        shardOfBob = shard;
+    }
+
     void shardCount(int count) {
         shardCount = count;
     }
@@ -88,9 +95,15 @@ final class TwoShardGateways implements LoginRouting, AutoCloseable {
         return shardCount;
     }
 
+    /** Returns how often the gateways have looked up a user. */
+    int lookups() {
+        return lookups.get();
+    }
+
     @Override
     public int shardOf(String user) {
-        return user.equals(BOB.secretId()) ? 1 : 0;
+        lookups.incrementAndGet();
+        return user.equals(BOB.secretId()) ? shardOfBob : 0;
     }
 
     @Override

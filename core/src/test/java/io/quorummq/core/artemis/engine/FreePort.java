@@ -2,8 +2,11 @@
 package io.quorummq.core.artemis.engine;
 
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -13,6 +16,11 @@ import java.util.concurrent.ThreadLocalRandom;
 public final class FreePort {
     private static final int FIRST = 20_000;
     private static final int COUNT = 12_000;
+    private static final int RESERVED_MAX = 64;
+
+    /** UDP sockets with the numbers of the latest ports, which keep other test processes from choosing them. */
+    private static final Queue<DatagramSocket> RESERVED = new ArrayDeque<>();
+
     private static int next = ThreadLocalRandom.current().nextInt(COUNT);
 
     private FreePort() {}
@@ -22,6 +30,10 @@ public final class FreePort {
         for (var tried = 0; tried < COUNT; tried++) {
             next = (next + 1) % COUNT;
             try (var socket = new ServerSocket(FIRST + next, 1, InetAddress.getLoopbackAddress())) {
+                RESERVED.add(new DatagramSocket(socket.getLocalPort(), InetAddress.getLoopbackAddress()));
+                if (RESERVED.size() > RESERVED_MAX) {
+                    RESERVED.remove().close();
+                }
                 return socket.getLocalPort();
             } catch (IOException taken) {
                 // Try the next port.

@@ -92,10 +92,13 @@ final class QueueManagementTest {
             jms.createConsumer(queue, "region = 'south'");
             call("PutMessage queueName=com.acme.orders msgBody=hello");
 
-            assertThat(list("DescribeQueues searchWord=ACME.ord", "queueList").get(0))
-                    .containsEntry("visible", 2)
-                    .containsEntry("consumers", 1)
-                    .containsEntry("governed", 0);
+            // A confirmed message is counted once the queue's own thread has added it.
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(list("DescribeQueues searchWord=ACME.ord", "queueList")
+                                    .get(0))
+                            .containsEntry("visible", 2)
+                            .containsEntry("consumers", 1)
+                            .containsEntry("governed", 0));
             assertThat(list("DescribeConsumers queueName=com.acme.orders", "consumerList")
                             .get(0))
                     .containsEntry("user", ADMIN)

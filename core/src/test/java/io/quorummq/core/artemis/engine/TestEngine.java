@@ -293,8 +293,11 @@ public final class TestEngine implements AutoCloseable {
         return broker().find(new QueueName(queue)).orElseThrow();
     }
 
+    /** Returns the counts after the queue's own thread has added the messages that were already confirmed. */
     QueueCounts counts(String queue) {
-        return broker().counts(find(queue));
+        var record = find(queue);
+        gate(record.name().address()).flushExecutor();
+        return broker().counts(record);
     }
 
     public MessageId sendTo(String queue, String body, Duration delay) {

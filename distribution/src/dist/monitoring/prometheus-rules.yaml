@@ -68,7 +68,7 @@ groups:
           summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its heap after garbage collection'
           description: 'Increase the heap before the memory alarm is raised.'
       - alert: QuorumMQDiskSlow
-        expr: max without (shard) (quorummq_raft_fsync_seconds_p99) > 0.25
+        expr: quorummq_raft_fsync_seconds_p99 > 0.25
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -117,7 +117,7 @@ groups:
           summary: '{{ $labels.instance }} cannot use the TLS files of {{ $labels.listener }}'
           description: 'Run "quorummq cluster status" to see the cause, and repair the files before the node restarts.'
       - alert: QuorumMQClockWrong
-        expr: max without (shard) (abs(quorummq_clock_ahead_seconds)) > 2
+        expr: abs(quorummq_clock_ahead_seconds{shard="0"}) > 2
         for: 5m
         labels: {severity: warning}
         annotations:

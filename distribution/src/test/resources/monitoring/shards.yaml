@@ -20,19 +20,19 @@ tests:
               summary: Shard 1 of cluster quorummq has no leader
               description: A majority of the nodes must be running. Run "quorummq cluster status" to see what each node is waiting for.
 
-  - name: a fault of a machine raises one alert, not one for each shard
+  - name: a wrong clock raises one alert, and a slow disk one for each shard that it delays
     interval: 1m
     input_series:
       - {series: 'quorummq_clock_ahead_seconds{job="quorummq", instance="n1", shard="0"}', values: 5x15}
       - {series: 'quorummq_clock_ahead_seconds{job="quorummq", instance="n1", shard="1"}', values: 5x15}
-      - {series: 'quorummq_raft_fsync_seconds_p99{job="quorummq", instance="n2", shard="0"}', values: 1x15}
+      - {series: 'quorummq_raft_fsync_seconds_p99{job="quorummq", instance="n2", shard="0"}', values: 0x15}
       - {series: 'quorummq_raft_fsync_seconds_p99{job="quorummq", instance="n2", shard="1"}', values: 2x15}
     promql_expr_test:
-      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+      - expr: count by (alertname, instance, shard) (ALERTS{alertstate="firing"})
         eval_time: 15m
         exp_samples:
-          - {labels: '{alertname="QuorumMQClockWrong", instance="n1"}', value: 1}
-          - {labels: '{alertname="QuorumMQDiskSlow", instance="n2"}', value: 1}
+          - {labels: '{alertname="QuorumMQClockWrong", instance="n1", shard="0"}', value: 1}
+          - {labels: '{alertname="QuorumMQDiskSlow", instance="n2", shard="1"}', value: 1}
 
   # Both the old and the new leader of shard 2 have a sample, as they do briefly after a failover.
   - name: totals cover the leaders of all shards, and each shard once

@@ -19,8 +19,8 @@ final class UnauthenticatedSockets implements AutoCloseable {
     private static final int RESPONSE_MILLIS_MAX = 60_000;
     private static final int BATCH = 50;
 
-    /** This many connections would fill the default heap. */
-    private static final int OPEN_MAX = 5000;
+    /** The heap that one connection is assumed to take. A node must close connections before they fill its heap. */
+    private static final long CONNECTION_BYTES = 52 << 10;
 
     /** The node has a limit if it closes this many while the number of open connections does not grow. */
     private static final int CLOSED_MIN = 500;
@@ -35,6 +35,7 @@ final class UnauthenticatedSockets implements AutoCloseable {
 
     /** Opens connections until the node closes as many as it accepts. Returns a line for the report. */
     String openUntilLimited() throws IOException {
+        var openMax = (long) node.metric("quorummq_memory_budget_bytes") / CONNECTION_BYTES;
         var opened = 0;
         var mostOpen = 0;
         for (var sinceGrowth = 0; sinceGrowth < CLOSED_MIN; sinceGrowth += BATCH) {
@@ -42,9 +43,9 @@ final class UnauthenticatedSockets implements AutoCloseable {
                 openOne();
             }
             forgetClosed();
-            if (open.size() > OPEN_MAX) {
+            if (open.size() > openMax) {
                 throw new FaultFailure(node.label() + " keeps " + open.size()
-                        + " unauthenticated connections open; it should close those beyond " + OPEN_MAX);
+                        + " unauthenticated connections open; it should close those beyond " + openMax);
             }
             if (open.size() > mostOpen) {
                 mostOpen = open.size();

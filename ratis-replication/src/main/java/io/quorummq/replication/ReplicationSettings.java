@@ -2,6 +2,7 @@
 package io.quorummq.replication;
 
 import io.quorummq.core.PluginProperties;
+import io.quorummq.core.artemis.gateway.LoginRouting;
 import io.quorummq.replication.consensus.RaftSettings;
 import java.time.Duration;
 import java.util.Map;
@@ -27,7 +28,7 @@ public record ReplicationSettings(
         int initialShards,
         Duration leaderBalanceDelay) {
     /** The maximum number of shards, each of which has a replica on every node. */
-    public static final int SHARDS_MAX = 16;
+    public static final int SHARDS_MAX = LoginRouting.SHARDS_MAX;
 
     /** Larger than the number of nodes, whose ports differ by one when they share a machine. */
     private static final int SHARD_PORT_DISTANCE = 10;

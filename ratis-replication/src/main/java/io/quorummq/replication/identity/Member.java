@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.identity;
 
+import io.quorummq.replication.peer.NodeAddress;
 import java.util.UUID;
 
 /**
@@ -15,6 +16,11 @@ public record Member(UUID id, String label, String host, int port) {
         if (label.isBlank() || host.isBlank()) {
             throw new IllegalArgumentException("member " + id + " needs a label and a host");
         }
+    }
+
+    /** Returns the endpoint on which the member listens for its peers. */
+    public NodeAddress peerAddress() {
+        return new NodeAddress(host, port);
     }
 
     public String address() {

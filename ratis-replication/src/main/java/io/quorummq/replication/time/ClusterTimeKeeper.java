@@ -4,7 +4,6 @@ package io.quorummq.replication.time;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.leadership.Leadership;
-import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.PeerClient;
 import java.time.Duration;
 import java.time.Instant;
@@ -194,7 +193,7 @@ public final class ClusterTimeKeeper {
         }
 
         private void ask(Member member, ClockCall.ClockQuery question) {
-            var address = new NodeAddress(member.host(), member.port());
+            var address = member.peerAddress();
             BackgroundTasks.whenDone(
                     peers.call(address, ClockCall.service(shard), question.encode(), ANSWER_MAX)
                             .thenAccept(bytes -> recordResponse(member, ClockCall.decode(bytes))),

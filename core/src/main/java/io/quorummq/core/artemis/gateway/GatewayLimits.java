@@ -14,8 +14,6 @@ import java.time.Duration;
  * @param readPauseMax the longest pause between two reads from a relayed client that is streaming
  */
 record GatewayLimits(int heldMax, long bufferedBytesMax, Duration readPauseMax) {
-    static final int SHARDS_MAX = 16;
-
     static final Duration HOLD_TIME_MAX = Duration.ofSeconds(30);
 
     /** The time after which a connection without a login goes to shard 0, unless its protocol lets it be idle. */

@@ -3,6 +3,9 @@ package io.quorummq.core.artemis.gateway;
 
 /** Tells a {@link Gateway} which shard serves a login. No method may block, because network threads call them. */
 public interface LoginRouting {
+    /** The maximum number of shards. */
+    int SHARDS_MAX = 16;
+
     /** Returns the number of shards, which may grow. While it is 1, the gateway does not read any login. */
     int shardCount();
 

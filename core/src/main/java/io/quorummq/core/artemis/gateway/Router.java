@@ -15,7 +15,7 @@ final class Router {
     private final WaitingConnections<LoginReader> awaitingLogin;
     private final WaitingConnections<LoginReader> idle;
     private final RelayBuffers buffers;
-    private final List<ShardRouter> shards = IntStream.range(0, GatewayLimits.SHARDS_MAX)
+    private final List<ShardRouter> shards = IntStream.range(0, LoginRouting.SHARDS_MAX)
             .mapToObj(number -> new ShardRouter(number, this::dispatchHeld))
             .toList();
     private volatile @Nullable LoginRouting logins;

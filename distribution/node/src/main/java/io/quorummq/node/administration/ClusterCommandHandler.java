@@ -65,10 +65,10 @@ public final class ClusterCommandHandler {
         var members = shard.raft().membership().members();
         for (var member : members) {
             if (member.label().equals(label)) {
-                throw new PeerRejectedException("node " + label + " is already a member, at " + address(member)
+                throw new PeerRejectedException("node " + label + " is already a member, at " + member.peerAddress()
                         + ": to admit it again, use 'quorummq cluster replace " + label + "'");
             }
-            if (address(member).equals(address)) {
+            if (member.peerAddress().equals(address)) {
                 throw new PeerRejectedException("endpoint " + address + " is already used by node " + member.label());
             }
         }
@@ -87,8 +87,8 @@ public final class ClusterCommandHandler {
                     "node " + old.label() + " is the leader, so it is running, has its data and needs no replacement");
         }
         var given = request.arguments().get(ClusterRequest.ADDRESS);
-        var address = given == null ? address(old) : NodeAddress.of(given);
-        return peers.call(address(old), IdentityService.NAME, new byte[0], QUESTION_MAX)
+        var address = given == null ? old.peerAddress() : NodeAddress.of(given);
+        return peers.call(old.peerAddress(), IdentityService.NAME, new byte[0], QUESTION_MAX)
                 .handle((answer, failure) -> failure == null
                         && new String(answer, UTF_8).equals(old.id().toString()))
                 .thenCompose(alive -> {
@@ -134,10 +134,6 @@ public final class ClusterCommandHandler {
                 })
                 .thenCompose(forgotten -> dataShards.awaitRemoved(member))
                 .thenApply(removed -> DONE);
-    }
-
-    private static NodeAddress address(Member member) {
-        return new NodeAddress(member.host(), member.port());
     }
 
     private static byte[] admitted(AdmissionRecord record) {

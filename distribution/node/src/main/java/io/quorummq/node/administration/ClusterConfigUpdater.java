@@ -42,7 +42,7 @@ public final class ClusterConfigUpdater {
         }
         var known = new LinkedHashMap<String, NodeAddress>();
         for (var one : member.get().membership().members()) {
-            known.put(one.label(), new NodeAddress(one.host(), one.port()));
+            known.put(one.label(), one.peerAddress());
         }
         if (known.containsKey(cluster.self()) && !known.equals(nodes)) {
             nodes = known;

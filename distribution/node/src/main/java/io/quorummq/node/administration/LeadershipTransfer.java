@@ -8,7 +8,6 @@ import io.quorummq.cluster.ClusterStatus.ShardStatus;
 import io.quorummq.cluster.LeadershipTransferResponse;
 import io.quorummq.config.LastLeaderRecord;
 import io.quorummq.replication.identity.Member;
-import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerRejectedException;
 import java.time.Duration;
@@ -88,7 +87,7 @@ final class LeadershipTransfer {
 
     private CompletableFuture<ShardStatus> queryStatus(Member member) {
         return peers.call(
-                        new NodeAddress(member.host(), member.port()),
+                        member.peerAddress(),
                         ClusterRequest.SERVICE,
                         ClusterStatusCollector.localStatusRequest().bytes(),
                         QUESTION_MAX)

@@ -10,7 +10,6 @@ import io.quorummq.node.shard.Shard;
 import io.quorummq.replication.consensus.RaftMember;
 import io.quorummq.replication.consensus.RaftStatus;
 import io.quorummq.replication.identity.Member;
-import io.quorummq.replication.peer.NodeAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -130,9 +129,7 @@ public final class LocalStatusProvider implements Supplier<ClusterStatusCollecto
         var others = new LinkedHashMap<String, ClusterStatusCollector.Peer>();
         for (var member : members) {
             if (!member.label().equals(self.label())) {
-                others.put(
-                        member.label(),
-                        new ClusterStatusCollector.Peer(member.id(), new NodeAddress(member.host(), member.port())));
+                others.put(member.label(), new ClusterStatusCollector.Peer(member.id(), member.peerAddress()));
             }
         }
         return others;

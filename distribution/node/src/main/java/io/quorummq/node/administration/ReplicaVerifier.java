@@ -6,9 +6,9 @@ import io.quorummq.cluster.VerifyReport;
 import io.quorummq.cluster.VerifyReport.ReplicaReport;
 import io.quorummq.cluster.VerifyReport.ShardReport;
 import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.core.thread.Futures;
 import io.quorummq.node.shard.Shard;
 import io.quorummq.replication.identity.Member;
-import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.PeerClient;
 import java.time.Duration;
 import java.util.List;
@@ -43,13 +43,8 @@ public final class ReplicaVerifier {
             var reports = shard.raft().membership().members().stream()
                     .map(member -> report(member, position.index()))
                     .toList();
-            return CompletableFuture.allOf(reports.toArray(CompletableFuture[]::new))
-                    .thenApply(all -> combined(
-                                    position.index(),
-                                    reports.stream()
-                                            .map(CompletableFuture::join)
-                                            .toList())
-                            .bytes());
+            return Futures.allOf(reports)
+                    .thenApply(all -> combined(position.index(), all).bytes());
         });
     }
 
@@ -58,11 +53,7 @@ public final class ReplicaVerifier {
             return localReport(index);
         }
         var request = ClusterRequest.of(HASH).with(INDEX, Long.toString(index));
-        return peers.call(
-                        new NodeAddress(member.host(), member.port()),
-                        ClusterRequest.SERVICE,
-                        request.bytes(),
-                        REPORT_MAX)
+        return peers.call(member.peerAddress(), ClusterRequest.SERVICE, request.bytes(), REPORT_MAX)
                 .thenApply(answer ->
                         VerifyReport.parse(answer).shards().get(0).replicas().get(0))
                 .exceptionally(failure -> failureReport(member.label(), failure));

@@ -58,7 +58,7 @@ public final class RelayPortService implements PeerService {
     /** Asks the leader for its relay port and connects to it. The future never fails. */
     CompletableFuture<RelayCheck> check(Member leader) {
         open();
-        return peers.call(new NodeAddress(leader.host(), leader.port()), NAME, new byte[0], RESPONSE_MAX)
+        return peers.call(leader.peerAddress(), NAME, new byte[0], RESPONSE_MAX)
                 .thenCompose(response -> probe(leader, new String(response, UTF_8)))
                 .exceptionally(failure -> failed(leader, FutureFailure.cause(failure)));
     }

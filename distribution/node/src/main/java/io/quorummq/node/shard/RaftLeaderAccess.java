@@ -66,7 +66,7 @@ final class RaftLeaderAccess implements ShardLeader {
     private void shortenTimeoutIfLeaderChanged(InFlightForward request) {
         if (broker().isPresent()
                 || other.get()
-                        .filter(leader -> !request.to.equals(address(leader)))
+                        .filter(leader -> !request.to.equals(leader.peerAddress()))
                         .isPresent()) {
             request.answer.orTimeout(LAST_WORD_MAX.toMillis(), TimeUnit.MILLISECONDS);
         }
@@ -79,11 +79,7 @@ final class RaftLeaderAccess implements ShardLeader {
 
     @Override
     public Optional<CompletableFuture<byte[]>> forward(byte[] request) {
-        return other.get().map(leader -> forward(address(leader), request));
-    }
-
-    private static NodeAddress address(Member member) {
-        return new NodeAddress(member.host(), member.port());
+        return other.get().map(leader -> forward(leader.peerAddress(), request));
     }
 
     private CompletableFuture<byte[]> forward(NodeAddress leader, byte[] request) {

@@ -260,7 +260,7 @@ public final class Shard implements AutoCloseable {
         return running().stream()
                 .flatMap(here -> here.membership().members().stream()
                         .filter(one -> !one.id().equals(here.id())))
-                .map(one -> new NodeAddress(one.host(), one.port()))
+                .map(Member::peerAddress)
                 .toList();
     }
 

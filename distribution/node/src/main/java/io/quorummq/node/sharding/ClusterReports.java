@@ -7,6 +7,7 @@ import io.quorummq.cluster.ShardListing;
 import io.quorummq.cluster.SplitStatus;
 import io.quorummq.cluster.VerifyReport;
 import io.quorummq.core.tenant.TenantName;
+import io.quorummq.core.thread.Futures;
 import io.quorummq.node.administration.ClusterStatusCollector;
 import io.quorummq.node.administration.ReplicaVerifier;
 import io.quorummq.node.layout.ReplicatedLayout;
@@ -61,7 +62,7 @@ public final class ClusterReports {
         var now = layout.current();
         var others =
                 IntStream.range(1, now.shardCount()).mapToObj(this::statusOf).toList();
-        return metadataStatus.collect().thenCombine(allOf(others), (first, rest) -> {
+        return metadataStatus.collect().thenCombine(Futures.allOf(others), (first, rest) -> {
             var all = new ArrayList<>(first.shards());
             rest.forEach(
                     shard -> all.add(shard.withTenants(now.tenantsOn(all.size()).size())));
@@ -103,7 +104,7 @@ public final class ClusterReports {
         var reports = new ArrayList<CompletableFuture<VerifyReport>>();
         reports.add(metadataVerifier.verify().thenApply(VerifyReport::parse));
         IntStream.range(1, layout.current().shardCount()).mapToObj(this::verify).forEach(reports::add);
-        return allOf(reports)
+        return Futures.allOf(reports)
                 .thenApply(all -> new VerifyReport(
                                 all.stream().allMatch(VerifyReport::isAgreed),
                                 all.stream()
@@ -126,10 +127,5 @@ public final class ClusterReports {
 
     private CompletableFuture<byte[]> execute(int shard, String command) {
         return shards.execute(shard, ClusterRequest.of(command));
-    }
-
-    private static <T> CompletableFuture<List<T>> allOf(List<CompletableFuture<T>> futures) {
-        return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
-                .thenApply(done -> futures.stream().map(CompletableFuture::join).toList());
     }
 }

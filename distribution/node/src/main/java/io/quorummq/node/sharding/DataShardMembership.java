@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.quorummq.cluster.ClusterRequest;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.core.thread.Futures;
 import io.quorummq.node.administration.ClusterCommandHandler;
 import io.quorummq.node.layout.MemberListFormat;
 import io.quorummq.node.shard.Shard;
@@ -15,7 +16,6 @@ import io.quorummq.replication.consensus.RaftMember;
 import io.quorummq.replication.identity.AdmissionRecord;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.leadership.LeaderFiles;
-import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.PeerRejectedException;
 import java.time.Duration;
 import java.util.List;
@@ -24,8 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ForkJoinPool;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,8 +43,6 @@ public final class DataShardMembership implements ClusterCommandHandler.DataShar
     private static final String MEMBERS = "members";
     private static final Duration REMOVAL_MAX = Duration.ofSeconds(60);
     private static final Duration POLL_PERIOD = Duration.ofMillis(200);
-    private static final Executor LATER =
-            CompletableFuture.delayedExecutor(POLL_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
 
     private final Shards shards;
     private final Set<Integer> changing = ConcurrentHashMap.newKeySet();
@@ -135,7 +132,7 @@ public final class DataShardMembership implements ClusterCommandHandler.DataShar
                 .map(node -> new AdmissionRecord(
                         node.label(),
                         node.id(),
-                        shard.addressOn(new NodeAddress(node.host(), node.port())),
+                        shard.addressOn(node.peerAddress()),
                         null,
                         AdmissionRecord.State.TAKEN))
                 .toList();
@@ -158,25 +155,21 @@ public final class DataShardMembership implements ClusterCommandHandler.DataShar
 
     @Override
     public CompletableFuture<Void> awaitRemoved(Member node) {
-        return awaitRemoved(node, REMOVAL_MAX.dividedBy(POLL_PERIOD));
+        return Futures.poll(() -> shardWith(node).isEmpty(), POLL_PERIOD, REMOVAL_MAX, ForkJoinPool.commonPool())
+                .thenCompose(hasLeft -> shardWith(node)
+                        .filter(shard -> !hasLeft)
+                        .map(shard -> CompletableFuture.<Void>failedFuture(new PeerRejectedException("node "
+                                + node.label() + " was removed from the cluster, but has not left shard "
+                                + shard.name() + " within " + REMOVAL_MAX.toSeconds()
+                                + " s: keep its data until 'quorummq cluster status' no longer lists it")))
+                        .orElseGet(() -> CompletableFuture.completedFuture(null)));
     }
 
-    private CompletableFuture<Void> awaitRemoved(Member node, long pollsLeft) {
-        var waitingFor = shards.dataShards().stream()
+    /** Returns the first data shard that the node has not left yet. */
+    private Optional<Shard> shardWith(Member node) {
+        return shards.dataShards().stream()
                 .filter(shard -> !hasRemoved(shard, node))
                 .findFirst();
-        if (waitingFor.isEmpty()) {
-            return CompletableFuture.completedFuture(null);
-        }
-        if (pollsLeft == 0) {
-            return CompletableFuture.failedFuture(new PeerRejectedException("node " + node.label()
-                    + " was removed from the cluster, but has not left shard "
-                    + waitingFor.get().name() + " within "
-                    + REMOVAL_MAX.toSeconds()
-                    + " s: keep its data until 'quorummq cluster status' no longer lists it"));
-        }
-        return CompletableFuture.completedFuture(node)
-                .thenComposeAsync(same -> awaitRemoved(same, pollsLeft - 1), LATER);
     }
 
     private static boolean hasRemoved(Shard shard, Member node) {

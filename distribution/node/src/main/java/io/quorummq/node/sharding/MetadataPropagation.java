@@ -3,6 +3,7 @@ package io.quorummq.node.sharding;
 
 import io.quorummq.cluster.ClusterRequest;
 import io.quorummq.cluster.Json;
+import io.quorummq.core.thread.Futures;
 import io.quorummq.node.layout.ReplicatedLayout;
 import io.quorummq.node.shard.Shard;
 import io.quorummq.replication.peer.PeerClient;
@@ -45,10 +46,7 @@ public final class MetadataPropagation {
         this.onApplied = onApplied;
         later = CompletableFuture.delayedExecutor(POLL_PERIOD.toMillis(), TimeUnit.MILLISECONDS, threads);
         metadata.commands()
-                .onReplica(
-                        COMMAND,
-                        request ->
-                                awaitApplied(Long.parseLong(request.argument(INDEX)), WAIT_MAX.dividedBy(POLL_PERIOD)));
+                .onReplica(COMMAND, request -> awaitApplied(Long.parseLong(request.argument(INDEX)), threads));
     }
 
     /**
@@ -74,13 +72,12 @@ public final class MetadataPropagation {
                 .exceptionally(unreachable -> null);
     }
 
-    private CompletableFuture<byte[]> awaitApplied(long index, long pollsLeft) {
-        if (appliedIndex() < index && pollsLeft > 0) {
-            return CompletableFuture.completedFuture(index)
-                    .thenComposeAsync(same -> awaitApplied(same, pollsLeft - 1), later);
-        }
-        onApplied.run();
-        return CompletableFuture.completedFuture(DONE);
+    private CompletableFuture<byte[]> awaitApplied(long index, Executor threads) {
+        return Futures.poll(() -> appliedIndex() >= index, POLL_PERIOD, WAIT_MAX, threads)
+                .thenApply(isApplied -> {
+                    onApplied.run();
+                    return DONE;
+                });
     }
 
     private long appliedIndex() {

@@ -90,7 +90,7 @@ public final class NewShardCheck implements AutoCloseable {
         var request = ClusterRequest.of(command).with(ClusterRequest.SHARD, Integer.toString(shard));
         return forAll(
                 nodes,
-                node -> peers.call(address(node), ClusterRequest.SERVICE, request.bytes(), RESPONSE_MAX),
+                node -> peers.call(node.peerAddress(), ClusterRequest.SERVICE, request.bytes(), RESPONSE_MAX),
                 node -> "cannot add shard " + shard + ", because the check failed on node " + node.label());
     }
 
@@ -114,8 +114,8 @@ public final class NewShardCheck implements AutoCloseable {
     private CompletableFuture<byte[]> connect(int shard) {
         return forAll(
                         metadata.members(),
-                        node -> connect(Shard.replicaAddress(shard, address(node))),
-                        node -> "check that the firewall allows " + Shard.replicaAddress(shard, address(node))
+                        node -> connect(Shard.replicaAddress(shard, node.peerAddress())),
+                        node -> "check that the firewall allows " + Shard.replicaAddress(shard, node.peerAddress())
                                 + " of node " + node.label())
                 .thenApply(reached -> DONE);
     }
@@ -137,10 +137,6 @@ public final class NewShardCheck implements AutoCloseable {
                                 CompletableFuture.failedFuture(new PeerRejectedException(onFailure.apply(node) + ": "
                                         + FutureFailure.cause(failure).getMessage()))))
                 .toArray(CompletableFuture[]::new));
-    }
-
-    private static NodeAddress address(Member node) {
-        return new NodeAddress(node.host(), node.port());
     }
 
     private synchronized void expire(Listener opened) {

@@ -4,17 +4,12 @@ package io.quorummq.node.sharding;
 import io.quorummq.cluster.ClusterRequest;
 import io.quorummq.cluster.ShardAddedResponse;
 import io.quorummq.core.FeatureLevel;
-import io.quorummq.node.layout.Layout;
 import io.quorummq.node.layout.ReplicatedLayout;
 import io.quorummq.node.shard.ShardCommands;
 import io.quorummq.node.shard.Shards;
-import io.quorummq.replication.ReplicationSettings;
-import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.peer.PeerRejectedException;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,37 +46,21 @@ public final class ShardCommandHandler {
     }
 
     private CompletableFuture<byte[]> add(LeaderFiles files) throws PeerRejectedException {
-        if (!level.allows(FeatureLevel.SHARDS)) {
-            throw new PeerRejectedException("shards need feature level " + FeatureLevel.SHARDS
-                    + ": upgrade all nodes first, and see 'quorummq cluster status'");
-        }
-        layout.current().requireNoRunningSplit();
-        var number = layout.current().shardCount();
-        if (number >= ReplicationSettings.SHARDS_MAX) {
-            throw new PeerRejectedException(
-                    "the cluster has " + number + " shards; allowed: at most " + ReplicationSettings.SHARDS_MAX);
-        }
+        var planned = layout.current();
+        NewShardRules.requireAllowed(level, planned);
+        var number = planned.shardCount();
         var founders = shards.metadata().members();
         return newShardCheck
                 .check(number, founders)
-                .thenCompose(checked -> layout.update(files, before -> withShard(before, number, founders)))
+                .thenCompose(checked -> layout.update(files, before -> {
+                    NewShardRules.requireUnchanged(planned, before, shards.metadata(), founders);
+                    return before.withShard(founders);
+                }))
                 .thenCompose(added -> {
                     LOG.info("Added shard {}", number);
                     return propagation.awaitAllNodes();
                 })
                 .thenApply(known -> new ShardAddedResponse(number).bytes());
-    }
-
-    private Layout withShard(Layout before, int number, List<Member> founders) {
-        var metadata = shards.metadata();
-        if (before.shardCount() != number
-                || before.runningSplit().isPresent()
-                || metadata.raft().membership().changing()
-                || !metadata.members().equals(founders)) {
-            throw new CompletionException(new PeerRejectedException(
-                    "another change of the cluster's shards or nodes is in progress: try again when it has finished"));
-        }
-        return before.withShard(founders);
     }
 
     private CompletableFuture<byte[]> transfer(ClusterRequest request) throws PeerRejectedException {

@@ -6,7 +6,6 @@ import io.quorummq.cluster.SplitCopyReport;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.node.layout.ShardSplit;
 import io.quorummq.replication.identity.Member;
-import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.PeerClient;
 import java.time.Duration;
 import java.util.Collections;
@@ -36,11 +35,7 @@ final class CopyPoll {
     /** Asks one node for its report. */
     static CompletableFuture<SplitCopyReport> ask(PeerClient peers, Member node, ShardSplit split) {
         var request = ClusterRequest.of(NodeCopies.REPORT).with(NodeCopies.NUMBER, Long.toString(split.number()));
-        return peers.call(
-                        new NodeAddress(node.host(), node.port()),
-                        ClusterRequest.SERVICE,
-                        request.bytes(),
-                        RESPONSE_MAX)
+        return peers.call(node.peerAddress(), ClusterRequest.SERVICE, request.bytes(), RESPONSE_MAX)
                 .thenApply(SplitCopyReport::parse);
     }
 

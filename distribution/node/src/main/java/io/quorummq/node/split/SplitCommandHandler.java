@@ -10,6 +10,7 @@ import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.core.thread.Futures;
 import io.quorummq.node.layout.Layout;
 import io.quorummq.node.layout.ReplicatedLayout;
 import io.quorummq.node.layout.ShardSplit;
@@ -17,10 +18,9 @@ import io.quorummq.node.shard.Shard;
 import io.quorummq.node.shard.Shards;
 import io.quorummq.node.sharding.MetadataPropagation;
 import io.quorummq.node.sharding.NewShardCheck;
-import io.quorummq.replication.ReplicationSettings;
+import io.quorummq.node.sharding.NewShardRules;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.leadership.LeaderFiles;
-import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerRejectedException;
 import java.time.Duration;
@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,7 +67,10 @@ public record SplitCommandHandler(
     }
 
     private CompletableFuture<byte[]> split(ClusterRequest request, LeaderFiles files) throws PeerRejectedException {
-        var split = plan(tenantIn(request));
+        var tenant = tenantIn(request);
+        var planned = layout.current();
+        NewShardRules.requireAllowed(level, planned);
+        var split = plan(tenant, planned);
         var checked = shards.execute(split.source(), ClusterRequest.of(CHECK).with(PLAN, split.text()))
                 .thenCompose(possible -> estimate(split))
                 .thenCompose(copies ->
@@ -77,7 +79,10 @@ public record SplitCommandHandler(
             return checked.thenApply(
                     copies -> statusOf(split, SplitStep.PLANNED, copies).bytes());
         }
-        return checked.thenCompose(copies -> layout.update(files, before -> withStarted(before, split))
+        return checked.thenCompose(copies -> layout.update(files, before -> {
+                    NewShardRules.requireUnchanged(planned, before, shards.metadata(), split.founders());
+                    return before.withSplit(split);
+                })
                 .thenCompose(started -> {
                     LOG.info(
                             "Starting to split tenant {} from shard {} into shard {}",
@@ -98,19 +103,9 @@ public record SplitCommandHandler(
         return new TenantName(name);
     }
 
-    private ShardSplit plan(TenantName tenant) throws PeerRejectedException {
-        if (!level.allows(FeatureLevel.SHARDS)) {
-            throw new PeerRejectedException("shards need feature level " + FeatureLevel.SHARDS
-                    + ": upgrade all nodes first, and see 'quorummq cluster status'");
-        }
-        var now = layout.current();
-        now.requireNoRunningSplit();
-        if (now.shardCount() >= ReplicationSettings.SHARDS_MAX) {
-            throw new PeerRejectedException("the cluster has " + now.shardCount() + " shards; allowed: at most "
-                    + ReplicationSettings.SHARDS_MAX);
-        }
+    private ShardSplit plan(TenantName tenant, Layout now) {
         return new ShardSplit(
-                nextNumber(now),
+                now.lastSplit().map(ShardSplit::number).orElse(0L) + 1,
                 tenant,
                 now.shardOf(tenant),
                 now.shardCount(),
@@ -119,36 +114,16 @@ public record SplitCommandHandler(
                 "");
     }
 
-    private static long nextNumber(Layout layout) {
-        return layout.lastSplit().map(ShardSplit::number).orElse(0L) + 1;
-    }
-
-    private Layout withStarted(Layout before, ShardSplit split) {
-        var metadata = shards.metadata();
-        if (nextNumber(before) != split.number()
-                || before.shardCount() != split.target()
-                || metadata.raft().membership().changing()
-                || !metadata.members().equals(split.founders())) {
-            throw new CompletionException(new PeerRejectedException(
-                    "another change of the cluster's shards or nodes is in progress: try again when it has finished"));
-        }
-        return before.withSplit(split);
-    }
-
     private CompletableFuture<List<SplitCopyReport>> estimate(ShardSplit split) {
         var request = ClusterRequest.of(NodeCopies.ESTIMATE)
                 .with(ClusterRequest.SHARD, Integer.toString(split.source()))
                 .with(ClusterRequest.TENANT, split.tenant().value());
-        return allOf(
+        return Futures.allOf(
                 split.founders().stream().map(node -> estimate(node, request)).toList());
     }
 
     private CompletableFuture<SplitCopyReport> estimate(Member node, ClusterRequest request) {
-        return peers.call(
-                        new NodeAddress(node.host(), node.port()),
-                        ClusterRequest.SERVICE,
-                        request.bytes(),
-                        ESTIMATE_MAX)
+        return peers.call(node.peerAddress(), ClusterRequest.SERVICE, request.bytes(), ESTIMATE_MAX)
                 .thenApply(SplitCopyReport::parse)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         new PeerRejectedException("node " + node.label() + " cannot take part in the split: "
@@ -160,7 +135,7 @@ public record SplitCommandHandler(
                 .lastSplit()
                 .orElseThrow(() -> new PeerRejectedException("this node knows of no shard split"));
         var asked = split.step() == SplitStep.COPYING ? split.founders() : List.<Member>of();
-        return allOf(asked.stream()
+        return Futures.allOf(asked.stream()
                         .map(node -> CopyPoll.ask(peers, node, split)
                                 .handle((report, failure) -> Optional.ofNullable(report)))
                         .toList())
@@ -183,10 +158,5 @@ public record SplitCommandHandler(
     private static SplitStatus statusOf(ShardSplit split, SplitStep step, List<SplitCopyReport> copies) {
         return new SplitStatus(
                 split.number(), split.tenant().value(), split.source(), split.target(), step, split.reason(), copies);
-    }
-
-    private static <T> CompletableFuture<List<T>> allOf(List<CompletableFuture<T>> futures) {
-        return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
-                .thenApply(done -> futures.stream().map(CompletableFuture::join).toList());
     }
 }

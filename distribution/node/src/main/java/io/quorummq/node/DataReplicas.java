@@ -6,6 +6,7 @@ import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.DaemonThreadFactory;
 import io.quorummq.node.shard.ReplicaMarker;
 import io.quorummq.node.shard.Shards;
+import io.quorummq.node.sharding.FirstElection;
 import io.quorummq.node.sharding.NewShardCheck;
 import io.quorummq.replication.consensus.RaftMember;
 import java.io.IOException;
@@ -29,6 +30,7 @@ final class DataReplicas {
     private final ShardReplica.NodeComponents shared;
     private final Shards shards;
     private final NewShardCheck newShardCheck;
+    private final FirstElection firstElection;
     private final List<ShardReplica> replicas = new CopyOnWriteArrayList<>();
     private final Map<Integer, String> loggedFailures = new HashMap<>();
     private final ScheduledExecutorService timer = new ScheduledThreadPoolExecutor(
@@ -40,6 +42,7 @@ final class DataReplicas {
         this.shared = shared;
         this.shards = shards;
         this.newShardCheck = newShardCheck;
+        firstElection = new FirstElection(shards, node.peers(), node.threads());
     }
 
     List<ShardReplica> all() {
@@ -112,6 +115,7 @@ final class DataReplicas {
         if (founders.stream().anyMatch(founder -> founder.id().equals(self))
                 && (state == ReplicaMarker.State.RESTORED || shared.splits().provideInitialFiles(replica.shard()))) {
             replica.open(founders, RaftMember.StartupMode.FIRST_START);
+            firstElection.startIfChosen(replica.shard(), founders);
         } else {
             replica.open(List.of(), RaftMember.StartupMode.JOINING);
         }

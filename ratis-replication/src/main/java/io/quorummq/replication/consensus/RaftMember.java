@@ -379,6 +379,14 @@ public final class RaftMember implements AutoCloseable {
         return standing.running().map(RunningMember::retire).orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
+    /**
+     * Starts the first election of a new group without waiting for the election timeout. It should be called on one
+     * member, when a majority is open. If that election fails, the next one follows after the timeout.
+     */
+    public void startFirstElection() {
+        standing.running().ifPresent(running -> running.followerView().startFirstElection());
+    }
+
     /** Returns the UUID under which this node votes. */
     public UUID id() {
         return node.self().id();

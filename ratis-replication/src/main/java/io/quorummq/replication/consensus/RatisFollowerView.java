@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,17 +53,28 @@ final class RatisFollowerView implements LeaderFailureDetector.FollowerView {
         return last == null ? LogPosition.START : new LogPosition(last.getTerm(), last.getIndex());
     }
 
-    /** Starts an election with the same request that a leader sends to a follower when it transfers leadership. */
     @Override
     public void startElectionToReplace(Member lostLeader) {
         var last = division.getRaftLog().getLastEntryTermIndex();
-        if (last == null) {
-            return;
+        if (last != null) {
+            startElection(RaftPeerConverter.peerId(lostLeader.id()), last);
         }
+    }
+
+    /** Starts the first election of a new group. Does nothing if this member already knows a leader. */
+    void startFirstElection() {
+        var info = division.getInfo();
+        if (info.getLeaderId() == null) {
+            // Ratis ignores the request if the term is newer than this member's last entry, as it is after a vote.
+            startElection(division.getId(), TermIndex.valueOf(info.getCurrentTerm(), 0));
+        }
+    }
+
+    /** Starts an election with the same request that a leader sends to a follower when it transfers leadership. */
+    private void startElection(RaftPeerId leader, TermIndex last) {
         var request = StartLeaderElectionRequestProto.newBuilder()
                 .setServerRequest(RaftRpcRequestProto.newBuilder()
-                        .setRequestorId(
-                                RaftPeerConverter.peerId(lostLeader.id()).toByteString())
+                        .setRequestorId(leader.toByteString())
                         .setReplyId(division.getId().toByteString())
                         .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(
                                 division.getGroup().getGroupId())))

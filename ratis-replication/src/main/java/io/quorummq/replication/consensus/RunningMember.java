@@ -167,7 +167,7 @@ final class RunningMember {
                     node.self().label());
         }
         lasting.snapshots().setSource(installation);
-        lasting.leaderWatch().setFollower(new RatisFollowerView(PacedGrpc.guarded(server), division, membership));
+        lasting.leaderWatch().setFollower(followerView());
         BackgroundTasks.every(ticks, TICK, this::tick);
         // Warm up protobuf's text formatting. Ratis formats the last request when the connection to a leader breaks,
         // and the first such call takes a tenth of a second.
@@ -177,6 +177,10 @@ final class RunningMember {
         }
         var moved = MemberAddressMonitor.of(server);
         BackgroundTasks.every(lookups, LOOKUP_PERIOD, () -> moved.checkAddresses(membership.members()));
+    }
+
+    RatisFollowerView followerView() {
+        return new RatisFollowerView(PacedGrpc.guarded(server), division, membership);
     }
 
     void close() throws IOException {

@@ -15,6 +15,8 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +35,7 @@ final class ShardLifecycleTest {
                     .untilAsserted(
                             () -> assertThat(List.of(cluster.leaderOf(0), cluster.leaderOf(1), cluster.leaderOf(2)))
                                     .doesNotHaveDuplicates());
+            replacesANodeInAllShards(cluster);
             addsANodeToAllShards(cluster);
             removesTheLeaderOfADataShard(cluster);
             await().atMost(PATIENCE)
@@ -53,6 +56,26 @@ final class ShardLifecycleTest {
         assertThat(cluster.commandOn("n1", "cluster", "transfer", "n1", "--shard", "3")
                         .output())
                 .contains("there is no shard 3; allowed: 0 to 2");
+    }
+
+    private static void replacesANodeInAllShards(ShardedCluster cluster) throws Exception {
+        cluster.stop("n3");
+        var data = cluster.home("n3").data();
+        Files.move(data, data.resolveSibling("lost"));
+        Files.createDirectory(data);
+        cluster.leaderOf(0);
+
+        var replaced = CompletableFuture.supplyAsync(
+                () -> cluster.commandOn("n1", "cluster", "replace", "n3"), task -> new Thread(task).start());
+        cluster.start("n3");
+
+        var result = replaced.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        assertThat(result.output()).contains("n3 has caught up");
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(
+                                cluster.command("shard", "list").lines().skip(1))
+                        .hasSize(3)
+                        .allMatch(row -> row.contains("3 of 3")));
     }
 
     private static void addsANodeToAllShards(ShardedCluster cluster) {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Tests metrics, the console's cluster status, backup, restore and import with several shards. */
+/** Tests metrics, the console's cluster status, backup, restore, definitions, moves and import with several shards. */
 @Tag("slow")
 @Isolated("other tests could stall a leader and cause an election")
 final class ShardedOperationsTest {
@@ -150,6 +150,29 @@ final class ShardedOperationsTest {
         }
         Files.deleteIfExists(data);
         Files.move(hidden, data);
+    }
+
+    @Test
+    void definitionsAreCopiedBetweenShardsAndMessagesAreMovedWithinOne(@TempDir Path directory) {
+        var file = directory.resolve("definitions.json").toString();
+        cluster.command("queue", "create", "inbox", "--tenant=acme");
+        cluster.command("queue", "create", "archive", "--tenant=acme");
+        cluster.command("definitions", "export", file, "--no-users", "--tenant=acme");
+
+        cluster.command("definitions", "import", file, "--tenant=globex");
+        cluster.command("send", "inbox", "moved by globex", "--tenant=globex");
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(cluster.command("queue", "browse", "inbox", "--tenant=globex"))
+                        .contains("moved by globex"));
+        cluster.command("queue", "move", "inbox", "archive", "--tenant=globex");
+
+        assertThat(cluster.command("queue", "browse", "archive", "--tenant=globex"))
+                .contains("moved by globex");
+        assertThat(cluster.command("queue", "browse", "archive", "--tenant=acme"))
+                .doesNotContain("moved");
+        assertThat(cluster.command("queue", "moves", "--tenant=globex")).contains("inbox");
+        assertThat(cluster.command("queue", "moves", "--tenant=acme")).doesNotContain("inbox");
+        assertThat(cluster.command("queue", "list")).doesNotContain("inbox");
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.quorummq.cli.ShardedCluster;
 import io.quorummq.core.tenant.Tenant;
 import io.quorummq.localcluster.BrokerXmlEditor;
 import io.quorummq.node.shard.LeaderBrokerLifecycle.LeaderContext;
+import io.quorummq.push.TestEndpoint;
 import io.quorummq.replication.store.FileName;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,6 +20,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
 import javax.transaction.xa.XAResource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -114,6 +117,48 @@ final class ShardSplitTest {
                 .containsExactlyInAnyOrder("cluster/configuration", "cluster/split");
         assertThat(pagedAddresses(cluster, 0)).containsExactlyInAnyOrder("globex.history", "history");
         assertThat(pagedAddresses(cluster, 1)).containsExactly("acme.history");
+    }
+
+    @Test
+    void pendingPushesSurviveASplitAndARestoreOfItsResult(@TempDir Path directory) throws Exception {
+        var status = new AtomicInteger(503);
+        var backup = directory.resolve("backup").toString();
+        try (var endpoint = new TestEndpoint(status::get)) {
+            try (var cluster = pushingToLoopback(directory.resolve("split"))) {
+                cluster.start("n1");
+                cluster.command("tenant", "create", "acme");
+                var acme = new SplitTenant(cluster, "acme");
+                acme.call("CreateTopic topicName=news");
+                acme.call("Subscribe topicName=news subscriptionName=hook protocol=http"
+                        + " notifyContentFormat=SIMPLIFIED endpoint=" + endpoint.address());
+                acme.call("PublishMessage topicName=news msgBody=pending");
+                await().atMost(PATIENCE).until(() -> !endpoint.posts.isEmpty());
+
+                cluster.command("shard", "split", "--tenant=acme");
+                endpoint.posts.clear();
+                await().atMost(PATIENCE).until(() -> !endpoint.posts.isEmpty());
+                assertThat(cluster.command("backup", backup)).contains("Backed up all 2 shards");
+            }
+            try (var restored = pushingToLoopback(directory.resolve("restored"))) {
+                assertThat(restored.commandOn("n1", "restore", backup).exitCode())
+                        .isZero();
+                status.set(200);
+                endpoint.posts.clear();
+                restored.start("n1");
+
+                await().atMost(PATIENCE).until(() -> !endpoint.posts.isEmpty());
+                assertThat(endpoint.posts.get(0).bytes()).asString(UTF_8).isEqualTo("pending");
+                assertThat(topicsOn(restored, 0)).isEmpty();
+                assertThat(topicsOn(restored, 1)).containsExactly("acme.news");
+            }
+        }
+    }
+
+    private static ShardedCluster pushingToLoopback(Path directory) throws IOException {
+        var cluster = new ShardedCluster(directory, 1, 1);
+        new BrokerXmlEditor(cluster.home("n1").directory())
+                .replace(Pattern.quote("${quorummq.push.allowed.networks:}"), "127.0.0.1");
+        return cluster;
     }
 
     @Test

@@ -48,11 +48,18 @@ final class PublishedSdksIT {
         cluster.startAll();
         cluster.awaitHealthy(PATIENCE);
         var leader = cluster.awaitLeader(PATIENCE);
-        endpoints = List.of(leader.at(Port.CMQ), cluster.followers().get(0).at(Port.CMQ));
+        // The tenant is on a shard of its own, so every request must be routed by its credential.
+        var tenantLeader = cluster.followers().get(1);
+        assertDone(leader.command("shard", "add"));
+        await().atMost(PATIENCE)
+                .untilAsserted(
+                        () -> assertDone(leader.command("cluster", "transfer", tenantLeader.label(), "--shard=1")));
+        endpoints =
+                List.of(tenantLeader.at(Port.CMQ), cluster.followers().get(0).at(Port.CMQ));
         try (var cmq = cluster.cmq(leader)) {
             await().atMost(PATIENCE)
                     .ignoreExceptions()
-                    .until(() -> cmq.callAndWait("CreateTenant", Map.of("tenantName", "acme")) != null);
+                    .until(() -> cmq.callAndWait("CreateTenant", Map.of("tenantName", "acme", "shard", "1")) != null);
             assertDone(leader.command("credential", "add", ID, "--secret-key=" + KEY, "--tenant=acme"));
             for (var name : List.of("tcp", "node", "v3", "of-another")) {
                 cmq.createQueue(name, Map.of()).join();

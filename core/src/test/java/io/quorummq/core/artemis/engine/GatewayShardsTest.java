@@ -500,6 +500,19 @@ final class GatewayShardsTest {
     }
 
     @Test
+    void connectionToAClosedShardIsNotClosedAtOnce() throws Exception {
+        var node = cluster.node(true);
+        node.route(1, Route.CLOSED);
+        var begun = System.nanoTime();
+
+        try (var bob = new GatewayClient(node, "all").write(BOB_CONNECT)) {
+            bob.requireClosed();
+        }
+
+        assertThat(Duration.ofNanos(System.nanoTime() - begun)).isGreaterThanOrEqualTo(Duration.ofMillis(500));
+    }
+
+    @Test
     void oversizedOpeningGoesToShardZero() throws Exception {
         var node = cluster.node(true);
         try (var client = new GatewayClient(node, "all").write("CONNECT\npadding:" + "x".repeat(17_000))) {

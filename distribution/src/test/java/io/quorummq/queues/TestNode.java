@@ -13,8 +13,9 @@ import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.Port;
 import io.quorummq.config.PortSettings;
 import io.quorummq.core.credential.Credential;
-import io.quorummq.localcluster.FreePortFinder;
+import io.quorummq.localcluster.PortReservation;
 import io.quorummq.node.Node;
+import io.quorummq.system.ReservedPorts;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -23,61 +24,33 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** A complete node that runs in this process, with a clock that can be advanced while the node is stopped. */
 public final class TestNode implements AutoCloseable, InstantSource {
     public static final Credential CREDENTIAL = new Credential("AKIDqueues", "secretKeyForTests");
 
-    /**
-     * The ports of all nodes in this process, initially the fixed ports of the stored instance directories of old
-     * releases. A port that is free now may belong to a node that is restarting, or to one that opens it only when it
-     * becomes the leader.
-     */
-    private static final Set<Integer> CLAIMED_PORTS = IntStream.of(3900, 3901, 3902, 3910, 3911, 3912)
-            .flatMap(TestNode::portsAt)
-            .boxed()
-            .collect(Collectors.toCollection(HashSet::new));
-
     private final InstanceDirectory home;
     private final SecureRandom random = new SecureRandom();
-    private final int portOffset;
+    private final PortReservation ports;
     private volatile Duration ahead = Duration.ZERO;
     private Node node;
 
     /** Creates an instance directory in the given directory, modifies its {@code broker.xml} and starts the node. */
     public TestNode(Path directory, UnaryOperator<String> brokerXml) throws IOException {
-        portOffset = claimPorts(random);
+        ports = ReservedPorts.reserve(1);
         var credential =
                 Map.of("QUORUMMQ_SECRET_ID", CREDENTIAL.secretId(), "QUORUMMQ_SECRET_KEY", CREDENTIAL.secretKey());
         var installation =
                 new InstallationDirectory(Path.of("..").toAbsolutePath().normalize());
         home = new ClusterInitializer(installation, new InitialCredentialProvider(credential, random), this)
                 .createSingleNode(
-                        directory.resolve("home"), ClusterPlan.singleNode(PortSettings.withOffset(portOffset), false));
+                        directory.resolve("home"),
+                        ClusterPlan.singleNode(PortSettings.withOffset(ports.offset()), false));
         Files.writeString(home.brokerXml(), brokerXml.apply(Files.readString(home.brokerXml())));
         node = startNode();
-    }
-
-    private static synchronized int claimPorts(SecureRandom random) throws IOException {
-        while (true) {
-            var offset = FreePortFinder.offset(1, random);
-            if (portsAt(offset).noneMatch(CLAIMED_PORTS::contains)) {
-                portsAt(offset).forEach(CLAIMED_PORTS::add);
-                return offset;
-            }
-        }
-    }
-
-    private static IntStream portsAt(int offset) {
-        return Arrays.stream(Port.values()).mapToInt(port -> port.defaultNumber() + offset);
     }
 
     private Node startNode() {
@@ -134,11 +107,12 @@ public final class TestNode implements AutoCloseable, InstantSource {
     }
 
     public int port(Port port) {
-        return port.defaultNumber() + portOffset;
+        return port.defaultNumber() + ports.offset();
     }
 
     @Override
     public void close() {
         node.close();
+        ports.close();
     }
 }

@@ -70,6 +70,7 @@ record TestCluster(ClusterSettings settings) {
                 Assumptions.abort(missing.get());
             }
         }
+        ReservedPorts.reserveReleasePorts();
         var cluster = LocalCluster.create(settings, new SecureRandom(), System::nanoTime);
         cluster.setWarmUps(0);
         return cluster;

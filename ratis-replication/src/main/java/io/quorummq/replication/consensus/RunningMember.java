@@ -72,6 +72,12 @@ final class RunningMember {
     private final GroupCloseDetector end = new GroupCloseDetector();
     private GroupCloseDetector.CloseReason verdict = GroupCloseDetector.CloseReason.GOING_ON;
 
+    /**
+     * The last failure that was reported without ending the process, as happens when the disk is full. It is reported
+     * again as the cause when Ratis has closed the group, so that a node that is slow to close this member does not halt.
+     */
+    private volatile @Nullable Throwable failure;
+
     /** Closes the running member on its behalf in the cases where it cannot close itself. */
     interface MemberLifecycle {
         /** Closes and reopens the member after a snapshot from another node has been put in place. */
@@ -97,7 +103,7 @@ final class RunningMember {
                 shard,
                 state,
                 lasting.clock(),
-                node.halt(),
+                this::halt,
                 new LogRecovery(shard, state, contents.log(), this::lastLogIndex),
                 writer,
                 new GroupEventHandler());
@@ -128,6 +134,11 @@ final class RunningMember {
                 state, division, machine, checkpoints, purge, lasting.installer(), new TransferLifecycle());
         ticks = Executors.newSingleThreadScheduledExecutor(new DaemonThreadFactory("raft-ticks-" + shard));
         lookups = Executors.newSingleThreadScheduledExecutor(new DaemonThreadFactory("raft-lookups-" + shard));
+    }
+
+    private void halt(int exitCode, String reason, @Nullable Throwable cause) {
+        failure = cause;
+        node.halt().halt(exitCode, reason, cause);
     }
 
     private ClusterTimeKeeper timekeeping() {
@@ -247,7 +258,7 @@ final class RunningMember {
                                 HaltHandler.LOG_FAILED,
                                 "shard " + shard + ": Ratis closed the Raft group after a failure; see the earlier log"
                                         + " lines",
-                                null);
+                                failure);
             case REMOVED -> leave(true);
             case NOT_ADMITTED -> leave(false);
         }

@@ -213,6 +213,12 @@ final class RaftMemberTest {
             await().atMost(TestCluster.PATIENCE)
                     .untilAsserted(() -> assertThat(acks.failed).containsExactly(1L));
             assertThat(acks.committed).isEmpty();
+
+            // The node decides by the cause whether to halt, so the later report must have the same one.
+            await().atMost(TestCluster.PATIENCE)
+                    .until(() -> node.halts.stream().anyMatch(halt -> halt.contains("Ratis closed the Raft group")));
+            assertThat(node.haltCauses)
+                    .allSatisfy(cause -> assertThat(cause).hasMessage("the disk under the state failed"));
         }
     }
 

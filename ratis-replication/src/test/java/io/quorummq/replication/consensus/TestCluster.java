@@ -76,6 +76,7 @@ public final class TestCluster implements AutoCloseable {
         public final MemoryState state = new MemoryState();
         public final RecordingLeadershipHandler handler;
         public final List<String> halts = new CopyOnWriteArrayList<>();
+        public final List<@Nullable Throwable> haltCauses = new CopyOnWriteArrayList<>();
         public final Path data;
         public final ShardId shard;
         public final PeerServiceRegistry services;
@@ -111,7 +112,10 @@ public final class TestCluster implements AutoCloseable {
                     new PeerPort(services, tls),
                     calls,
                     System::nanoTime,
-                    (code, reason, cause) -> halts.add(code + " " + reason));
+                    (code, reason, cause) -> {
+                        haltCauses.add(cause);
+                        halts.add(code + " " + reason);
+                    });
             raft = new RaftMember(node, shard, members, other == null ? state : other, clock, handler);
         }
 

@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -199,6 +200,28 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, AutoCloseable 
         return new LowDiskActions(shard.raft(), reason -> {});
     }
 
+    /** A leadership transfer can take seconds, during which the other replicas must not go on filling the disk. */
+    private static void inParallel(List<Shard> replicas, ReplicaAction action) throws Exception {
+        var threads = Executors.newCachedThreadPool(new DaemonThreadFactory("disk-action"));
+        try {
+            var tasks = replicas.stream()
+                    .<Callable<Shard>>map(shard -> () -> {
+                        action.run(actions(shard));
+                        return shard;
+                    })
+                    .toList();
+            for (var finished : threads.invokeAll(tasks)) {
+                finished.get();
+            }
+        } finally {
+            threads.shutdown();
+        }
+    }
+
+    private interface ReplicaAction {
+        void run(LowDiskActions replica) throws Exception;
+    }
+
     @Override
     public void rejectSends(String reason) {
         trouble = Optional.of(reason + ": sends are refused");
@@ -211,24 +234,25 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, AutoCloseable 
 
     @Override
     public void reclaimSpace() throws Exception {
-        for (var shard : openedShards()) {
-            actions(shard).reclaimSpace();
-        }
+        inParallel(openedShards(), LowDiskActions::reclaimSpace);
     }
 
     @Override
     public void close(String reason) throws Exception {
         trouble = Optional.of("closed, " + reason);
         isFull = true;
-        for (var shard : openedShards()) {
+        var opened = openedShards();
+        inParallel(opened, replica -> {
             try {
-                actions(shard).close(reason);
+                replica.close(reason);
             } catch (CloseTimeoutException stuck) {
                 process.halt(
                         HaltHandler.LOG_FAILED,
                         "timed out while stopping this node's Raft member: " + stuck.getMessage(),
                         stuck);
             }
+        });
+        for (var shard : opened) {
             if (!standalone.containsKey(shard.number())) {
                 standalone.put(shard.number(), shard.port().listen(shard.address()));
             }

@@ -86,7 +86,9 @@ final class ClientsDuringSplitTest {
 
         @Override
         public void close() throws JMSException {
-            thread.shutdownNow();
+            // ActiveMQ Classic gives up a connection whose send is interrupted.
+            thread.shutdown();
+            await().atMost(PATIENCE).until(thread::isTerminated);
             connection.close();
         }
     }

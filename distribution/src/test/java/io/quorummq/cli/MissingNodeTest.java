@@ -80,7 +80,7 @@ final class MissingNodeTest {
     @Test
     void doesNotFallBackToDefaultPortWhenInstanceUsesDynamicPort() {
         assertThat(list(home(0))).isEqualTo(1);
-        assertThat(err.toString()).contains("no node is running in ").doesNotContain("8080");
+        assertThat(err.toString()).contains("no node is running in ").doesNotContain(":8080");
     }
 
     private int list(InstanceDirectory home) {

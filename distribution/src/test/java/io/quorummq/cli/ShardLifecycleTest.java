@@ -67,7 +67,8 @@ final class ShardLifecycleTest {
 
         var replaced = CompletableFuture.supplyAsync(
                 () -> cluster.commandOn("n1", "cluster", "replace", "n3"), task -> new Thread(task).start());
-        cluster.start("n3");
+        // The empty node refuses to start until it has been admitted.
+        await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> cluster.startWithoutWaiting("n3"));
 
         var result = replaced.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         assertThat(result.output()).contains("n3 has caught up");

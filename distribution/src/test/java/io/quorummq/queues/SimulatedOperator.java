@@ -10,6 +10,7 @@ import io.quorummq.cli.admin.DefinitionsCommand;
 import io.quorummq.cli.admin.TenantCommand;
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.cluster.ClusterCommand;
+import io.quorummq.cli.cluster.ShardCommand;
 import io.quorummq.cli.instance.BackupCommand;
 import io.quorummq.cli.queue.MessageCommand;
 import io.quorummq.cli.queue.QueueCommand;
@@ -63,6 +64,7 @@ final class SimulatedOperator {
                         new TopicCommand(commands()),
                         new TraceCommand(commands()),
                         new TenantCommand(commands()),
+                        new ShardCommand(new PeerConnector(), RetrySleeper.real()),
                         new ConnectionsCommand(commands()),
                         new DefinitionsCommand(commands(), new PeerConnector(), InputStream.nullInputStream(), random),
                         new SubscriptionCommand(commands()),

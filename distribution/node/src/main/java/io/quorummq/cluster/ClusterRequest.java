@@ -53,6 +53,21 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
     /** Requests the {@link SplitStatus} of the split that is running or ended last. */
     public static final String SHARD_SPLIT_STATUS = "shard-split-status";
 
+    /** Requests the {@link PlacementStatus}. The four commands that follow respond with it too. */
+    public static final String PLAN = "plan";
+
+    /** Sets the number of replicas of each data shard. Takes {@value #COUNT}, which may be {@value #ALL}. */
+    public static final String COPIES = "copies";
+
+    /** Assigns {@value #NODE} to the zone in {@value #NAME}, or to none without that argument. */
+    public static final String ZONE = "zone";
+
+    /** Starts moving all replicas off {@value #NODE}, or with {@value #CANCEL} lets it have replicas again. */
+    public static final String DRAIN = "drain";
+
+    /** Pauses the planner for {@value #SECONDS}, or ends the pause if that is 0. */
+    public static final String MAINTENANCE = "maintenance";
+
     /** Verifies the replicas. The response is a {@link VerifyReport}. */
     public static final String VERIFY = "verify";
     /**
@@ -98,6 +113,10 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
 
     public static final String SHARD = "shard";
     public static final String NODE = "node";
+    public static final String COUNT = "count";
+    public static final String ALL = "all";
+    public static final String NAME = "name";
+    public static final String SECONDS = "seconds";
     public static final String ADDRESS = "address";
     public static final String DIRECTORY = "directory";
     public static final String SECRET_ID = "secretId";
@@ -113,6 +132,9 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
 
     /** A flag argument; its value is ignored. */
     public static final String DRY_RUN = "dryRun";
+
+    /** A flag argument; its value is ignored. */
+    public static final String CANCEL = "cancel";
 
     public static final String CERTIFICATE = "certificate";
     public static final String AUTHORITY = "authority";
@@ -168,6 +190,7 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
      */
     boolean isReadOnly() {
         return command.equals(STATUS)
+                || command.equals(PLAN)
                 || command.equals(SHARD_LIST)
                 || command.equals(SHARD_SPLIT_STATUS)
                 || command.equals(CREDENTIAL_LIST)

@@ -199,6 +199,7 @@ public final class Gateway implements AutoCloseable {
     }
 
     private void check() {
+        router.passOnOverdue();
         router.awaitingLogin().closeExpired();
         router.idle().closeExpired();
         router.held().closeExpired();

@@ -25,6 +25,12 @@ record GatewayLimits(int heldMax, long bufferedBytesMax, Duration readPauseMax) 
     /** The time in which a connection to the relay port must prove that it comes from a member. */
     static final Duration RELAY_HANDSHAKE_TIME_MAX = Duration.ofSeconds(10);
 
+    /** The number of concurrent handshakes with the relay port of one node. */
+    static final int RELAY_HANDSHAKES_MAX = 32;
+
+    /** How many connections without a login go to shard 0 each second, so that a flood of them delays no other client. */
+    static final int OVERDUE_LOGINS_PER_SECOND = 20;
+
     /** The most that is read from a socket at once. */
     static final int READ_BYTES_MAX = 32 << 10;
 

@@ -42,6 +42,7 @@ final class LoginReader extends ChannelInboundHandlerAdapter {
         isFinished = true;
         router.awaitingLogin().remove(this);
         router.idle().remove(this);
+        router.overdue().remove(this);
     }
 
     @Override
@@ -73,22 +74,44 @@ final class LoginReader extends ChannelInboundHandlerAdapter {
                 router.idle().add(this);
                 connection.dispatch();
             } else {
-                routeTo(ANONYMOUS);
+                becomeOverdue();
             }
         });
     }
 
-    /** Leaves the connection to shard 0. May be called from any thread. */
+    /** Ends the wait of an idle connection. May be called from any thread. */
     void giveUp() {
+        Network.execute(connection.channel(), this::becomeOverdue);
+    }
+
+    private void becomeOverdue() {
+        if (isFinished) {
+            return;
+        }
+        if (router.takeTurnForShard0()) {
+            routeTo(ANONYMOUS);
+        } else {
+            holdAgain();
+            router.overdue().add(this);
+        }
+    }
+
+    private void holdAgain() {
+        if (isIdle && !connection.isSettled()) {
+            router.held().add(connection);
+        }
+        isIdle = false;
+    }
+
+    /** Routes the connection without a login. May be called from any thread. */
+    void leaveToShard0() {
         Network.execute(connection.channel(), () -> routeTo(ANONYMOUS));
     }
 
     private void routeTo(String user) {
         if (!isFinished) {
             finish();
-            if (isIdle && !connection.isSettled()) {
-                router.held().add(connection);
-            }
+            holdAgain();
             connection.routeTo(() -> router.shard(user.isEmpty() ? 0 : routing.shardOf(user)));
         }
     }

@@ -18,9 +18,11 @@ import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
@@ -36,6 +38,7 @@ final class RelayClient {
     private final RelaySettings settings;
     private final RelayTls tls;
     private final Network network;
+    private final Map<Route.Relay, HandshakeQueue> handshakes = new ConcurrentHashMap<>();
 
     RelayClient(RelaySettings settings, Network network) {
         this.settings = settings;
@@ -49,11 +52,15 @@ final class RelayClient {
      */
     Future<Reply> open(
             EventLoop loop, Route.Relay target, ShardRouter shard, AcceptorSettings acceptor, ClientIdentity client) {
-        return send(
-                loop,
-                target,
-                new RelayRequest(settings.nodeId(), shard.relayName(), acceptor.name(), client),
-                acceptor::configureBuffers);
+        var request = new RelayRequest(settings.nodeId(), shard.relayName(), acceptor.name(), client);
+        var reply = loop.<Reply>newPromise();
+        var handshaken = new CompletableFuture<Void>();
+        Runnable handshake = () -> send(loop, target, request, acceptor::configureBuffers, reply, handshaken);
+        var queue = handshakes.computeIfAbsent(target, first -> new HandshakeQueue(GatewayLimits.RELAY_HANDSHAKES_MAX));
+        BackgroundTasks.whenDone(handshaken, (done, failure) -> queue.finish(handshake));
+        var unused = reply.addListener(done -> handshaken.complete(null));
+        queue.submit(handshake);
+        return reply;
     }
 
     /** See {@link Gateway#probe}. */
@@ -61,7 +68,9 @@ final class RelayClient {
         var problem = new CompletableFuture<Optional<String>>();
         try {
             var loop = network.nextLoop();
-            var reply = send(loop, target, new RelayRequest(settings.nodeId(), "", "", null), channel -> {});
+            var reply = loop.<Reply>newPromise();
+            var request = new RelayRequest(settings.nodeId(), "", "", null);
+            send(loop, target, request, channel -> {}, reply, new CompletableFuture<>());
             var unused = reply.addListener(done -> {
                 if (reply.isSuccess()) {
                     var unusedClose = reply.getNow().channel().close();
@@ -94,21 +103,26 @@ final class RelayClient {
                 : PortListener.withoutSystemCall(text);
     }
 
-    private Future<Reply> send(EventLoop loop, Route.Relay target, RelayRequest request, Consumer<Channel> options) {
-        var reply = loop.<Reply>newPromise();
+    /** Connects in the background, and completes {@code handshaken} when only the response is outstanding. */
+    private void send(
+            EventLoop loop,
+            Route.Relay target,
+            RelayRequest request,
+            Consumer<Channel> options,
+            Promise<Reply> reply,
+            CompletableFuture<Void> handshaken) {
         BackgroundTasks.logFailure(
                 network.resolve(target)
                         .thenAccept(address -> loop.execute(() -> {
                             try {
                                 if (!reply.isDone()) {
-                                    connect(loop, target, address, request.encode(), options, reply);
+                                    connect(loop, target, address, request.encode(), options, reply, handshaken);
                                 }
                             } catch (IOException | CertificateException | RuntimeException e) {
                                 reply.tryFailure(e);
                             }
                         })),
                 "connecting to the relay port " + target);
-        return reply;
     }
 
     private void connect(
@@ -117,7 +131,8 @@ final class RelayClient {
             InetSocketAddress address,
             ByteBuf header,
             Consumer<Channel> options,
-            Promise<Reply> reply)
+            Promise<Reply> reply,
+            CompletableFuture<Void> handshaken)
             throws IOException {
         if (address.isUnresolved()) {
             throw new UnknownHostException("the host name cannot be resolved");
@@ -136,7 +151,8 @@ final class RelayClient {
         options.accept(channel);
         Network.limitReads(channel);
         tls.addClientHandler(channel, target);
-        channel.pipeline().addLast(new ResponseHandler(new RelayHandshake(settings, address), header, reply));
+        channel.pipeline()
+                .addLast(new ResponseHandler(new RelayHandshake(settings, address), header, reply, handshaken));
         var unusedConnect = channel.connect(address).addListener(connected -> {
             if (!connected.isSuccess()) {
                 reply.tryFailure(connected.cause());
@@ -149,12 +165,15 @@ final class RelayClient {
         private final RelayHandshake handshake;
         private final ByteBuf header;
         private final Promise<Reply> reply;
+        private final CompletableFuture<Void> handshaken;
         private boolean isHeaderSent;
 
-        ResponseHandler(RelayHandshake handshake, ByteBuf header, Promise<Reply> reply) {
+        ResponseHandler(
+                RelayHandshake handshake, ByteBuf header, Promise<Reply> reply, CompletableFuture<Void> handshaken) {
             this.handshake = handshake;
             this.header = header;
             this.reply = reply;
+            this.handshaken = handshaken;
         }
 
         @Override
@@ -173,6 +192,7 @@ final class RelayClient {
                 handshake.answer(input).ifPresent(proof -> {
                     isHeaderSent = true;
                     send(context, Unpooled.wrappedBuffer(proof, header));
+                    handshaken.complete(null);
                 });
             }
         }

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.gateway;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +16,8 @@ final class Router {
     private final WaitingConnections<PendingConnection> held;
     private final WaitingConnections<LoginReader> awaitingLogin;
     private final WaitingConnections<LoginReader> idle;
+    private final WaitingConnections<LoginReader> overdue;
+    private final AtomicInteger turnsForShard0 = new AtomicInteger();
     private final RelayBuffers buffers;
     private final List<ShardRouter> shards = IntStream.range(0, LoginRouting.SHARDS_MAX)
             .mapToObj(number -> new ShardRouter(number, this::dispatchHeld))
@@ -33,6 +37,8 @@ final class Router {
                 nanoTicker,
                 LoginReader::loginIsLate,
                 LoginReader::loginIsLate);
+        this.overdue = new WaitingConnections<>(
+                Integer.MAX_VALUE, Duration.ZERO, nanoTicker, LoginReader::leaveToShard0, LoginReader::leaveToShard0);
         this.idle = new WaitingConnections<>(
                 limits.idleMax(), GatewayLimits.IDLE_SILENCE_MAX, nanoTicker, LoginReader::giveUp, LoginReader::giveUp);
         this.held = new WaitingConnections<>(
@@ -120,6 +126,23 @@ final class Router {
     /** Returns the connections whose login is late, and that send heartbeats. They are not among the held ones. */
     WaitingConnections<LoginReader> idle() {
         return idle;
+    }
+
+    /** Returns the held connections that have not logged in in time, and wait for their turn to go to shard 0. */
+    WaitingConnections<LoginReader> overdue() {
+        return overdue;
+    }
+
+    /** Returns whether another overdue connection may go to shard 0 in this second. */
+    boolean takeTurnForShard0() {
+        return turnsForShard0.getAndUpdate(left -> Math.max(0, left - 1)) > 0;
+    }
+
+    /** Passes on the overdue connections whose turn has come. Must be called once per second. */
+    void passOnOverdue() {
+        var max = GatewayLimits.OVERDUE_LOGINS_PER_SECOND;
+        turnsForShard0.set(Math.max(0, max - overdue.size()));
+        overdue.closeExpired(max);
     }
 
     RelayBuffers buffers() {

@@ -40,7 +40,7 @@ final class WaitingConnections<T> {
         List<T> removed;
         synchronized (this) {
             addedNanos.putIfAbsent(connection, nanoTicker.getAsLong());
-            removed = removeOldestWhile(added -> addedNanos.size() > sizeMax);
+            removed = removeOldestWhile(added -> addedNanos.size() > sizeMax, Integer.MAX_VALUE);
         }
         removed.forEach(onOverflow);
     }
@@ -53,15 +53,20 @@ final class WaitingConnections<T> {
     }
 
     void closeExpired() {
-        var now = nanoTicker.getAsLong();
-        removeOldestWhile(added -> now - added >= ageMax.toNanos()).forEach(onExpiry);
+        closeExpired(Integer.MAX_VALUE);
     }
 
-    private synchronized List<T> removeOldestWhile(LongPredicate condition) {
+    /** Expires at most the given number of connections, oldest first. */
+    void closeExpired(int countMax) {
+        var now = nanoTicker.getAsLong();
+        removeOldestWhile(added -> now - added >= ageMax.toNanos(), countMax).forEach(onExpiry);
+    }
+
+    private synchronized List<T> removeOldestWhile(LongPredicate condition, int countMax) {
         var removed = new ArrayList<T>();
         for (var oldestFirst = addedNanos.entrySet().iterator(); oldestFirst.hasNext(); ) {
             var oldest = oldestFirst.next();
-            if (!condition.test(oldest.getValue())) {
+            if (removed.size() == countMax || !condition.test(oldest.getValue())) {
                 break;
             }
             removed.add(oldest.getKey());

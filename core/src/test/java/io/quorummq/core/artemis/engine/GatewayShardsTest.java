@@ -30,6 +30,7 @@ import java.net.http.WebSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -409,6 +410,50 @@ final class GatewayShardsTest {
             client.write(saslInit("\0" + CREDENTIAL.secretId() + "\0" + CREDENTIAL.secretKey()) + "AMQP\0\1\0\0");
 
             assertThat(readUpTo(client, "AMQP\0\1\0\0")).doesNotContain(SASL_HEADER, "PLAIN");
+        }
+    }
+
+    @Test
+    void floodOfConnectionsWithoutALoginReachesShardZeroAFewAtATime() throws Exception {
+        var node = cluster.node(false);
+        var flood = new ArrayList<GatewayClient>();
+        try {
+            for (var i = 0; i < 200; i++) {
+                flood.add(new GatewayClient(node, "all").write(SASL_HEADER));
+                readUpTo(flood.get(i), "PLAIN");
+            }
+            cluster.advance(Duration.ofSeconds(10));
+            until(() -> node.connections().relayedOut() > 0);
+            cluster.advance(Duration.ofSeconds(20));
+            until(() -> node.connections().held() == 0);
+
+            assertThat(node.droppedConnections()).isPositive();
+        } finally {
+            for (var client : flood) {
+                client.close();
+            }
+        }
+    }
+
+    @Test
+    void moreHeldConnectionsThanConcurrentHandshakesAreAllRelayed() throws Exception {
+        var node = cluster.node(true);
+        var clients = new ArrayList<GatewayClient>();
+        try {
+            node.route(1, Route.HOLD);
+            for (var i = 0; i < 80; i++) {
+                clients.add(new GatewayClient(node, "all").write(BOB_CONNECT));
+            }
+            until(() -> node.connections().held() == clients.size());
+            cluster.restoreRoutes();
+
+            for (var client : clients) {
+                client.requireConnected();
+            }
+        } finally {
+            for (var client : clients) {
+                client.close();
+            }
         }
     }
 

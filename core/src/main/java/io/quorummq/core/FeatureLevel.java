@@ -20,6 +20,9 @@ public interface FeatureLevel {
     /** The level at which a cluster may have several shards. */
     int SHARDS = 4;
 
+    /** The level at which a shard may have replicas on only some nodes, and a cluster more than nine nodes. */
+    int PLACEMENT = 4;
+
     /** The level of a broker that does not share its data with nodes of another version. */
     FeatureLevel LATEST = needed -> true;
 

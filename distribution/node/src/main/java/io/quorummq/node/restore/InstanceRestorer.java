@@ -5,6 +5,7 @@ import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.InstanceDirectoryLock;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.file.FileFailure;
+import io.quorummq.core.file.FileTrees;
 import io.quorummq.node.shard.ReplicaMarker;
 import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.replication.backup.BackupMetadata;
@@ -16,7 +17,6 @@ import io.quorummq.replication.identity.IdentityFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.UUID;
 
 /** Populates a node that has never been started with the files of a backup or of another broker. */
@@ -111,19 +111,9 @@ public final class InstanceRestorer {
         identity.clearRestored();
         for (var shard = 1; shard < ReplicationSettings.SHARDS_MAX; shard++) {
             ReplicaMarker.clear(home.data(), shard);
-            deleteRecursively(shard(shard).directory(home.data()));
+            FileTrees.delete(shard(shard).directory(home.data()));
         }
-        deleteRecursively(filesOf(0));
-    }
-
-    private static void deleteRecursively(Path directory) throws IOException {
-        if (Files.exists(directory)) {
-            try (var left = Files.walk(directory)) {
-                for (var path : left.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(path);
-                }
-            }
-        }
+        FileTrees.delete(filesOf(0));
     }
 
     private Path filesOf(int shard) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node.split;
 
+import io.quorummq.core.file.FileTrees;
 import io.quorummq.core.file.SyncedFiles;
 import io.quorummq.replication.store.DamageException;
 import io.quorummq.replication.store.Disk;
@@ -10,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -72,13 +72,7 @@ record CopyDirectories(Path data) {
     }
 
     void delete(long split) throws IOException {
-        if (Files.exists(of(split))) {
-            try (var paths = Files.walk(of(split))) {
-                for (var path : paths.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(path);
-                }
-            }
-        }
+        FileTrees.delete(of(split));
     }
 
     private Path of(long split) {

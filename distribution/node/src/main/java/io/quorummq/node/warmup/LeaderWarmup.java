@@ -4,6 +4,7 @@ package io.quorummq.node.warmup;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.file.FileTrees;
 import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.message.QueueName;
@@ -13,11 +14,9 @@ import io.quorummq.replication.artemis.ReplicatedStorage;
 import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.leadership.WarmupLeadership;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
-import java.util.Comparator;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -115,7 +114,7 @@ public final class LeaderWarmup {
         var scratch = data.resolve("rehearsal");
         var begun = System.nanoTime();
         try {
-            delete(scratch);
+            FileTrees.delete(scratch);
             var times = play(scratch, wanted);
             LOG.info(
                     "Completed {} leader warm-up rounds in {} ms",
@@ -161,23 +160,12 @@ public final class LeaderWarmup {
 
     private static void dropQuietly(Path directory) {
         try {
-            delete(directory);
+            FileTrees.delete(directory);
         } catch (IOException e) {
             LOG.warn(
                     "Failed to delete {}, a scratch directory of the leader warm-up; will retry at the next " + "start",
                     directory,
                     e);
-        }
-    }
-
-    private static void delete(Path directory) throws IOException {
-        if (!Files.exists(directory)) {
-            return;
-        }
-        try (var files = Files.walk(directory)) {
-            for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(file);
-            }
         }
     }
 }

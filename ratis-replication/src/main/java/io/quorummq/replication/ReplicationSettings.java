@@ -18,6 +18,10 @@ import java.util.OptionalInt;
  * @param initialShards the number of shards with which a new cluster begins
  * @param leaderBalanceDelay how long a node must have been responsive before shards with tenants are transferred to it;
  *     zero turns the balancing of leaders off
+ * @param healAfter how long a node must have been unreachable before its replicas are rebuilt on other nodes; zero turns
+ *     self-healing off
+ * @param copyBytesPerSecond the rate at which a new replica copies the files of its shard; zero means unlimited
+ * @param copyDiskPercentMax the disk usage that a node must not exceed by receiving a new replica
  */
 public record ReplicationSettings(
         RaftSettings raft,
@@ -26,7 +30,10 @@ public record ReplicationSettings(
         OptionalInt port,
         OptionalInt relayPort,
         int initialShards,
-        Duration leaderBalanceDelay) {
+        Duration leaderBalanceDelay,
+        Duration healAfter,
+        long copyBytesPerSecond,
+        int copyDiskPercentMax) {
     /** The maximum number of shards, each of which has a replica on every node. */
     public static final int SHARDS_MAX = LoginRouting.SHARDS_MAX;
 
@@ -68,9 +75,21 @@ public record ReplicationSettings(
         var relayPort = read.integer(ReplicationPlugin.RELAY_PORT, 0, 1, PORT_MAX);
         var initialShards = read.integer(ReplicationPlugin.INITIAL_SHARDS, 1, 1, SHARDS_MAX);
         var balanceDelay = read.seconds("leader-balance-seconds", Duration.ofMinutes(5), 0, 86_400);
+        var healAfter = read.seconds("heal-after-seconds", Duration.ofMinutes(10), 0, 604_800);
+        var copyRate = read.number("copy-megabytes-per-second", 50, 0, 10_000) * MEGABYTE;
+        var copyDiskPercentMax = read.integer("copy-disk-percent-max", 80, 1, 100);
         read.rejectUnknownKeys();
         return new ReplicationSettings(
-                raft, scrub, rehearsals, ifSet(port), ifSet(relayPort), initialShards, balanceDelay);
+                raft,
+                scrub,
+                rehearsals,
+                ifSet(port),
+                ifSet(relayPort),
+                initialShards,
+                balanceDelay,
+                healAfter,
+                copyRate,
+                copyDiskPercentMax);
     }
 
     /** Returns the relay port of a node that has the given peer port and does not set its relay port. */

@@ -33,6 +33,9 @@ final class ReplicationSettingsTest {
         assertThat(settings.rehearsals()).isEqualTo(3);
         assertThat(settings.port()).isEmpty();
         assertThat(settings.raft().followerLag()).hasMillis(50);
+        assertThat(settings.healAfter()).hasMinutes(10);
+        assertThat(settings.copyBytesPerSecond()).isEqualTo(50L << 20);
+        assertThat(settings.copyDiskPercentMax()).isEqualTo(80);
     }
 
     @Test
@@ -73,6 +76,20 @@ final class ReplicationSettingsTest {
         assertThat(settings.raft().followerLag()).isZero();
         assertThat(settings.port()).hasValue(7401);
         assertThat(settings.relayPort()).hasValue(7601);
+    }
+
+    @Test
+    void keysForMovingReplicasAreRead() {
+        var settings = ReplicationSettings.of(
+                Map.of("heal-after-seconds", "0", "copy-megabytes-per-second", "4096", "copy-disk-percent-max", "100"),
+                HEAP);
+
+        assertThat(settings.healAfter()).isZero();
+        assertThat(settings.copyBytesPerSecond()).isEqualTo(4L << 30);
+        assertThat(settings.copyDiskPercentMax()).isEqualTo(100);
+        assertThatThrownBy(() -> ReplicationSettings.of(Map.of("copy-disk-percent-max", "0"), HEAP))
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageContaining("1 to 100");
     }
 
     @Test

@@ -17,6 +17,7 @@ import io.quorummq.replication.leadership.LeaderRole;
 import io.quorummq.replication.leadership.LeadershipHandler;
 import io.quorummq.replication.leadership.ReplicaLag;
 import io.quorummq.replication.peer.NodeAddress;
+import io.quorummq.replication.peer.PeerService;
 import io.quorummq.replication.ratis.CloseTimeoutException;
 import io.quorummq.replication.state.ReplicatedState;
 import io.quorummq.replication.state.ReplicatedState.Outcome;
@@ -51,7 +52,9 @@ public final class RaftMember implements AutoCloseable {
     private final GroupDirectory directory;
     private final ShardResources lasting;
     private final Optional<SnapshotReceiver> installer;
+    private final List<PeerService> services;
     private volatile MemberState standing = new Closed();
+    private boolean discarded;
 
     /**
      * How a member is opened. A node may start without a persisted vote only while the group is being formed, or under
@@ -116,11 +119,9 @@ public final class RaftMember implements AutoCloseable {
         directory = new GroupDirectory(node, shard, members);
         lasting = ShardResources.of(node, shard, directory, state, clock, handler);
         installer = lasting.installer();
-        node.port()
-                .services()
-                .add(lasting.snapshots())
-                .add(new ClockService(shard.name(), clock, this::currentTerm))
-                .add(lasting.leaderWatch());
+        services = List.of(
+                lasting.snapshots(), new ClockService(shard.name(), clock, this::currentTerm), lasting.leaderWatch());
+        services.forEach(node.port().services()::add);
     }
 
     /**
@@ -133,6 +134,10 @@ public final class RaftMember implements AutoCloseable {
      *     port is in use, or the disk fails
      */
     public synchronized void open(StartupMode formation) throws IOException {
+        if (discarded) {
+            throw new IllegalStateException(
+                    "this replica of shard " + shard.name() + " has been discarded and cannot be opened again");
+        }
         standing.requireClosed(shard);
         if (isReceivingSnapshot()) {
             throw new IllegalStateException("shard " + shard.name() + " is receiving a snapshot from another node");
@@ -260,6 +265,28 @@ public final class RaftMember implements AutoCloseable {
         // Do not hold the lock here, because a snapshot transfer may be waiting for it.
         installer.ifPresent(SnapshotReceiver::stop);
         closeNow();
+    }
+
+    /**
+     * Closes the member permanently and unregisters its peer services. The caller may then delete the shard's directory,
+     * and create another member with the same port and clock. Idle threads end by themselves within seconds. May be
+     * called in any state, and more than once.
+     *
+     * @throws CloseTimeoutException if this or an earlier attempt to close timed out; the directory must then be neither
+     *     deleted nor used again by this process
+     */
+    public void discard() throws IOException {
+        synchronized (this) {
+            discarded = true;
+        }
+        try {
+            close();
+        } finally {
+            services.forEach(node.port().services()::remove);
+        }
+        if (standing instanceof Stuck stuck) {
+            throw stuck.cause();
+        }
     }
 
     private synchronized void closeNow() throws IOException {

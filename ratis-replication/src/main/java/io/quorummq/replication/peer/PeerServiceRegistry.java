@@ -55,6 +55,14 @@ public final class PeerServiceRegistry {
         return this;
     }
 
+    /**
+     * Unregisters a service, so that its name can be used again. Calls in progress continue. Does nothing if the service
+     * is not registered.
+     */
+    public void remove(PeerService service) {
+        services.remove(service.name(), service);
+    }
+
     UUID cluster() {
         return cluster;
     }

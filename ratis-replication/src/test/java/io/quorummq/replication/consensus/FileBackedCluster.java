@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +62,24 @@ final class FileBackedCluster implements AutoCloseable {
     private void addFiles() throws IOException {
         disks.add(new CrashableDisk(directory.resolve("files-" + disks.size())));
         states.add(new StoreState("0", disks.get(states.size()), StoreSettings.DEFAULT));
+    }
+
+    /** Deletes all data of a discarded node, and returns the closed member that takes its place. */
+    TestCluster.Node recreate(TestCluster.Node discarded) throws IOException {
+        var number = cluster.nodes.indexOf(discarded);
+        deleteTree(discarded.shard.directory(discarded.data));
+        deleteTree(files(discarded));
+        disks.set(number, new CrashableDisk(files(discarded)));
+        states.set(number, new StoreState("0", disks.get(number), StoreSettings.DEFAULT));
+        return cluster.successorOf(discarded, states.get(number));
+    }
+
+    private static void deleteTree(Path root) throws IOException {
+        try (var paths = Files.walk(root)) {
+            for (var path : paths.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(path);
+            }
+        }
     }
 
     /** Returns the cluster that uses these files. It is not formed yet. */

@@ -104,7 +104,23 @@ public final class TestCluster implements AutoCloseable {
             services = new PeerServiceRegistry(shard.groupId(), ForkJoinPool.commonPool());
             calls = new GrpcPeerClient(shard.groupId(), tls, ForkJoinPool.commonPool());
             clock = new ClusterClock(() -> InstantSource.system().instant().plus(wallAhead), System::nanoTime);
-            var node = new LocalNodeContext(
+            raft = new RaftMember(context(settings, tls), shard, members, other == null ? state : other, clock, handler);
+        }
+
+        /** Creates a member with a new UUID in the process of a discarded one. */
+        private Node(Node old, RaftSettings settings, ReplicatedState files) {
+            member = new Member(UUID.randomUUID(), old.member.label(), old.member.host(), old.member.port());
+            data = old.data;
+            shard = old.shard;
+            handler = old.handler;
+            services = old.services;
+            calls = old.calls;
+            clock = old.clock;
+            raft = new RaftMember(context(settings, null), shard, List.of(), files, clock, handler);
+        }
+
+        private LocalNodeContext context(RaftSettings settings, @Nullable TlsFiles tls) {
+            return new LocalNodeContext(
                     member,
                     data,
                     new DiskSpace(() -> freeBytes, MIN_FREE_BYTES),
@@ -116,7 +132,6 @@ public final class TestCluster implements AutoCloseable {
                         haltCauses.add(cause);
                         halts.add(code + " " + reason);
                     });
-            raft = new RaftMember(node, shard, members, other == null ? state : other, clock, handler);
         }
 
         public Optional<Leadership> leadership() {
@@ -211,6 +226,13 @@ public final class TestCluster implements AutoCloseable {
 
     /** Starts an additional node with an empty directory, which waits to be admitted. */
     public Node joining(String label, @Nullable ReplicatedState state) throws IOException {
+        var node = addClosed(label, state);
+        node.raft.open(RaftMember.StartupMode.JOINING);
+        return node;
+    }
+
+    /** Creates an additional node with an empty directory, without opening it. */
+    public Node addClosed(String label, @Nullable ReplicatedState state) throws IOException {
         var member = new Member(UUID.randomUUID(), label, "127.0.0.1", FreePort.next());
         var node = new Node(
                 shard,
@@ -222,7 +244,13 @@ public final class TestCluster implements AutoCloseable {
                 state,
                 null);
         nodes.add(node);
-        node.raft.open(RaftMember.StartupMode.JOINING);
+        return node;
+    }
+
+    /** Replaces a discarded node with a closed one that has a new UUID, but the same port, services and clock. */
+    public Node successorOf(Node discarded, ReplicatedState state) {
+        var node = new Node(discarded, settings, state);
+        nodes.set(nodes.indexOf(discarded), node);
         return node;
     }
 

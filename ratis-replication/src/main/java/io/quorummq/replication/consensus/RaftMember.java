@@ -125,6 +125,17 @@ public final class RaftMember implements AutoCloseable {
     }
 
     /**
+     * Limits the rate at which this member receives a snapshot while it is waiting to be admitted. Transfers to a voter
+     * are never limited. The member raises the rate by itself if the transfer does not outrun the shard's writes. May
+     * be called at any time.
+     *
+     * @param bytesPerSecond the rate, or zero for no limit, which is the default
+     */
+    public void limitJoinRate(long bytesPerSecond) {
+        lasting.throttle().limit(bytesPerSecond);
+    }
+
+    /**
      * Checks the log, truncates a torn tail, and starts participating in the group. If there is a gap between the files
      * and the log, the member stays closed until it has received a snapshot from another node, and then opens by
      * itself; see {@link #isReceivingSnapshot}.
@@ -182,6 +193,11 @@ public final class RaftMember implements AutoCloseable {
      */
     public boolean isReceivingSnapshot() {
         return installer.isPresent() && installer.get().running();
+    }
+
+    /** Returns the bytes that the current or last snapshot transfer has fetched, or zero if there has been none. */
+    public long snapshotBytesReceived() {
+        return installer.map(SnapshotReceiver::bytesReceived).orElse(0L);
     }
 
     /**

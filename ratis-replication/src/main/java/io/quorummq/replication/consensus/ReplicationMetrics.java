@@ -151,7 +151,8 @@ final class ReplicationMetrics {
         return lags;
     }
 
-    private long logBytes() {
+    /** Returns the size of the Raft log on disk. */
+    long logBytes() {
         var sum = 0L;
         if (!Files.isDirectory(logDirectory)) {
             return sum;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.consensus;
 
+import io.quorummq.replication.installation.JoinThrottle;
 import io.quorummq.replication.installation.LogHolds;
 import io.quorummq.replication.installation.SnapshotReceiver;
 import io.quorummq.replication.installation.SnapshotService;
@@ -24,6 +25,7 @@ record ShardResources(
         LogHolds holds,
         SnapshotService snapshots,
         LeaderFailureDetector leaderWatch,
+        JoinThrottle throttle,
         Optional<SnapshotReceiver> installer) {
     private static final int SNAPSHOT_THREADS_MAX = 2;
 
@@ -38,6 +40,7 @@ record ShardResources(
         var self = node.self().id();
         var holds = new LogHolds(
                 node.nanoTicker(), node.space().freeBytes(), node.space().transferMinFreeBytes());
+        var throttle = new JoinThrottle(name, node.nanoTicker());
         return new ShardResources(
                 node,
                 shard,
@@ -53,6 +56,7 @@ record ShardResources(
                         node.nanoTicker(),
                         OnDemandExecutors.upTo(SNAPSHOT_THREADS_MAX, "snapshots-" + name)),
                 new LeaderFailureDetector(name, self, node.peers()),
+                throttle,
                 state.replica()
                         .map(replica -> new SnapshotReceiver(
                                 name,
@@ -61,6 +65,7 @@ record ShardResources(
                                 node.space(),
                                 directory::adoptConfiguration,
                                 node.peers(),
+                                throttle,
                                 node.nanoTicker())));
     }
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.consensus;
 
+import io.quorummq.replication.installation.RetainedLog;
 import io.quorummq.replication.installation.SnapshotDownload.DownloadedSnapshot;
 import io.quorummq.replication.installation.SnapshotReceiver;
 import io.quorummq.replication.installation.SnapshotSource;
@@ -12,6 +13,7 @@ import io.quorummq.replication.store.SnapshotExport;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -22,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * when this node needs theirs.
  */
 final class SnapshotTransferHandler implements SnapshotSource, SnapshotReceiver.LaggingMember {
+    private final ShardResources resources;
     private final ReplicatedState state;
     private final RaftServer.Division division;
     private final FileStateMachine machine;
@@ -30,6 +33,12 @@ final class SnapshotTransferHandler implements SnapshotSource, SnapshotReceiver.
     private final Optional<SnapshotReceiver> installer;
     private final Lifecycle lifecycle;
     private volatile @Nullable NodeAddress askedBy;
+
+    /**
+     * The first notice to an empty member. Ratis adopts the members that a notice names only after it has reported the
+     * notice, and a transfer that began at once would know no source but the leader.
+     */
+    private final AtomicReference<@Nullable Runnable> deferredNotice = new AtomicReference<>();
 
     /** Closes the Raft group on this node for a snapshot transfer. */
     interface Lifecycle {
@@ -41,19 +50,19 @@ final class SnapshotTransferHandler implements SnapshotSource, SnapshotReceiver.
     }
 
     SnapshotTransferHandler(
-            ReplicatedState state,
+            ShardResources resources,
             RaftServer.Division division,
             FileStateMachine machine,
             CheckpointScheduler checkpoints,
             LogPurger purge,
-            Optional<SnapshotReceiver> installer,
             Lifecycle lifecycle) {
-        this.state = state;
+        this.resources = resources;
+        state = resources.state();
         this.division = division;
         this.machine = machine;
         this.checkpoints = checkpoints;
         this.purge = purge;
-        this.installer = installer;
+        installer = resources.installer();
         this.lifecycle = lifecycle;
     }
 
@@ -83,6 +92,12 @@ final class SnapshotTransferHandler implements SnapshotSource, SnapshotReceiver.
     }
 
     @Override
+    public RetainedLog retainedLog() {
+        return new RetainedLog(
+                resources.figures().logBytes(), resources.node().space().spareBytes());
+    }
+
+    @Override
     public void damaged(DamageException damage) {
         state.replica().ifPresent(replica -> replica.damage().report(damage));
     }
@@ -96,8 +111,24 @@ final class SnapshotTransferHandler implements SnapshotSource, SnapshotReceiver.
             askedBy = NodeAddress.of(leaderAddress);
         }
         var askAgain = new CompletableFuture<@Nullable TermIndex>();
-        installer.ifPresent(one -> one.onSnapshotNeeded(firstInLog, this, askAgain));
+        Runnable notice = () -> {
+            resources.throttle().setJoining(isJoining());
+            installer.ifPresent(one -> one.onSnapshotNeeded(firstInLog, this, askAgain));
+        };
+        if (knowsMembers()) {
+            notice.run();
+        } else {
+            deferredNotice.set(notice);
+        }
         return askAgain;
+    }
+
+    private boolean knowsMembers() {
+        return !division.getRaftConf().getAllPeers().isEmpty();
+    }
+
+    private boolean isJoining() {
+        return division.getRaftConf().getPeer(division.getId()) == null;
     }
 
     /** Notifies the installer of a leader change, after which Ratis has to be told to repeat its notice. */
@@ -107,15 +138,28 @@ final class SnapshotTransferHandler implements SnapshotSource, SnapshotReceiver.
 
     /** Lets the installer advance a pending transfer. Must be called periodically. */
     void catchUp() {
+        resources.throttle().setJoining(isJoining());
+        var notice = knowsMembers() ? deferredNotice.getAndSet(null) : null;
+        if (notice != null) {
+            notice.run();
+        }
         installer.ifPresent(one -> one.catchUp(this, division.getRaftLog().getNextIndex() - 1));
     }
 
+    /**
+     * Returns the leader first for a voter, because it is known to be up to date. A joining member copies everything,
+     * and prefers a follower in order to spare the leader's disk and network.
+     */
     @Override
     public List<NodeAddress> others() {
         var members = division.getRaftConf().getAllPeers().stream()
                 .filter(peer -> !peer.getId().equals(division.getId()))
                 .map(peer -> NodeAddress.of(peer.getAddress()));
-        return Stream.concat(Stream.ofNullable(askedBy), members).distinct().toList();
+        var leader = askedBy;
+        var ordered = isJoining()
+                ? Stream.concat(members.filter(member -> !member.equals(leader)), Stream.ofNullable(leader))
+                : Stream.concat(Stream.ofNullable(leader), members);
+        return ordered.distinct().toList();
     }
 
     @Override

@@ -25,6 +25,11 @@ public record DiskSpace(LongSupplier freeBytes, long minFreeBytes) {
         return minFreeBytes / 2 + minFreeBytes / 8;
     }
 
+    /** Returns the number of bytes that can still be written before producers are rejected. */
+    public long spareBytes() {
+        return Math.max(0, freeBytes.getAsLong() - minFreeBytes);
+    }
+
     /** Returns the number of bytes that a snapshot transfer may write now. */
     long transferBytesMax() {
         return Math.max(0, freeBytes.getAsLong() - transferMinFreeBytes());

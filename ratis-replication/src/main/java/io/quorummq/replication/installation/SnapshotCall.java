@@ -33,7 +33,9 @@ enum SnapshotCall {
     /** Takes no arguments. The response holds the index that replay must pass. */
     END(5),
     /** Takes an index, after which the source is asked to retain its log. */
-    HOLD(6);
+    HOLD(6),
+    /** Takes no arguments. The response holds a {@link RetainedLog}. Releases before 0.3.0 reject this request. */
+    RETAINED_LOG(7);
 
     /** The maximum bytes of blocks or of a manifest in one response. A single larger block is still sent. */
     static final int BATCH_BYTES_MAX = 1 << 20;

@@ -24,7 +24,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +49,8 @@ public final class SnapshotDownload {
     private final DiskSpace space;
     private final SnapshotImport.LocalFiles localFiles;
     private final ConfigurationStore configurations;
+    private final JoinThrottle throttle;
+    private final LongConsumer progress;
     private volatile boolean cancelled;
 
     /**
@@ -71,6 +75,7 @@ public final class SnapshotDownload {
      * Creates an attempt.
      *
      * @param timer renews the lease on the source while files are being read or synced locally
+     * @param progress is given the size of each received batch of blocks
      */
     SnapshotDownload(
             PeerClient peers,
@@ -80,7 +85,9 @@ public final class SnapshotDownload {
             Disk disk,
             DiskSpace space,
             SnapshotImport.LocalFiles localFiles,
-            ConfigurationStore configurations) {
+            ConfigurationStore configurations,
+            JoinThrottle throttle,
+            LongConsumer progress) {
         this.peers = peers;
         this.timer = timer;
         this.shard = shard;
@@ -89,6 +96,8 @@ public final class SnapshotDownload {
         this.space = space;
         this.localFiles = localFiles;
         this.configurations = configurations;
+        this.throttle = throttle;
+        this.progress = progress;
     }
 
     /** Cancels the current attempt and any later one. Cancellation takes effect soon, not immediately. */
@@ -115,10 +124,12 @@ public final class SnapshotDownload {
             throws PeerRejectedException, IOException, InterruptedException {
         var offer = begin(source, indexMin);
         holdLogs(peers, shard, target, keepers, offer.position().index());
+        observeLogs(source, keepers);
         var renewing = timer.scheduleWithFixedDelay(
                 () -> {
                     ask(peers, shard, source, SnapshotCall.RENEW.request(shard, target));
                     holdLogs(peers, shard, target, keepers, offer.position().index());
+                    observeLogs(source, keepers);
                 },
                 RENEW_SECONDS,
                 RENEW_SECONDS,
@@ -155,6 +166,22 @@ public final class SnapshotDownload {
             }
         } finally {
             renewing.cancel(false);
+        }
+    }
+
+    /** Lets a limited transfer know how large the retained logs have become. A node that does not respond is skipped. */
+    private void observeLogs(NodeAddress source, List<NodeAddress> keepers) {
+        if (throttle.bytesPerSecond() == 0) {
+            return;
+        }
+        var request = SnapshotCall.RETAINED_LOG.request(shard, target);
+        for (var node : Stream.concat(Stream.of(source), keepers.stream()).toList()) {
+            BackgroundTasks.whenDone(
+                    peers.call(node, SnapshotCall.service(shard), request, CALL_LIMIT), (answer, failure) -> {
+                        if (failure == null) {
+                            throttle.observe(node, RetainedLog.decode(answer));
+                        }
+                    });
         }
     }
 
@@ -252,8 +279,12 @@ public final class SnapshotDownload {
                     underWay.add(ask(source, missing));
                 }
                 var batch = underWay.element();
-                accept(source, arriving, batch.blocks(), ByteBuffer.wrap(await(source, batch.answer())));
+                var answer = await(source, batch.answer());
+                accept(source, arriving, batch.blocks(), ByteBuffer.wrap(answer));
                 underWay.remove();
+                var bytes = answer.length - (long) batch.blocks().size() * Integer.BYTES;
+                progress.accept(bytes);
+                throttle.pace(bytes, () -> cancelled);
             }
         } finally {
             underWay.forEach(batch -> batch.answer().cancel(false));

@@ -25,6 +25,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -54,9 +55,11 @@ public final class SnapshotReceiver {
     private final DiskSpace space;
     private final ConfigurationStore configurations;
     private final PeerClient peers;
+    private final JoinThrottle throttle;
     private final LongSupplier nanoTicker;
     private final ScheduledExecutorService timer;
     private final ThreadFactory threads;
+    private final AtomicLong bytesReceived = new AtomicLong();
 
     private @Nullable Thread working;
     private @Nullable SnapshotDownload fetching;
@@ -65,6 +68,10 @@ public final class SnapshotReceiver {
     private boolean stopped;
     private volatile long catchUpIndex = -1;
     private volatile long lastHoldNanos;
+    private volatile long lastHeldIndex = -1;
+
+    /** Whether the staging directory holds the blocks of a failed attempt, from which the next one continues. */
+    private volatile boolean resumable;
 
     /** The open Raft member that has fallen behind and needs a snapshot transfer. */
     public interface LaggingMember {
@@ -96,6 +103,7 @@ public final class SnapshotReceiver {
             DiskSpace space,
             ConfigurationStore configurations,
             PeerClient peers,
+            JoinThrottle throttle,
             LongSupplier nanoTicker) {
         this.shard = shard;
         this.self = self;
@@ -103,6 +111,7 @@ public final class SnapshotReceiver {
         this.space = space;
         this.configurations = configurations;
         this.peers = peers;
+        this.throttle = throttle;
         this.nanoTicker = nanoTicker;
         var scheduler = new ScheduledThreadPoolExecutor(1, new DaemonThreadFactory("installation-timer-" + shard));
         scheduler.setKeepAliveTime(TIMER_IDLE_SECONDS_MAX, TimeUnit.SECONDS);
@@ -190,7 +199,8 @@ public final class SnapshotReceiver {
 
     /**
      * Tries the sources in turn, and returns null if none of them completes the transfer. After a source fails, the
-     * next one sends only the blocks that are still missing.
+     * next one sends only the blocks that are still missing. A joining member also keeps its blocks for the next
+     * attempt, because a limited transfer can take hours.
      */
     private @Nullable DownloadedSnapshot attempt(
             Supplier<List<NodeAddress>> others,
@@ -198,12 +208,20 @@ public final class SnapshotReceiver {
             long indexMin,
             Predicate<LogPosition> stillWanted)
             throws InsufficientSpaceException {
+        if (!resumable) {
+            bytesReceived.set(0);
+        }
+        resumable = false;
+        throttle.transferBegins();
         DownloadedSnapshot fetched = null;
         try {
             fetched = downloadFromAny(others.get(), localFiles, indexMin, stillWanted);
+            resumable = fetched == null && throttle.isJoining();
             return fetched;
         } finally {
-            if (fetched == null) {
+            if (fetched != null) {
+                throttle.transferCompleted();
+            } else if (!resumable) {
                 dropPartialDownload();
             }
         }
@@ -221,8 +239,17 @@ public final class SnapshotReceiver {
             List<NodeAddress> sources, LocalFiles localFiles, long indexMin, Predicate<LogPosition> stillWanted)
             throws InsufficientSpaceException {
         for (var source : sources) {
-            var fetch =
-                    new SnapshotDownload(peers, timer, shard, self, replica.disk(), space, localFiles, configurations);
+            var fetch = new SnapshotDownload(
+                    peers,
+                    timer,
+                    shard,
+                    self,
+                    replica.disk(),
+                    space,
+                    localFiles,
+                    configurations,
+                    throttle,
+                    bytesReceived::addAndGet);
             synchronized (this) {
                 if (stopped) {
                     throw new CancellationException("the snapshot transfer was stopped");
@@ -381,18 +408,26 @@ public final class SnapshotReceiver {
 
     /**
      * Asks the other nodes to retain their logs while this replica replays the entries that follow a transferred
-     * snapshot.
+     * snapshot. A joining member has a longer backlog, and keeps asking for as long as it receives entries.
      */
     public void catchUp(LaggingMember part, long lastLogIndex) {
         if (catchUpIndex < 0) {
             return;
         }
-        if (part.appliedIndex() >= catchUpIndex) {
+        var replayed = part.appliedIndex() >= catchUpIndex;
+        if (replayed && !throttle.isJoining()) {
             catchUpIndex = -1;
-        } else if (nanoTicker.getAsLong() - lastHoldNanos >= HOLD_INTERVAL.toNanos()) {
+        } else if (nanoTicker.getAsLong() - lastHoldNanos >= HOLD_INTERVAL.toNanos()
+                && (!replayed || lastLogIndex != lastHeldIndex)) {
             lastHoldNanos = nanoTicker.getAsLong();
+            lastHeldIndex = lastLogIndex;
             SnapshotDownload.holdLogs(peers, shard, self, part.others(), lastLogIndex);
         }
+    }
+
+    /** Returns the bytes of file contents that the current or last transfer has fetched from other nodes. */
+    public long bytesReceived() {
+        return bytesReceived.get();
     }
 
     public synchronized boolean running() {

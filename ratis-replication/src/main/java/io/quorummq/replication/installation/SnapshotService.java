@@ -131,6 +131,7 @@ public final class SnapshotService implements PeerService {
                 case RENEW -> renew(target);
                 case END -> end(target);
                 case HOLD -> hold(target, request.getLong());
+                case RETAINED_LOG -> requireSource().retainedLog().encode();
             };
         } catch (BufferUnderflowException | IllegalArgumentException e) {
             throw new PeerRejectedException("the snapshot request cannot be read: " + e.getMessage());
@@ -138,9 +139,7 @@ public final class SnapshotService implements PeerService {
     }
 
     private synchronized byte[] begin(UUID target, long indexMin) throws PeerRejectedException {
-        if (source == null) {
-            throw new PeerRejectedException("shard " + shard + " is closed on this node");
-        }
+        var replica = requireSource();
         if (exports.size() >= TARGETS_MAX && !exports.containsKey(target)) {
             throw new PeerRejectedException(
                     "this node is already sending snapshots to " + TARGETS_MAX + " other nodes");
@@ -148,8 +147,8 @@ public final class SnapshotService implements PeerService {
         if (holds.isDiskSpaceLow()) {
             throw new PeerRejectedException("the disk of this node is nearly full, so it cannot send a snapshot");
         }
-        var export = source.export(indexMin);
-        var configuration = source.configuration();
+        var export = replica.export(indexMin);
+        var configuration = replica.configuration();
         var before = exports.put(
                 target, new LeasedExport(export, export.manifest(), nanoTicker.getAsLong() + LEASE.toNanos()));
         if (before != null) {
@@ -164,6 +163,13 @@ public final class SnapshotService implements PeerService {
                 .putInt(manifest.remaining())
                 .put(configuration)
                 .array();
+    }
+
+    private synchronized SnapshotSource requireSource() throws PeerRejectedException {
+        if (source == null) {
+            throw new PeerRejectedException("shard " + shard + " is closed on this node");
+        }
+        return source;
     }
 
     private byte[] manifest(UUID target, int offset) throws PeerRejectedException {

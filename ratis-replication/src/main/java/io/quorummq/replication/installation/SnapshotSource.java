@@ -20,6 +20,9 @@ public interface SnapshotSource {
      */
     byte[] configuration() throws PeerRejectedException;
 
+    /** Returns the current size of this replica's Raft log. */
+    RetainedLog retainedLog();
+
     /** Reports that a block of this replica was found to be damaged while it was being read for another node. */
     void damaged(DamageException damage);
 }

@@ -192,6 +192,10 @@ final class FileBackedCluster implements AutoCloseable {
         assertIdentical(states, PATIENCE);
     }
 
+    void assertIdentical(List<TestCluster.Node> nodes) {
+        assertIdentical(nodes.stream().map(this::state).toList(), PATIENCE);
+    }
+
     /** Waits until the replicas hold the same data. All writes must have been acknowledged before this call. */
     static void assertIdentical(Collection<StoreState> states, Duration patience) {
         await().atMost(patience).ignoreExceptions().untilAsserted(() -> {

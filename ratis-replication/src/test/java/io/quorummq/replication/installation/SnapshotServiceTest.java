@@ -58,6 +58,11 @@ final class SnapshotServiceTest {
         }
 
         @Override
+        public RetainedLog retainedLog() {
+            return new RetainedLog(20, 900);
+        }
+
+        @Override
         public void damaged(DamageException found) {
             damage.add(found);
         }
@@ -132,6 +137,13 @@ final class SnapshotServiceTest {
         assertThat(service.targets()).isEmpty();
         assertRejected(SnapshotCall.BEGIN.request(SHARD, TARGET, 0), "nearly full");
         assertRejected(SnapshotCall.HOLD.request(SHARD, TARGET, 0), "does not retain its log");
+    }
+
+    @Test
+    void reportsTheSizeOfItsLog() throws Exception {
+        var response = call(SnapshotCall.RETAINED_LOG.request(SHARD, TARGET));
+
+        assertThat(RetainedLog.decode(response)).isEqualTo(new RetainedLog(20, 900));
     }
 
     @Test

@@ -229,7 +229,7 @@ public final class ClusterMember implements AutoCloseable {
 
     /** Registers the commands that concern the whole cluster. They are sent to shard 0. */
     private void registerClusterCommands(ShardCommands commands) {
-        var backups = new BackupHandler(cluster.clusterId(), shards, layout, node.wall(), node.threads());
+        var backups = new BackupHandler(cluster.clusterId(), shards, layout, node.peers(), node.wall(), node.threads());
         backups.register();
         var splitCommands = new SplitCommandHandler(shards, layout, level, newShardCheck, propagation, node.peers());
         splitCommands.register();

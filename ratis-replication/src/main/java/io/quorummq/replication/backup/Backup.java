@@ -4,6 +4,7 @@ package io.quorummq.replication.backup;
 import io.quorummq.core.file.OwnerOnlyFiles;
 import io.quorummq.core.file.SyncedFiles;
 import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.replication.identity.RetrySleeper;
 import io.quorummq.replication.store.DamageException;
 import io.quorummq.replication.store.StoreFailureException;
 import io.quorummq.replication.store.TableHash;
@@ -15,6 +16,8 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -23,7 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes an online backup of this node's replicas. Each shard is consistent as of one entry of its Raft log.
+ * Takes an online backup of all shards, from this node's replicas or from other nodes. Each shard is consistent as of
+ * one entry of its Raft log.
  *
  * <p>The files of all shards are copied first, which can take hours. Only then are the last entries chosen, all within
  * a moment and that of shard 0 last. So the layout in shard 0 matches the tenants that the other shards hold.
@@ -43,7 +47,8 @@ public final class Backup {
     /**
      * Creates a backup writer.
      *
-     * @param applyTimeMax how long a replica may take to apply a barrier
+     * @param applyTimeMax how long a replica may take to apply a barrier, and how long a shard on other nodes may be
+     *     unavailable
      */
     public Backup(BackupSource source, UUID cluster, Duration applyTimeMax, InstantSource wall) {
         this.source = source;
@@ -64,7 +69,7 @@ public final class Backup {
         var barriers = new ArrayList<Long>();
         // The barrier of shard 0 comes first, because it makes the shard count current.
         for (var shard = 0; shard < source.shardCount(); shard++) {
-            barriers.add(appliedBarrier(shard));
+            barriers.add(barrier(shard, source.remote(shard).isEmpty()));
         }
         var existed = Files.exists(directory);
         OwnerOnlyFiles.createDirectory(directory);
@@ -105,14 +110,21 @@ public final class Backup {
         }
     }
 
-    /** Returns the index of an entry that follows all acknowledged writes, once the local replica has applied it. */
-    private long appliedBarrier(int shard) throws IOException, InterruptedException {
+    /**
+     * Returns the index of a committed entry that follows all acknowledged writes.
+     *
+     * @param local whether the shard is copied from this node's replica, which must then have applied the entry
+     */
+    private long barrier(int shard, boolean local) throws IOException, InterruptedException {
         var index = source.barrier(shard).index();
+        if (!local) {
+            return index;
+        }
         var replica = source.shardCount() == 1 ? "this replica" : "this node's replica of shard " + shard;
         try {
             source.state(shard).verification(index).get(applyTimeMax.toMillis(), TimeUnit.MILLISECONDS);
             return index;
-        } catch (ExecutionException e) {
+        } catch (ExecutionException | IllegalStateException e) {
             throw new IOException(
                     replica + " cannot be backed up now: "
                             + FutureFailure.cause(e).getMessage(),
@@ -128,16 +140,23 @@ public final class Backup {
     private List<TableHash> copy(Path directory, List<Long> barriers) throws IOException, InterruptedException {
         var count = barriers.size();
         var splits = source.endedSplits();
-        var copies = new ArrayList<ReplicaCopy>();
+        var copies = new ArrayList<ShardCopy>();
+        var localShards = new TreeSet<Integer>();
         try {
             for (var shard = 0; shard < count; shard++) {
                 var part = BackupMetadata.directoryOf(directory, shard, count);
                 OwnerOnlyFiles.createDirectory(part);
-                var copy = new ReplicaCopy(source.state(shard).store(), source.log(shard), part.resolve(FILES));
-                copies.add(copy);
-                copy.copyCheckpoint();
+                var files = part.resolve(FILES);
+                var remote = source.remote(shard);
+                if (remote.isPresent()) {
+                    copies.add(new RemoteShardCopy(remote.get(), files, applyTimeMax, RetrySleeper.real()));
+                } else {
+                    localShards.add(shard);
+                    copies.add(new ReplicaCopy(source.state(shard).store(), source.log(shard), files));
+                }
+                copies.get(shard).copyCheckpoint();
             }
-            var lastEntries = count == 1 ? barriers : chooseLastEntries(count);
+            var lastEntries = count == 1 ? barriers : chooseLastEntries(count, localShards);
             if (source.endedSplits() != splits) {
                 throw new IOException("a shard was split while the backup was being written; start the backup again");
             }
@@ -150,21 +169,37 @@ public final class Backup {
                 SyncedFiles.syncDirectory(BackupMetadata.directoryOf(directory, shard, count));
             }
             return states;
+        } catch (IOException | RuntimeException e) {
+            requireStillLocal(localShards, e);
+            throw e;
         } finally {
-            copies.forEach(ReplicaCopy::close);
+            copies.forEach(ShardCopy::close);
+        }
+    }
+
+    /** Reports the loss of a local replica as such, instead of as one of the many failures that it can cause. */
+    private void requireStillLocal(Set<Integer> localShards, Exception failure) throws IOException {
+        for (var shard : localShards) {
+            if (source.remote(shard).isPresent()) {
+                throw new IOException(
+                        "this node's replica of shard " + shard + " was closed or moved to another node while the"
+                                + " backup was being written; start the backup again",
+                        failure);
+            }
         }
     }
 
     /** Returns the index of a current entry of each shard. No tenant was placed or removed between these entries. */
-    private List<Long> chooseLastEntries(int count) throws IOException, InterruptedException {
-        appliedBarrier(0);
+    private List<Long> chooseLastEntries(int count, Set<Integer> localShards)
+            throws IOException, InterruptedException {
+        barrier(0, true);
         for (var attempt = 0; attempt < CUT_ATTEMPTS_MAX; attempt++) {
             var revision = source.layoutRevision();
             var indexes = new ArrayList<Long>();
             for (var shard = 1; shard < count; shard++) {
-                indexes.add(appliedBarrier(shard));
+                indexes.add(barrier(shard, localShards.contains(shard)));
             }
-            indexes.add(0, appliedBarrier(0));
+            indexes.add(0, barrier(0, true));
             if (revision == source.layoutRevision()) {
                 return indexes;
             }

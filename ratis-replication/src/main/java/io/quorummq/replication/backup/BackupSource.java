@@ -6,8 +6,9 @@ import io.quorummq.replication.consensus.RaftMember;
 import io.quorummq.replication.state.StoreState;
 import io.quorummq.replication.store.LogPosition;
 import java.io.IOException;
+import java.util.Optional;
 
-/** The replicas of one node, from which a {@link Backup} is taken. Shards are numbered from 0. */
+/** The shards of a cluster, as seen from the node that writes a {@link Backup}. Shards are numbered from 0. */
 public interface BackupSource {
     /** Returns the number of shards according to the local replica of shard 0. */
     int shardCount();
@@ -27,6 +28,12 @@ public interface BackupSource {
      * committed.
      */
     LogPosition barrier(int shard) throws IOException, InterruptedException;
+
+    /**
+     * Returns how to reach a shard of which this node currently has no usable replica. If the result is empty, {@link
+     * #state} and {@link #log} give access to the local replica.
+     */
+    Optional<RemoteShard> remote(int shard) throws IOException;
 
     StoreState state(int shard) throws IOException;
 

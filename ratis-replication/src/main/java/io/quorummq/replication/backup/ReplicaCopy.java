@@ -10,14 +10,8 @@ import io.quorummq.replication.store.TableHash;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/**
- * Copies the files of a running replica, consistent as of one Raft log entry. The log is retained until the copy is
- * closed.
- *
- * <p>The last checkpoint is copied in the same way as in a snapshot transfer, from files that keep changing. The log is
- * then replayed over the copy until it has covered all of those changes, and a checkpoint completes the copy.
- */
-final class ReplicaCopy implements AutoCloseable {
+/** Copies a shard from this node's replica, which must have applied the entry at which the copy ends. */
+final class ReplicaCopy implements ShardCopy {
     private final Store source;
     private final CommittedLog log;
     private final LocalDisk disk;
@@ -34,7 +28,8 @@ final class ReplicaCopy implements AutoCloseable {
     }
 
     /** Copies the last checkpoint, if there is one. Without a checkpoint, the log still contains the whole history. */
-    void copyCheckpoint() {
+    @Override
+    public void copyCheckpoint() {
         if (source.checkpointed().index() < 0) {
             return;
         }
@@ -48,19 +43,13 @@ final class ReplicaCopy implements AutoCloseable {
         }
     }
 
-    /**
-     * Completes the copy as of the given entry, or as of the end of {@link #copyCheckpoint} if that is later. The
-     * replica must have applied the entry.
-     */
-    TableHash replayUpTo(long indexMin) throws IOException {
+    @Override
+    public TableHash replayUpTo(long indexMin) throws IOException {
         var redoUntil = Math.max(indexMin, copiedUntil);
         try (var copy = Store.open(disk, StoreSettings.DEFAULT)) {
             copy.recover(redoUntil);
             log.redo(copy, redoUntil);
-            if (!copy.applied().equals(copy.checkpointed())) {
-                copy.checkpoint().finish();
-            }
-            return copy.tableHash().get();
+            return ShardCopy.complete(copy);
         }
     }
 

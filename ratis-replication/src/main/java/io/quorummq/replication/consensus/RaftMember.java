@@ -120,7 +120,10 @@ public final class RaftMember implements AutoCloseable {
         lasting = ShardResources.of(node, shard, directory, state, clock, handler);
         installer = lasting.installer();
         services = List.of(
-                lasting.snapshots(), new ClockService(shard.name(), clock, this::currentTerm), lasting.leaderWatch());
+                lasting.snapshots(),
+                new ClockService(shard.name(), clock, this::currentTerm),
+                lasting.leaderWatch(),
+                new CommittedLogService(shard.name(), node.self().id(), () -> standing.running()));
         services.forEach(node.port().services()::add);
     }
 

@@ -2,11 +2,11 @@
 package io.quorummq.replication.consensus;
 
 import io.quorummq.replication.installation.DiskSpace;
-import io.quorummq.replication.store.ApplyResult;
-import io.quorummq.replication.store.Entry;
 import io.quorummq.replication.store.LogPosition;
 import io.quorummq.replication.store.Store;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -53,20 +53,29 @@ final class RatisCommittedLog implements CommittedLog {
 
     @Override
     public void redo(Store into, long lastIndex) throws IOException {
-        var raft = log.get();
         for (var index = into.applied().index() + 1; index <= lastIndex; index++) {
-            var entry = raft.get(index);
-            if (entry == null) {
+            var entry = read(index);
+            if (entry.isEmpty()) {
                 throw new IOException("entry " + index
                         + " is no longer in the Raft log, but the backup needs it; take the backup again");
             }
-            var position = new LogPosition(entry.getTerm(), index);
-            var bytes = entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer();
-            if (!entry.hasStateMachineLogEntry() || VerificationEntry.is(bytes)) {
-                into.skip(position);
-            } else if (into.apply(position, Entry.decode(bytes)) instanceof ApplyResult.Dropped dropped) {
-                LOG.debug("Entry {} is dropped in the backup copy as well: {}", index, dropped);
-            }
+            entry.get().applyTo(into);
         }
+    }
+
+    long lastCommittedIndex() {
+        return log.get().getLastCommittedIndex();
+    }
+
+    /** Returns an entry that is known to be committed, or empty if it has been purged. */
+    Optional<CommittedEntry> read(long index) throws IOException {
+        var entry = log.get().get(index);
+        if (entry == null) {
+            return Optional.empty();
+        }
+        var bytes = entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer();
+        var changesFiles = entry.hasStateMachineLogEntry() && !VerificationEntry.is(bytes);
+        return Optional.of(new CommittedEntry(
+                new LogPosition(entry.getTerm(), index), changesFiles ? bytes : ByteBuffer.allocate(0)));
     }
 }

@@ -296,7 +296,7 @@ final class RunningMember {
     }
 
     /** Returns the committed entries of the log. */
-    CommittedLog entries() {
+    RatisCommittedLog entries() {
         return entries;
     }
 

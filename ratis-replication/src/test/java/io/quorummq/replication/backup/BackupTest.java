@@ -12,6 +12,8 @@ import io.quorummq.replication.leadership.BacklogFullException;
 import io.quorummq.replication.leadership.FencedException;
 import io.quorummq.replication.leadership.LogWriter;
 import io.quorummq.replication.leadership.RecordedLogOutcomes;
+import io.quorummq.replication.peer.NodeAddress;
+import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.state.StoreState;
 import io.quorummq.replication.state.StoreStates;
 import io.quorummq.replication.store.FileId;
@@ -25,6 +27,7 @@ import io.quorummq.replication.store.StoredBackup;
 import io.quorummq.replication.store.TableHash;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,9 +39,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -241,6 +247,136 @@ final class BackupTest {
         assertRefused(backup, "shard-1/files is missing");
     }
 
+    @Test
+    void shardOnOtherNodesIsFetchedUnderLoadAndRestored() throws Exception {
+        var backup = directory.resolve("backup");
+        long acknowledged;
+        try (var first = new Group(directory.resolve("first"), 1);
+                var second = new Group(directory.resolve("second"))) {
+            var source = new Source(List.of(first.formReplica(), second.formReplica()));
+            var leader = second.cluster.leader();
+            var peers = new ObservedPeers(leader.calls);
+            source.remotes.put(1, peers.shardLedBy(leader));
+            var load = new WriteLoad(leader.leadership().orElseThrow().log());
+            load.start();
+            load.awaitAcknowledged(500);
+            acknowledged = load.acknowledged();
+
+            // No replica has a checkpoint yet. The log must outlive those that are taken after the download.
+            source.afterBarrier = shard -> {
+                if (source.barriers.size() == 3) {
+                    second.checkpointAll();
+                }
+            };
+            var written = source.write(backup);
+            load.end();
+
+            var last = written.shards().get(1);
+            assertThat(last.position()).isEqualTo(source.lastBarriers.get(1));
+            assertThat(second.stateOf(leader).verification(last.position().index()))
+                    .succeedsWithin(TestCluster.PATIENCE)
+                    .isEqualTo(last);
+        }
+
+        assertOnlyTheOwnerCanRead(backup);
+        try (var restored = new Group(directory.resolve("new"), 1)) {
+            Restore.into(shard -> shard == 1 ? restored.states.files(0) : directory.resolve("restored-0"), backup);
+            assertNumbers(restored.formReplica().state().store(), acknowledged);
+        }
+    }
+
+    @Test
+    void remoteShardIsCompletedFromOtherReplicasWhenItsSourcesAreDeleted() throws Exception {
+        var backup = directory.resolve("backup");
+        try (var first = new Group(directory.resolve("first"), 1);
+                var second = new Group(directory.resolve("second"))) {
+            var source = new Source(List.of(first.formReplica(), second.formReplica()));
+            var leader = second.cluster.leader();
+            var followers = second.cluster.othersThan(leader);
+            var peers = new ObservedPeers(leader.calls);
+            source.remotes.put(1, peers.shardLedBy(leader));
+            second.write(500);
+            second.checkpointAll();
+
+            // One follower goes when the download has begun, and the other when the last entries have been chosen.
+            peers.beforeCall = node -> {
+                if (Files.exists(backup.resolve("shard-1/files/import"))
+                        && followers.get(0).member.peerAddress().equals(node)) {
+                    discard(followers.get(0));
+                }
+            };
+            source.afterBarrier = shard -> {
+                if (source.barriers.size() == 5) {
+                    assertThat(followers.get(0).raft.isOpen()).isFalse();
+                    discard(followers.get(1));
+                }
+            };
+            source.write(backup);
+        }
+
+        Restore.into(shard -> directory.resolve("restored-" + shard), backup);
+        try (var store = Store.open(new LocalDisk(directory.resolve("restored-1")), StoreSettings.DEFAULT)) {
+            store.recover(-1);
+            assertNumbers(store, 500);
+        }
+    }
+
+    @Test
+    void backupFailsWithoutLeavingFilesIfNoReplicaSendsTheLog() throws Exception {
+        var backup = directory.resolve("backup");
+        try (var first = new Group(directory.resolve("first"), 1);
+                var second = new Group(directory.resolve("second"), 1)) {
+            var source = new Source(List.of(first.formReplica(), second.formReplica()));
+            var leader = second.cluster.leader();
+            source.remotes.put(1, new ObservedPeers(leader.calls).shardLedBy(leader));
+            source.patience = Duration.ofSeconds(5);
+            second.write(100);
+            second.checkpointAll();
+            source.afterBarrier = shard -> {
+                if (source.barriers.size() == 4) {
+                    discard(leader);
+                }
+            };
+
+            assertThatThrownBy(() -> source.write(backup))
+                    .isInstanceOf(IOException.class)
+                    .hasMessageContaining("no node sent the Raft log of shard 0: " + leader.member.address());
+            assertThat(backup).doesNotExist();
+        }
+    }
+
+    @Test
+    void backupFailsWithoutLeavingFilesIfALocalReplicaIsMovedAway() throws Exception {
+        var backup = directory.resolve("backup");
+        try (var first = new Group(directory.resolve("first"), 1);
+                var second = new Group(directory.resolve("second"))) {
+            var leader = second.cluster.form().leader();
+            var local = second.cluster.othersThan(leader).get(0);
+            var source = new Source(List.of(first.formReplica(), new Replica(leader, local, second.stateOf(local))));
+            second.write(100);
+            source.afterBarrier = shard -> {
+                if (source.barriers.size() == 5) {
+                    discard(local);
+                    source.remotes.put(1, new ObservedPeers(leader.calls).shardLedBy(leader));
+                }
+            };
+
+            assertThatThrownBy(() -> source.write(backup))
+                    .isInstanceOf(IOException.class)
+                    .hasMessageContaining("replica of shard 1 was closed or moved");
+            assertThat(backup).doesNotExist();
+            assertThat(source.write(backup).shards()).hasSize(2);
+        }
+    }
+
+    private static void discard(TestCluster.Node node) {
+        try {
+            node.raft.discard();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     private void assertRefused(Path backup, String why) throws IOException {
         var target = directory.resolve("target");
         Files.createDirectories(target);
@@ -303,6 +439,24 @@ final class BackupTest {
             return new Replica(leader, leader, stateOf(leader));
         }
 
+        void write(long numbers) throws Exception {
+            var load = new WriteLoad(cluster.leader().leadership().orElseThrow().log());
+            load.start();
+            load.awaitAcknowledged(numbers);
+            load.end();
+        }
+
+        /** Waits until each node has a checkpoint that includes everything committed before this call. */
+        void checkpointAll() {
+            var committed = cluster.leader().raft.status().appliedIndex();
+            for (var node : cluster.nodes) {
+                await().atMost(TestCluster.PATIENCE).until(() -> {
+                    node.raft.checkpointSoon();
+                    return node.raft.status().checkpointIndex() >= committed;
+                });
+            }
+        }
+
         BackupMetadata backup(TestCluster.Node leader, TestCluster.Node from, Path directory) throws Exception {
             return new Source(List.of(new Replica(leader, from, stateOf(from)))).write(directory);
         }
@@ -316,10 +470,32 @@ final class BackupTest {
     /** The replica of a shard from which a backup is taken, and the leader of that shard. */
     private record Replica(TestCluster.Node leader, TestCluster.Node node, StoreState state) {}
 
+    /** Lets a test act before each call to another node. */
+    private static final class ObservedPeers implements PeerClient {
+        volatile Consumer<NodeAddress> beforeCall = node -> {};
+        private final PeerClient peers;
+
+        ObservedPeers(PeerClient peers) {
+            this.peers = peers;
+        }
+
+        RemoteShard shardLedBy(TestCluster.Node leader) {
+            return new RemoteShard(leader.shard.name(), this, () -> Optional.of(leader.member.peerAddress()));
+        }
+
+        @Override
+        public CompletableFuture<byte[]> call(NodeAddress node, String service, byte[] request, Duration limit) {
+            beforeCall.accept(node);
+            return peers.call(node, service, request, limit);
+        }
+    }
+
     /** Real replicas with a layout that the test changes. */
     private static final class Source implements BackupSource {
         final List<Integer> barriers = new ArrayList<>();
         final Map<Integer, LogPosition> lastBarriers = new HashMap<>();
+        final Map<Integer, RemoteShard> remotes = new HashMap<>();
+        Duration patience = Duration.ofSeconds(30);
         int shardCount;
         long layoutRevision;
         long endedSplits;
@@ -332,7 +508,7 @@ final class BackupTest {
         }
 
         BackupMetadata write(Path directory) throws Exception {
-            return new Backup(this, CLUSTER, Duration.ofSeconds(30), InstantSource.system()).write(directory);
+            return new Backup(this, CLUSTER, patience, InstantSource.system()).write(directory);
         }
 
         @Override
@@ -365,7 +541,15 @@ final class BackupTest {
         }
 
         @Override
+        public Optional<RemoteShard> remote(int shard) {
+            return Optional.ofNullable(remotes.get(shard));
+        }
+
+        @Override
         public StoreState state(int shard) {
+            if (remotes.containsKey(shard)) {
+                throw new IllegalStateException("there is no local replica of shard " + shard);
+            }
             return replicas.get(shard).state();
         }
 

@@ -7,6 +7,7 @@ import io.quorummq.core.file.FileFailure;
 import io.quorummq.node.layout.ReplicatedLayout;
 import io.quorummq.node.shard.Shards;
 import io.quorummq.replication.backup.Backup;
+import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerRejectedException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,8 +20,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Writes online backups of this node's replicas of all shards. A backup includes all writes that were acknowledged
- * before it was requested.
+ * Writes online backups of all shards, and fetches those of which this node has no replica from other nodes. A backup
+ * includes all writes that were acknowledged before it was requested.
  */
 public final class BackupHandler {
     private static final Duration APPLIED_MAX = Duration.ofMinutes(1);
@@ -30,9 +31,15 @@ public final class BackupHandler {
     private final Executor threads;
     private final AtomicBoolean busy = new AtomicBoolean();
 
-    public BackupHandler(UUID cluster, Shards shards, ReplicatedLayout layout, InstantSource wall, Executor threads) {
+    public BackupHandler(
+            UUID cluster,
+            Shards shards,
+            ReplicatedLayout layout,
+            PeerClient peers,
+            InstantSource wall,
+            Executor threads) {
         this.shards = shards;
-        this.backup = new Backup(new LocalBackupSource(shards, layout), cluster, APPLIED_MAX, wall);
+        this.backup = new Backup(new LocalBackupSource(shards, layout, peers), cluster, APPLIED_MAX, wall);
         this.threads = threads;
     }
 

@@ -9,17 +9,23 @@ import io.quorummq.node.layout.ShardSplit;
 import io.quorummq.node.shard.Shard;
 import io.quorummq.node.shard.Shards;
 import io.quorummq.replication.backup.BackupSource;
+import io.quorummq.replication.backup.RemoteShard;
 import io.quorummq.replication.consensus.CommittedLog;
+import io.quorummq.replication.consensus.RaftMember;
+import io.quorummq.replication.identity.Member;
+import io.quorummq.replication.peer.NodeAddress;
+import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.state.StoreState;
 import io.quorummq.replication.store.LogPosition;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/** Gives a backup access to this node's replicas, and obtains barriers from the leaders of their shards. */
-record LocalBackupSource(Shards shards, ReplicatedLayout layout) implements BackupSource {
+/** Gives a backup access to this node's replicas and to the other shards, and obtains barriers from their leaders. */
+record LocalBackupSource(Shards shards, ReplicatedLayout layout, PeerClient peers) implements BackupSource {
     /**
      * With several shards, barriers are also needed after the files have been copied. An election at that moment must
      * not waste the copy, so a barrier is retried, up to a second apart.
@@ -78,6 +84,24 @@ record LocalBackupSource(Shards shards, ReplicatedLayout layout) implements Back
         }
     }
 
+    /** Shard 0 is never remote, because the backup reads the layout from the local replica. */
+    @Override
+    public Optional<RemoteShard> remote(int number) throws IOException {
+        var shard = shard(number);
+        var voter = shard.running().filter(member -> member.part() == RaftMember.Participation.MEMBER);
+        if (number == 0 || voter.isPresent()) {
+            return Optional.empty();
+        }
+        return Optional.of(new RemoteShard(shard.name(), peers, () -> leaderOf(shard)));
+    }
+
+    /** This node may have received a replica and become the leader since the backup began. */
+    private static Optional<NodeAddress> leaderOf(Shard shard) {
+        return shard.serving().isPresent()
+                ? Optional.of(shard.address())
+                : shard.otherLeader().map(Member::peerAddress);
+    }
+
     @Override
     public StoreState state(int number) throws IOException {
         return shard(number).state();
@@ -91,6 +115,6 @@ record LocalBackupSource(Shards shards, ReplicatedLayout layout) implements Back
     private Shard shard(int number) throws IOException {
         return shards.find(number)
                 .orElseThrow(() ->
-                        new IOException("this node has no replica of shard " + number + " yet: try again in a moment"));
+                        new IOException("this node does not know shard " + number + " yet: try again in a moment"));
     }
 }

@@ -1,0 +1,76 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.replication.installation;
+
+import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.replication.installation.SnapshotDownload.DownloadedSnapshot;
+import io.quorummq.replication.peer.NodeAddress;
+import io.quorummq.replication.peer.PeerClient;
+import io.quorummq.replication.peer.PeerRejectedException;
+import io.quorummq.replication.store.Disk;
+import io.quorummq.replication.store.SnapshotImport.LocalFiles;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+
+/**
+ * Downloads a snapshot of a shard into a directory that belongs to no replica, such as that of a backup. The replicas
+ * retain their logs after the snapshot until the fetcher is closed.
+ */
+public final class SnapshotFetcher implements AutoCloseable {
+    private static final Duration HOLD_INTERVAL = Duration.ofSeconds(10);
+
+    /** The directory need not be on the data disk, so no reserve is kept. A full disk fails the download. */
+    private static final DiskSpace UNCHECKED = new DiskSpace(() -> Long.MAX_VALUE, 0);
+
+    private final String shard;
+    private final UUID id = UUID.randomUUID();
+    private final PeerClient peers;
+    private final ScheduledExecutorService timer;
+    private final SnapshotDownload download;
+
+    public SnapshotFetcher(String shard, PeerClient peers, Disk disk) {
+        this.shard = shard;
+        this.peers = peers;
+        timer = Executors.newSingleThreadScheduledExecutor(new DaemonThreadFactory("snapshot-fetcher-" + shard));
+        download = new SnapshotDownload(
+                peers,
+                timer,
+                shard,
+                id,
+                disk,
+                UNCHECKED,
+                LocalFiles.AT_REST,
+                snapshot -> {},
+                new JoinThrottle(shard, () -> 0),
+                bytes -> {});
+    }
+
+    /**
+     * Downloads the last checkpoint of one replica. After a failure, the next call fetches only the missing blocks.
+     *
+     * @param replicas all replicas that should retain their logs, including the source
+     * @throws IOException if the source failed or has no checkpoint yet, in which case it starts one
+     */
+    public DownloadedSnapshot fetch(NodeAddress source, List<NodeAddress> replicas)
+            throws IOException, InterruptedException {
+        try {
+            var snapshot = download.downloadFrom(source, replicas, 0, position -> true);
+            var index = snapshot.position().index();
+            BackgroundTasks.every(
+                    timer, HOLD_INTERVAL, () -> SnapshotDownload.holdLogs(peers, shard, id, replicas, index));
+            return snapshot;
+        } catch (PeerRejectedException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    /** Stops renewing the holds on the logs, which then expire within {@link SnapshotService#LEASE}. */
+    @Override
+    public void close() {
+        timer.shutdownNow();
+    }
+}

@@ -437,6 +437,8 @@ public final class SnapshotReceiver {
     /** Allows snapshot transfers again. Called when the node opens its Raft group. */
     public synchronized void start() {
         stopped = false;
+        // Opening the store has deleted the staging directory.
+        resumable = false;
     }
 
     /**

@@ -80,6 +80,7 @@ final class ShardLifecycleTest {
     }
 
     private static void addsANodeToAllShards(ShardedCluster cluster) {
+        cluster.command("cluster", "copies", "all");
         cluster.command("cluster", "add", "n4=" + cluster.createJoining("n4"));
         cluster.start("n4");
         await().atMost(PATIENCE)

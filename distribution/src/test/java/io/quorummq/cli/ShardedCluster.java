@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorummq.Main;
 import io.quorummq.cluster.ClusterStatus;
+import io.quorummq.cluster.PlacementStatus;
 import io.quorummq.config.ClusterInitializer;
 import io.quorummq.config.ClusterPlan;
 import io.quorummq.config.InitialCredentialProvider;
@@ -58,8 +59,13 @@ public final class ShardedCluster implements AutoCloseable {
 
     /** Creates the instance directories, with ports for one more node, but starts no node. */
     public ShardedCluster(Path directory, int nodes, int shards) throws IOException {
+        this(directory, nodes, shards, 1);
+    }
+
+    /** Creates the instance directories, with ports for the given number of further nodes, but starts no node. */
+    public ShardedCluster(Path directory, int nodes, int shards, int spareNodes) throws IOException {
         this.directory = directory;
-        offset = ReservedPorts.offset(nodes + 1);
+        offset = ReservedPorts.offset(nodes + spareNodes);
         var login = Map.of("QUORUMMQ_SECRET_ID", OPERATOR.secretId(), "QUORUMMQ_SECRET_KEY", OPERATOR.secretKey());
         var plan = ClusterPlan.onThisMachine(nodes, PortSettings.withOffset(offset), false)
                 .withShards(shards);
@@ -164,6 +170,11 @@ public final class ShardedCluster implements AutoCloseable {
         return ClusterStatus.parse(commandOn(runningNodes().get(0), "cluster", "status", "--json")
                 .output()
                 .getBytes(UTF_8));
+    }
+
+    /** Returns the placement of the replicas. The command must succeed. */
+    public PlacementStatus plan() {
+        return PlacementStatus.parse(command("cluster", "plan", "--json").getBytes(UTF_8));
     }
 
     /** Waits until a running node serves the shard as its leader, and returns that node. */

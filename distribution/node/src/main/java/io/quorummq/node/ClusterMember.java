@@ -23,6 +23,8 @@ import io.quorummq.node.administration.IdentityService;
 import io.quorummq.node.administration.JoinCoordinator;
 import io.quorummq.node.administration.LocalNodeIdentity;
 import io.quorummq.node.layout.LayoutLoginRouting;
+import io.quorummq.node.layout.PlacementPolicy;
+import io.quorummq.node.layout.ReplicaMove;
 import io.quorummq.node.layout.ReplicatedLayout;
 import io.quorummq.node.metadata.ClusterCredentials;
 import io.quorummq.node.metadata.ClusterFiles;
@@ -43,7 +45,6 @@ import io.quorummq.node.shard.Shard;
 import io.quorummq.node.shard.ShardCommands;
 import io.quorummq.node.shard.Shards;
 import io.quorummq.node.sharding.ClusterReports;
-import io.quorummq.node.sharding.DataShardMembership;
 import io.quorummq.node.sharding.LeaderBalancer;
 import io.quorummq.node.sharding.MetadataPropagation;
 import io.quorummq.node.sharding.NewShardCheck;
@@ -53,6 +54,7 @@ import io.quorummq.node.split.Splits;
 import io.quorummq.node.warmup.LeaderWarmup;
 import io.quorummq.replication.ReplicationPlugin;
 import io.quorummq.replication.consensus.HaltHandler;
+import io.quorummq.replication.identity.AdmissionRecord;
 import io.quorummq.replication.identity.AdmissionService;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.identity.IdentityFiles;
@@ -73,7 +75,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Assembles the components that make this node a member of its cluster: its identity, its gateway, the cluster's
- * metadata, the disk and clock monitors, and a replica of each shard. An instance can be opened and closed only once.
+ * metadata, the disk and clock monitors, and its replicas. An instance can be opened and closed only once.
  */
 public final class ClusterMember implements AutoCloseable {
     private final NodeResources node;
@@ -92,11 +94,11 @@ public final class ClusterMember implements AutoCloseable {
     private final ClientRouter router;
     private final AcceptorMonitor acceptors;
     private final ClockSkewMonitor clockWatch;
-    private final DataShardMembership dataMembership = new DataShardMembership(shards);
     private final ShardReplica metadata;
     private final NewShardCheck newShardCheck;
     private final DataReplicas dataReplicas;
     private final MetadataPropagation propagation;
+    private final ReplicaPlacement placement;
     private final JoinCoordinator joinCoordinator;
     private final ClusterReports reports;
     private final LeaderBalancer balancer;
@@ -149,6 +151,7 @@ public final class ClusterMember implements AutoCloseable {
         tlsMonitor = new TlsMonitor(cluster.self(), node.wall());
         var shared = sharedComponents();
         metadata = new ShardReplica(0, port, node, shared);
+        metadata.create();
         var shard = metadata.shard();
         shards.add(shard);
         shards.forEachCurrentAndFuture(added -> {
@@ -157,11 +160,12 @@ public final class ClusterMember implements AutoCloseable {
         });
         gateway.routeByLogin(
                 new LayoutLoginRouting(layout, credentials, shard.id().groupId()));
-        newShardCheck = new NewShardCheck(shard, node.newPeerPort(), peers, node.budget());
+        newShardCheck = new NewShardCheck(shards, node.newPeerPort(), peers, node.budget());
         dataReplicas = new DataReplicas(node, shared, shards, newShardCheck);
         propagation = new MetadataPropagation(shard, layout, peers, node.threads(), this::actOnMetadata);
+        placement = new ReplicaPlacement(node, shared, shards, dataReplicas, propagation);
         joinCoordinator = new JoinCoordinator(shard, peers);
-        reports = new ClusterReports(cluster.self(), shards, layout, metadata.status(), metadata.verifier());
+        reports = new ClusterReports(cluster.self(), shards, layout, metadata.status(), metadata.verifier(), peers);
         balancer = new LeaderBalancer(
                 cluster.self(),
                 shards,
@@ -181,7 +185,8 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     private void actOnMetadata() {
-        dataReplicas.openNewShards();
+        dataReplicas.update();
+        placement.leaders().check();
         splits.check();
     }
 
@@ -222,23 +227,35 @@ public final class ClusterMember implements AutoCloseable {
                 clockWatch,
                 shard ->
                         Objects.requireNonNull(pushers, "pushTo was not called").apply(shard),
+                shards::replicaCount,
                 this::machine,
                 this::warnings,
-                shard -> shard.number() == 0 ? joinCoordinator.pendingAdmissions() : dataMembership.joining(shard));
+                shard -> shard.number() == 0 ? joinCoordinator.pendingAdmissions() : arriving(shard));
+    }
+
+    /** Returns the node to which a replica of a data shard is moving, for the status. */
+    private List<AdmissionRecord> arriving(Shard shard) {
+        return layout.current().dataShard(shard.number()).move().flatMap(ReplicaMove::to).stream()
+                .map(target -> new AdmissionRecord(
+                        target.label(),
+                        target.id(),
+                        shard.addressOn(target.peerAddress()),
+                        null,
+                        AdmissionRecord.State.TAKEN))
+                .toList();
     }
 
     /** Registers the commands that concern the whole cluster. They are sent to shard 0. */
     private void registerClusterCommands(ShardCommands commands) {
         var backups = new BackupHandler(cluster.clusterId(), shards, layout, node.peers(), node.wall(), node.threads());
         backups.register();
-        var splitCommands = new SplitCommandHandler(shards, layout, level, newShardCheck, propagation, node.peers());
+        var splitCommands = new SplitCommandHandler(shards, layout, level, newShardCheck, placement.founders(), propagation, node.peers());
         splitCommands.register();
-        splits.register(dataReplicas::openNewShards, backups::isRunning);
+        splits.register(dataReplicas::update, backups::isRunning);
         reports.register(commands, splitCommands::lastSplit);
-        dataMembership.register(commands);
-        new ClusterCommandHandler(cluster.self(), shards.metadata(), joinCoordinator, dataMembership, node.peers())
+        new ClusterCommandHandler(cluster.self(), shards.metadata(), joinCoordinator, placement.nodeChanges(), node.peers())
                 .register(commands);
-        new ShardCommandHandler(shards, layout, level, newShardCheck, propagation, balancer).register(commands);
+        new ShardCommandHandler(shards, layout, level, newShardCheck, placement.founders(), propagation, balancer).register(commands);
         new CredentialCommandHandler(credentials, level, node.configuration().hasPermissions())
                 .register(commands, propagation::awaitAllNodes);
         var certificates = new CertificateRenewalHandler(
@@ -266,7 +283,8 @@ public final class ClusterMember implements AutoCloseable {
             throw new ConfigurationException(String.join("; ", tlsMonitor.loadFailures()));
         }
         if (new IdentityFiles(home.data()).identity().isEmpty()) {
-            NewShardCheck.heapShortage(node.budget(), node.settings().initialShards())
+            var replicas = 1 + PlacementPolicy.EVERY_NODE.withCopies(PlacementPolicy.COPIES_MIN).evenShare(node.settings().initialShards() - 1, cluster.nodes().size());
+            NewShardCheck.heapShortage(node.budget(), replicas)
                     .ifPresent(shortage -> {
                         throw new ConfigurationException(ReplicationPlugin.INITIAL_SHARDS + ": " + shortage);
                     });
@@ -278,13 +296,14 @@ public final class ClusterMember implements AutoCloseable {
             }
             router.start();
             var shard = shards.metadata();
-            metadata.open(identity.initialMembers(), identity.formation());
+            metadata.open(identity.self().id(), identity.initialMembers(), identity.formation());
             disk.start();
             identity.markStarted();
             if (shard.isSingleMember()) {
                 awaitServingAlone();
             } else {
                 dataReplicas.open();
+                placement.leaders().check();
                 new LeaderWarmup(
                                 home.data(),
                                 node.configuration(),
@@ -365,6 +384,7 @@ public final class ClusterMember implements AutoCloseable {
         var tasks = new ArrayList<>(metadata.periodicTasks());
         dataReplicas.all().forEach(replica -> tasks.addAll(replica.periodicTasks()));
         tasks.addAll(nodeTasks);
+        tasks.addAll(placement.periodicTasks());
         return tasks;
     }
 
@@ -375,7 +395,7 @@ public final class ClusterMember implements AutoCloseable {
         return List.of(
                 new PeriodicTask("check for removed credentials", credentials::poll),
                 new PeriodicTask("check acceptors", acceptors::check),
-                new PeriodicTask("close connections of vanished nodes", router::closeConnectionsOfVanishedMembers),
+                new PeriodicTask("close connections of vanished nodes", () -> router.closeConnectionsOfVanishedMembers(placement.leaders().unreachableNodes())),
                 new PeriodicTask("check certificate expiration", certificateWatch::check),
                 new PeriodicTask("reload TLS files", tlsMonitor::check),
                 new PeriodicTask("check clock skew", clockWatch::check),
@@ -386,18 +406,18 @@ public final class ClusterMember implements AutoCloseable {
                 new PeriodicTask("update cluster member list", nodes::check),
                 new PeriodicTask("save the layout", layout::saveCopy),
                 new PeriodicTask("continue a shard split", splits::check),
-                new PeriodicTask("open new shards", dataReplicas::openNewShards),
-                new PeriodicTask("update the members of data shards", dataMembership::check),
+                new PeriodicTask("open and delete replicas", dataReplicas::update),
                 new PeriodicTask("balance leaders", balancer::check));
     }
 
     /** Registers the metrics for replication and for the local resources that this node needs to participate. */
     void bindTo(Metrics metrics) {
         shards.forEachCurrentAndFuture(shard -> {
-            var replication = new ReplicationMeters(shard, System::nanoTime);
-            replication.bindTo(metrics.registry());
+            var replication = new ReplicationMeters(shard, metrics.registry(), System::nanoTime);
+            replication.refresh();
             metrics.beforeScrape(replication::refresh);
         });
+        placement.bindTo(metrics);
         disk.bindTo(metrics.registry());
         acceptors.bindTo(metrics.registry());
         new GatewayMeters(gateway, router).bindTo(metrics.registry());
@@ -460,6 +480,7 @@ public final class ClusterMember implements AutoCloseable {
     @Override
     public void close() {
         router.close();
+        placement.stop();
         splits.close();
         dataReplicas.stop();
         newShardCheck.close();

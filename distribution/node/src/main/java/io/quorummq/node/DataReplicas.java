@@ -4,17 +4,15 @@ package io.quorummq.node;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.DaemonThreadFactory;
-import io.quorummq.node.shard.ReplicaMarker;
 import io.quorummq.node.shard.Shards;
 import io.quorummq.node.sharding.FirstElection;
 import io.quorummq.node.sharding.NewShardCheck;
-import io.quorummq.replication.consensus.RaftMember;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -22,7 +20,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Creates and opens this node's replicas of the data shards as the layout names them. */
+/** Adds the data shards that the layout names to this node, and keeps its replicas of them as the layout says. */
 final class DataReplicas {
     private static final Logger LOG = LoggerFactory.getLogger(DataReplicas.class);
 
@@ -31,7 +29,7 @@ final class DataReplicas {
     private final Shards shards;
     private final NewShardCheck newShardCheck;
     private final FirstElection firstElection;
-    private final List<ShardReplica> replicas = new CopyOnWriteArrayList<>();
+    private final List<ReplicaLifecycle> replicas = new CopyOnWriteArrayList<>();
     private final Map<Integer, String> loggedFailures = new HashMap<>();
     private final ScheduledExecutorService timer = new ScheduledThreadPoolExecutor(
             1, new DaemonThreadFactory("shard-opener"), new ThreadPoolExecutor.DiscardPolicy());
@@ -46,7 +44,12 @@ final class DataReplicas {
     }
 
     List<ShardReplica> all() {
-        return Collections.unmodifiableList(replicas);
+        return replicas.stream().map(ReplicaLifecycle::replica).toList();
+    }
+
+    /** Returns the UUID of this node's current or last replica of a data shard that it knows. */
+    UUID replicaId(int shard) {
+        return replicas.get(shard - 1).id();
     }
 
     /**
@@ -55,75 +58,59 @@ final class DataReplicas {
      * @throws IOException if a replica cannot be opened, in which case the node must not start
      */
     synchronized void open() throws IOException {
-        for (var replica : unopened()) {
-            open(replica);
+        addNewShards();
+        for (var replica : replicas) {
+            advance(replica);
         }
     }
 
-    /** Opens the replicas of new shards in the background. A failure is reported in the status and retried by the next call. */
-    void openNewShards() {
+    /** Opens and deletes replicas in the background. A failure is reported in the status and retried by the next call. */
+    void update() {
         if (replicas.size() + 1 < shared.layout().current().shardCount()
-                || replicas.stream()
-                        .anyMatch(replica -> replica.shard().member().isEmpty())) {
-            BackgroundTasks.after(timer, Duration.ZERO, this::tryToOpen);
+                || replicas.stream().anyMatch(ReplicaLifecycle::needsAttention)) {
+            BackgroundTasks.after(timer, Duration.ZERO, this::tryToAdvance);
         }
     }
 
-    private synchronized void tryToOpen() {
+    private synchronized void tryToAdvance() {
         if (isClosed || shared.identity().uuid().isEmpty() || shared.disk().isFull()) {
             return;
         }
-        for (var replica : unopened()) {
-            var number = replica.shard().number();
+        try {
+            addNewShards();
+        } catch (IOException | ConfigurationException e) {
+            logOnce(replicas.size() + 1, e);
+        }
+        for (var replica : replicas) {
             try {
-                open(replica);
+                advance(replica);
             } catch (IOException | ConfigurationException e) {
-                var reason = String.valueOf(e.getMessage());
-                if (!reason.equals(loggedFailures.put(number, reason))) {
-                    LOG.error("Failed to open this node's replica of shard {}; will retry: {}", number, reason);
-                }
+                logOnce(replica.replica().shard().number(), e);
             }
         }
     }
 
-    /** Creates the replicas that are missing, and returns all that have never been open. */
-    private List<ShardReplica> unopened() {
-        while (replicas.size() + 1 < shared.layout().current().shardCount()) {
-            var replica = new ShardReplica(replicas.size() + 1, node.newPeerPort(), node, shared);
-            shards.add(replica.shard());
-            replicas.add(replica);
+    private void logOnce(int shard, Exception failure) {
+        var reason = String.valueOf(failure.getMessage());
+        if (!reason.equals(loggedFailures.put(shard, reason))) {
+            LOG.error("Failed to open or delete this node's replica of shard {}; will retry: {}", shard, reason);
         }
-        return replicas.stream()
-                .filter(replica -> replica.shard().member().isEmpty())
-                .toList();
     }
 
-    private void open(ShardReplica replica) throws IOException {
-        var number = replica.shard().number();
-        var data = node.home().data();
-        var state = ReplicaMarker.read(data, number);
-        newShardCheck.stopListening(number);
-        if (state == ReplicaMarker.State.STARTED) {
-            replica.open(List.of(), RaftMember.StartupMode.RESTART);
-            return;
+    private void addNewShards() throws IOException {
+        while (replicas.size() + 1 < shared.layout().current().shardCount()) {
+            var replica = new ShardReplica(replicas.size() + 1, node.newPeerPort(), node, shared);
+            replicas.add(new ReplicaLifecycle(replica, node, shared, this::update));
+            shards.add(replica.shard());
         }
-        // The founders in a restored layout are the members of the cluster that was backed up.
-        var founders = state == ReplicaMarker.State.RESTORED
-                ? shared.identity().initialMembers()
-                : shared.layout().current().dataShard(number).founders();
-        var self = shared.identity().self().id();
-        if (founders.stream().anyMatch(founder -> founder.id().equals(self))
-                && (state == ReplicaMarker.State.RESTORED || shared.splits().provideInitialFiles(replica.shard()))) {
-            replica.open(founders, RaftMember.StartupMode.FIRST_START);
-            firstElection.startIfChosen(replica.shard(), founders);
-        } else {
-            replica.open(List.of(), RaftMember.StartupMode.JOINING);
+    }
+
+    private void advance(ReplicaLifecycle replica) throws IOException {
+        var shard = replica.replica().shard();
+        var founders = replica.advance(() -> newShardCheck.stopListening(shard.number()));
+        if (!founders.isEmpty()) {
+            firstElection.startIfChosen(shard, founders);
         }
-        ReplicaMarker.markStarted(data, number);
-        LOG.info(
-                "Opened a new replica of shard {}, listening on {}",
-                number,
-                replica.shard().address());
     }
 
     /** Returns once no replica is being opened or will be. The open ones stay open. */

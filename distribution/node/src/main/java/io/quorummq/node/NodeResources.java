@@ -68,14 +68,14 @@ record NodeResources(
         return ReplicationSettings.of(ReplicationPlugin.propertiesIn(configuration), budget.heapBytes());
     }
 
-    /** Returns one shard's part of the heap. All parts are equal, because this node may come to lead every shard. */
-    MemoryBudget budgetPerShard(int shardCount) {
-        return budget.dividedBy(shardCount);
+    /** Returns one replica's part of the heap. All parts are equal, because this node may come to lead all of them. */
+    MemoryBudget budgetPerShard(int replicaCount) {
+        return budget.dividedBy(replicaCount);
     }
 
     /** Returns the Raft settings that keep a replica within its part of the heap. */
-    RaftSettings raftSettings(int shardCount) {
-        return settings(configuration, budgetPerShard(shardCount)).raft();
+    RaftSettings raftSettings(int replicaCount) {
+        return settings(configuration, budgetPerShard(replicaCount)).raft();
     }
 
     /** Returns the endpoint of this node's peer port. */

@@ -12,6 +12,7 @@ import io.quorummq.node.administration.LocalNodeIdentity;
 import io.quorummq.node.administration.LocalStatusProvider;
 import io.quorummq.node.administration.ReplicaVerifier;
 import io.quorummq.node.administration.TransferHandler;
+import io.quorummq.node.layout.PlacementPolicy;
 import io.quorummq.node.layout.ReplicatedLayout;
 import io.quorummq.node.metadata.ClusterCredentials;
 import io.quorummq.node.metadata.LeaderInitializer;
@@ -36,7 +37,9 @@ import io.quorummq.replication.peer.PeerPort;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -55,6 +58,7 @@ final class ShardReplica {
      * The components of the node that every replica uses.
      *
      * @param pushers supplies the listener that delivers a shard's messages to HTTP endpoints
+     * @param replicaCount supplies the number of replicas that this node has
      * @param warnings supplies the warnings about the node as a whole, which shard 0 reports
      * @param joining supplies the nodes that are about to join a shard
      */
@@ -71,6 +75,7 @@ final class ShardReplica {
             DiskSpaceMonitor disk,
             ClockSkewMonitor clockSkew,
             Function<Shard, PushListener> pushers,
+            IntSupplier replicaCount,
             Supplier<MachineInfo> machine,
             Supplier<List<String>> warnings,
             Function<Shard, List<AdmissionRecord>> joining) {}
@@ -81,15 +86,16 @@ final class ShardReplica {
         var cluster = node.cluster();
         heap = new LeaderHeapCheck(node.budget());
         shard = new Shard(
-                new ReplicaSpec(number, cluster.clusterId(), node.home().data(), node.address(), port),
-                node.settings().scrubBytesPerSecond() / shardCount(),
+                new ReplicaSpec(number, cluster.clusterId(), node.home().data(), node.address(), port, node.settings().raft().electionTimeoutMax()),
                 node.wall(),
                 this::broker,
+                () -> isHolder(number, cluster.self()),
                 node.peers(),
                 node.threads());
         var own = new LocalStatusProvider(
                 shared.identity(),
                 shard,
+                label -> isHolder(number, label),
                 shared.level(),
                 shared.clockSkew(),
                 shared.machine(),
@@ -114,27 +120,42 @@ final class ShardReplica {
         }
     }
 
-    private int shardCount() {
-        return shared.layout().current().shardCount();
+    private boolean isHolder(int number, String label) {
+        return number == 0 || shared.layout().current().dataShard(number).holders().contains(label);
+    }
+
+    /** Returns the number of replicas that share this node, or that will once it has its share of them. */
+    private int replicaCount() {
+        var layout = shared.layout().current();
+        var cluster = node.cluster();
+        var share = layout.policy().evenShare(layout.shardCount() - 1, cluster.nodes().size());
+        return Math.max(shared.replicaCount().getAsInt(), 1 + Math.max(share, layout.replicaCountOn(cluster.self())));
+    }
+
+    /** Gives this node a replica, without opening it. */
+    void create() {
+        shard.createReplica(node.settings().scrubBytesPerSecond() / replicaCount());
     }
 
     /**
      * Joins the Raft group. After a failure, the method can be called again.
      *
+     * @param id the UUID under which the replica votes
      * @param founders the nodes that form the group, with their peer endpoints; empty if this node joins it later
      */
-    void open(List<Member> founders, RaftMember.StartupMode mode) throws IOException {
+    void open(UUID id, List<Member> founders, RaftMember.StartupMode mode) throws IOException {
+        var self = shard.replicaOn(shared.identity().self());
         var context = new LocalNodeContext(
-                shard.replicaOn(shared.identity().self()),
+                new Member(id, self.label(), self.host(), self.port()),
                 node.home().data(),
                 shared.disk().space(),
-                node.raftSettings(shardCount()),
+                node.raftSettings(replicaCount()),
                 shard.port(),
                 node.peers(),
                 System::nanoTime,
                 shared.disk().halt());
         try {
-            shard.open(context, founders.stream().map(shard::replicaOn).toList(), mode);
+            shard.open(context, founders.stream().map(shard::replicaOn).toList(), mode, node.settings().copyBytesPerSecond());
             openFailure = Optional.empty();
         } catch (IOException e) {
             openFailure = Optional.of("cannot be opened: " + e.getMessage());
@@ -155,7 +176,7 @@ final class ShardReplica {
         shared.splits().beforeEngineStart(shard, files);
         var broker = new ActiveBroker(
                 node.configuration().forShard(shard.number()),
-                node.budgetPerShard(shardCount()),
+                node.budgetPerShard(replicaCount()),
                 node.alarm(),
                 new ReplicatedStorage(files, shard.id().groupId(), node.home().data()),
                 shared.credentials(),
@@ -169,10 +190,10 @@ final class ShardReplica {
 
     private void prepareMetadata(LeaderFiles files) throws Exception {
         var initialShards = node.settings().initialShards();
-        if (initialShards > 1 && LeaderInitializer.isNewCluster(files)) {
+        if (LeaderInitializer.isNewCluster(files)) {
             var founders = shared.identity().initialMembers();
             shared.layout()
-                    .update(files, layout -> layout.withShardCount(initialShards, founders))
+                    .update(files, layout -> layout.withPolicy(policy -> policy.withCopies(PlacementPolicy.COPIES_MIN)).withShardCount(initialShards, founders))
                     .get();
         }
         shared.initializer().prepare(files);

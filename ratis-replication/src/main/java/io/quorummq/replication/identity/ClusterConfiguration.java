@@ -15,8 +15,8 @@ import java.util.UUID;
  * the peer endpoints of all nodes in file order.
  */
 public record ClusterConfiguration(UUID clusterId, String self, Map<String, NodeAddress> nodes) {
-    /** The maximum number of nodes. More voters add no safety and slow down every write. */
-    public static final int NODES_MAX = 9;
+    /** The maximum number of nodes. All of them vote in shard 0, whose writes would slow down with more. */
+    public static final int NODES_MAX = 15;
 
     private static final int VERSION = 1;
     private static final String CLUSTER = "cluster.id";

@@ -9,15 +9,15 @@ import io.quorummq.node.shard.LeaderBrokerLifecycle.LeaderContext;
 import io.quorummq.node.shard.Shard;
 import io.quorummq.node.shard.ShardCommands;
 import io.quorummq.replication.identity.AdmissionRecord;
-import io.quorummq.replication.identity.ClusterConfiguration;
-import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.identity.NodeLabel;
+import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerRejectedException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Executes the commands that add, replace and remove nodes. A {@link PeerRejectedException} means that the command
@@ -33,13 +33,17 @@ public final class ClusterCommandHandler {
     private final DataShards dataShards;
     private final PeerClient peers;
 
-    /** The shards other than shard 0, whose members follow those of shard 0 a moment later. */
+    /** The shards other than shard 0, whose replicas follow the changes of the nodes a moment later. */
     public interface DataShards {
-        /** Rejects the removal of a node while another node is still joining or leaving a shard. */
-        void requireReadyToRemove(Member node) throws PeerRejectedException;
+        /** Returns the largest number of nodes that the cluster can have at its feature level. */
+        int nodesMax();
 
-        /** Returns a future that completes when no shard has the node as a member any more. */
-        CompletableFuture<Void> awaitRemoved(Member node);
+        /** Records the zone that the request names for a new node. */
+        CompletableFuture<?> prepareToAdd(String node, ClusterRequest request, LeaderFiles files)
+                throws PeerRejectedException;
+
+        /** Runs the removal of a node from shard 0 unless a data shard needs it, and waits until it has left those too. */
+        CompletableFuture<Void> remove(String node, LeaderFiles files, Supplier<CompletableFuture<Void>> removal);
     }
 
     public ClusterCommandHandler(
@@ -72,11 +76,14 @@ public final class ClusterCommandHandler {
                 throw new PeerRejectedException("endpoint " + address + " is already used by node " + member.label());
             }
         }
-        if (members.size() >= ClusterConfiguration.NODES_MAX) {
+        if (members.size() >= dataShards.nodesMax()) {
             throw new PeerRejectedException(
-                    "the cluster has " + members.size() + " nodes; allowed: at most " + ClusterConfiguration.NODES_MAX);
+                    "the cluster has " + members.size() + " nodes; allowed: at most " + dataShards.nodesMax());
         }
-        return joinCoordinator.admit(serving.files(), label, address, null).thenApply(ClusterCommandHandler::admitted);
+        var prepared = dataShards.prepareToAdd(label, request, serving.files());
+        return joinCoordinator
+                .admit(serving.files(), label, address, null)
+                .thenCombine(prepared, (record, recorded) -> admitted(record));
     }
 
     private CompletableFuture<byte[]> replace(ClusterRequest request, LeaderContext serving)
@@ -115,25 +122,30 @@ public final class ClusterCommandHandler {
         var now = group.members();
         var gone = now.stream().filter(member -> member.label().equals(label)).findFirst();
         if (gone.isEmpty() && joinCoordinator.of(serving.files(), label).isPresent()) {
-            return joinCoordinator.removeAdmission(serving.files(), label).thenApply(forgotten -> DONE);
+            return dataShards
+                    .remove(label, serving.files(), () -> removeAdmission(serving, label))
+                    .thenApply(forgotten -> DONE);
         }
         var member = shard.requireMember(label);
         if (member.label().equals(self)) {
             throw new PeerRejectedException(
                     "node " + label + " is the leader: transfer leadership first with 'quorummq cluster transfer'");
         }
-        dataShards.requireReadyToRemove(member);
         var next = now.stream().filter(one -> !one.equals(member)).toList();
-        return group.change(now, next)
-                .thenCompose(changed -> {
-                    try {
-                        return joinCoordinator.removeAdmission(serving.files(), label);
-                    } catch (IOException e) {
-                        return CompletableFuture.failedFuture(e);
-                    }
-                })
-                .thenCompose(forgotten -> dataShards.awaitRemoved(member))
+        return dataShards
+                .remove(
+                        label,
+                        serving.files(),
+                        () -> group.change(now, next).thenCompose(changed -> removeAdmission(serving, label)))
                 .thenApply(removed -> DONE);
+    }
+
+    private CompletableFuture<Void> removeAdmission(LeaderContext serving, String label) {
+        try {
+            return joinCoordinator.removeAdmission(serving.files(), label);
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     private static byte[] admitted(AdmissionRecord record) {

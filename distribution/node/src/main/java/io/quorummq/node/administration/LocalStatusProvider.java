@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class LocalStatusProvider implements Supplier<ClusterStatusCollector.LocalStatus> {
     private final LocalNodeIdentity self;
     private final Shard shard;
+    private final Predicate<String> isHolder;
     private final ReplicatedFeatureLevel level;
     private final ClockSkewMonitor clock;
     private final Supplier<MachineInfo> machine;
@@ -32,12 +34,14 @@ public final class LocalStatusProvider implements Supplier<ClusterStatusCollecto
     /**
      * Creates the status provider.
      *
+     * @param isHolder tells whether the layout lists a replica of the shard on a node
      * @param troubles supplies descriptions of this node's problems; empty if there are none
      * @param warnings supplies other conditions that need an operator's attention
      */
     public LocalStatusProvider(
             LocalNodeIdentity self,
             Shard shard,
+            Predicate<String> isHolder,
             ReplicatedFeatureLevel level,
             ClockSkewMonitor clock,
             Supplier<MachineInfo> machine,
@@ -45,6 +49,7 @@ public final class LocalStatusProvider implements Supplier<ClusterStatusCollecto
             Supplier<List<String>> warnings) {
         this.self = self;
         this.shard = shard;
+        this.isHolder = isHolder;
         this.level = level;
         this.clock = clock;
         this.machine = machine;
@@ -140,6 +145,7 @@ public final class LocalStatusProvider implements Supplier<ClusterStatusCollecto
         self.others()
                 .forEach((name, where) ->
                         others.put(name, new ClusterStatusCollector.Peer(new UUID(0, 0), shard.addressOn(where))));
+        others.keySet().removeIf(isHolder.negate());
         return others;
     }
 }

@@ -71,7 +71,7 @@ public final class ReplicaVerifier {
                 .verification(index)
                 .orTimeout(HASH_MAX.toSeconds(), TimeUnit.SECONDS)
                 .thenCombine(
-                        shard.scrubbing().scrubNow(),
+                        shard.scrubbing().orElseThrow().scrubNow(),
                         (hash, round) -> new ReplicaReport(
                                 self,
                                 hash.sha256(),

@@ -12,9 +12,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
 /**
- * The shards of a cluster and the tenants on them. Nodes route by it, but a node's copy may be outdated, so only a
+ * The shards of a cluster, their replicas and their tenants. Nodes route by it, but a node's copy may be outdated, so only a
  * shard itself knows for certain which tenants it owns.
  *
  * @param revision increases with every change
@@ -23,19 +25,34 @@ import java.util.Optional;
  * @param lastSplit the split that is running, or else the one that ended last
  */
 public record Layout(
-        long revision, List<DataShard> dataShards, Map<TenantName, Integer> tenants, Optional<ShardSplit> lastSplit) {
-    /** The layout of a cluster that has never had a second shard. It is not stored. */
-    public static final Layout SINGLE_SHARD = new Layout(0, List.of(), Map.of(), Optional.empty());
+        long revision, List<DataShard> dataShards, Map<TenantName, Integer> tenants, Optional<ShardSplit> lastSplit, PlacementPolicy policy) {
+    /** The layout of a cluster that has not stored one. */
+    public static final Layout SINGLE_SHARD = new Layout(0, List.of(), Map.of(), Optional.empty(), PlacementPolicy.EVERY_NODE);
 
     /**
      * A shard other than shard 0.
      *
      * @param founders the nodes that form its Raft group, with their peer endpoints; other nodes join it later
      * @param initialHash the hash of the files with which it begins, if it results from a split
+     * @param holders the labels of the nodes whose replicas vote, sorted. They follow the shard's Raft configuration
      */
-    public record DataShard(List<Member> founders, Optional<String> initialHash) {
+    public record DataShard(
+            List<Member> founders, Optional<String> initialHash, List<String> holders, Optional<ReplicaMove> move) {
         public DataShard {
             founders = List.copyOf(founders);
+            holders = holders.stream().sorted().toList();
+        }
+
+        DataShard(List<Member> founders, Optional<String> initialHash) {
+            this(founders, initialHash, founders.stream().map(Member::label).toList(), Optional.empty());
+        }
+
+        public DataShard withHolders(List<String> nodes) {
+            return new DataShard(founders, initialHash, nodes, move);
+        }
+
+        public DataShard withMove(Optional<ReplicaMove> next) {
+            return new DataShard(founders, initialHash, holders, next);
         }
     }
 
@@ -58,6 +75,30 @@ public record Layout(
 
     public int shardCount() {
         return dataShards.size() + 1;
+    }
+
+    /** Returns the moves that have begun, in the order of their shards. */
+    public List<ReplicaMove> moves() {
+        return dataShards.stream().flatMap(shard -> shard.move().stream()).toList();
+    }
+
+    /** Returns the number of data shards of which a node has a replica or is getting one. */
+    public int replicaCountOn(String node) {
+        return (int) dataShards.stream()
+                .filter(shard -> shard.holders().contains(node)
+                        || shard.move().flatMap(ReplicaMove::to).map(Member::label).equals(Optional.of(node)))
+                .count();
+    }
+
+    public Layout withPolicy(UnaryOperator<PlacementPolicy> change) {
+        var changed = change.apply(policy);
+        return changed.equals(policy) ? this : new Layout(revision + 1, dataShards, tenants, lastSplit, changed);
+    }
+
+    public Layout withDataShard(int number, UnaryOperator<DataShard> change) {
+        var changed = new ArrayList<>(dataShards);
+        changed.set(number - 1, change.apply(dataShard(number)));
+        return changed.equals(dataShards) ? this : new Layout(revision + 1, changed, tenants, lastSplit, policy);
     }
 
     public int shardOf(TenantName tenant) {
@@ -89,7 +130,7 @@ public record Layout(
     private Layout with(DataShard added) {
         var more = new ArrayList<>(dataShards);
         more.add(added);
-        return new Layout(revision + 1, more, tenants, lastSplit);
+        return new Layout(revision + 1, more, tenants, lastSplit, policy);
     }
 
     /** Returns the split that has not ended yet, if there is one. It has reserved the number of its new shard. */
@@ -107,7 +148,7 @@ public record Layout(
     }
 
     public Layout withSplit(ShardSplit split) {
-        return new Layout(revision + 1, dataShards, tenants, Optional.of(split));
+        return new Layout(revision + 1, dataShards, tenants, Optional.of(split), policy);
     }
 
     /** Returns a layout in which the running split has created its shard and moved its tenant there. */
@@ -121,9 +162,17 @@ public record Layout(
                 .withSplit(split.at(SplitStep.DONE));
     }
 
-    /** Returns a layout with at least the given number of shards. */
-    public Layout withShardCount(int count, List<Member> founders) {
-        return shardCount() >= count ? this : withShard(founders).withShardCount(count, founders);
+    /** Returns a layout with at least the given number of shards. The new ones go to the nodes in turn. */
+    public Layout withShardCount(int count, List<Member> nodes) {
+        if (shardCount() >= count) {
+            return this;
+        }
+        var copies = policy.copiesOn(nodes.size());
+        var first = dataShards.size() * copies;
+        var founders = IntStream.range(first, first + copies)
+                .mapToObj(turn -> nodes.get(turn % nodes.size()))
+                .toList();
+        return withShard(founders).withShardCount(count, nodes);
     }
 
     /** Returns a layout in which the tenant is on the given shard, or this layout if it already is. */
@@ -133,7 +182,7 @@ public record Layout(
         }
         var changed = new HashMap<>(tenants);
         changed.compute(tenant, (name, before) -> shard == 0 ? null : shard);
-        return new Layout(revision + 1, dataShards, changed, lastSplit);
+        return new Layout(revision + 1, dataShards, changed, lastSplit, policy);
     }
 
     public Layout withoutTenant(TenantName tenant) {

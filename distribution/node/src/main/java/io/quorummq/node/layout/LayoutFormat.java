@@ -3,18 +3,30 @@ package io.quorummq.node.layout;
 
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.tenant.TenantName;
+import io.quorummq.replication.identity.NodeLabel;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.UnaryOperator;
 
 /**
- * The stored form of a {@link Layout}, with one entry per line:
+ * The stored form of a {@link Layout}, with one entry per line. Entries that have their default value are left out.
  *
  * <pre>
  * revision 2
+ * copies 3
+ * maintenance 1798761600000
+ * zone n1 rack-a
+ * draining n3
+ * stopped n2 UUID
  * shard 1 n1/UUID/10.0.0.1:7400 n2/UUID/10.0.0.2:7400 n3/UUID/10.0.0.3:7400
  * copy 1 HASH
+ * replicas 1 n1 n3 n4
+ * move 1 n3/UUID/10.0.0.3:17410 n5/UUID/10.0.0.5:7400 UUID n3 is being drained
  * tenant acme 1
  * split 1 acme 0 1 finished n1/UUID/10.0.0.1:7400,n2/UUID/10.0.0.2:7400,n3/UUID/10.0.0.3:7400
  * </pre>
@@ -22,63 +34,106 @@ import java.util.Optional;
 final class LayoutFormat {
     private static final int SHOWN_CHARACTERS_MAX = 80;
 
+    private final List<Layout.DataShard> shards = new ArrayList<>();
+    private final Map<TenantName, Integer> tenants = new HashMap<>();
+    private long revision = -1;
+    private Optional<ShardSplit> split = Optional.empty();
+    private PlacementPolicy policy = PlacementPolicy.EVERY_NODE;
+
     private LayoutFormat() {}
 
     static String text(Layout layout) {
-        var text = new StringBuilder("revision " + layout.revision() + "\n");
-        for (int shard = 1; shard < layout.shardCount(); shard++) {
-            var founders = MemberListFormat.text(layout.dataShard(shard).founders());
-            text.append("shard ").append(shard).append(' ').append(founders).append('\n');
-            var hash = layout.dataShard(shard).initialHash();
-            if (hash.isPresent()) {
-                text.append("copy ")
-                        .append(shard)
-                        .append(' ')
-                        .append(hash.get())
-                        .append('\n');
-            }
-            for (var tenant : layout.tenantsOn(shard)) {
-                text.append("tenant ").append(tenant).append(' ').append(shard).append('\n');
-            }
+        var lines = new ArrayList<>(List.of("revision " + layout.revision()));
+        addPolicy(layout.policy(), lines);
+        for (var number = 1; number < layout.shardCount(); number++) {
+            addShard(layout, number, lines);
         }
-        layout.lastSplit()
-                .ifPresent(split -> text.append("split ").append(split.text()).append('\n'));
-        return text.toString();
+        layout.lastSplit().ifPresent(split -> lines.add("split " + split.text()));
+        return String.join("\n", lines) + "\n";
+    }
+
+    private static void addPolicy(PlacementPolicy policy, List<String> lines) {
+        if (policy.copies() != PlacementPolicy.EVERY_NODE.copies()) {
+            lines.add("copies " + policy.copies());
+        }
+        if (policy.maintenanceEndMillis() != 0) {
+            lines.add("maintenance " + policy.maintenanceEndMillis());
+        }
+        new TreeMap<>(policy.zones()).forEach((node, zone) -> lines.add("zone " + node + " " + zone));
+        policy.draining().stream().sorted().forEach(node -> lines.add("draining " + node));
+        new TreeMap<>(policy.stopped()).forEach((node, process) -> lines.add("stopped " + node + " " + process));
+    }
+
+    private static void addShard(Layout layout, int number, List<String> lines) {
+        var shard = layout.dataShard(number);
+        lines.add("shard " + number + " " + MemberListFormat.text(shard.founders()));
+        shard.initialHash().ifPresent(hash -> lines.add("copy " + number + " " + hash));
+        if (!shard.holders().equals(new Layout.DataShard(shard.founders(), shard.initialHash()).holders())) {
+            lines.add("replicas " + number + " " + String.join(" ", shard.holders()));
+        }
+        shard.move().ifPresent(move -> lines.add("move " + move.text()));
+        layout.tenantsOn(number).forEach(tenant -> lines.add("tenant " + tenant + " " + number));
     }
 
     /** Parses a stored layout, or throws {@link IllegalArgumentException} if the text is not one. */
     static Layout parse(String text) {
-        long revision = -1;
-        var shards = new ArrayList<Layout.DataShard>();
-        var tenants = new HashMap<TenantName, Integer>();
-        var split = Optional.<ShardSplit>empty();
+        var read = new LayoutFormat();
         for (var line : text.lines().toList()) {
-            var words = List.of(line.split(" ", 3));
-            var kind = words.get(0);
-            if (kind.equals("revision") && words.size() == 2) {
-                revision = Long.parseLong(words.get(1));
-            } else if (kind.equals("shard")
-                    && words.size() == 3
-                    && words.get(1).equals(Integer.toString(shards.size() + 1))) {
-                shards.add(new Layout.DataShard(MemberListFormat.parse(words.get(2)), Optional.empty()));
-            } else if (kind.equals("copy")
-                    && words.size() == 3
-                    && !shards.isEmpty()
-                    && words.get(1).equals(Integer.toString(shards.size()))) {
-                var founders = shards.remove(shards.size() - 1).founders();
-                shards.add(new Layout.DataShard(founders, Optional.of(words.get(2))));
-            } else if (kind.equals("split") && words.size() == 3) {
-                split = Optional.of(ShardSplit.parse(words.get(1) + " " + words.get(2)));
-            } else if (kind.equals("tenant") && words.size() == 3 && TenantName.isValid(words.get(1))) {
-                tenants.put(new TenantName(words.get(1)), Integer.parseInt(words.get(2)));
-            } else {
+            var words = line.split(" ", 3);
+            try {
+                if (words.length == 3) {
+                    read.accept(words[0], words[1], words[2]);
+                } else {
+                    read.accept(words[0], words.length == 2 ? words[1] : "");
+                }
+            } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException(
-                        "invalid line '" + LineSanitizer.of(line, SHOWN_CHARACTERS_MAX) + "'");
+                        "invalid line '" + LineSanitizer.of(line, SHOWN_CHARACTERS_MAX) + "'", e);
             }
         }
-        if (revision < 0) {
+        if (read.revision < 0) {
             throw new IllegalArgumentException("the revision is missing");
         }
-        return new Layout(revision, shards, tenants, split);
+        return new Layout(read.revision, read.shards, read.tenants, read.split, read.policy);
+    }
+
+    private void accept(String kind, String value) {
+        switch (kind) {
+            case "revision" -> revision = Long.parseLong(value);
+            case "copies" -> policy = policy.withCopies(Integer.parseInt(value));
+            case "maintenance" -> policy = policy.withMaintenanceEnd(Long.parseLong(value));
+            case "draining" -> policy = policy.withDraining(NodeLabel.checked(value), true);
+            default -> throw new IllegalArgumentException("unknown entry");
+        }
+    }
+
+    private void accept(String kind, String key, String value) {
+        switch (kind) {
+            case "zone" -> policy = policy.withZone(key, Optional.of(value));
+            case "stopped" -> policy = policy.withStopped(key, Optional.of(UUID.fromString(value)));
+            case "shard" -> {
+                shards.add(new Layout.DataShard(MemberListFormat.parse(value), Optional.empty()));
+                changeLastShard(key, same -> same);
+            }
+            case "copy" -> changeLastShard(key, shard -> new Layout.DataShard(shard.founders(), Optional.of(value)));
+            case "replicas" -> changeLastShard(key, shard -> shard.withHolders(List.of(value.split(" ", -1))));
+            case "move" ->
+                changeLastShard(key, shard -> shard.withMove(Optional.of(ReplicaMove.parse(key + " " + value))));
+            case "split" -> split = Optional.of(ShardSplit.parse(key + " " + value));
+            case "tenant" -> {
+                if (!TenantName.isValid(key)) {
+                    throw new IllegalArgumentException("invalid tenant");
+                }
+                tenants.put(new TenantName(key), Integer.parseInt(value));
+            }
+            default -> throw new IllegalArgumentException("unknown entry");
+        }
+    }
+
+    private void changeLastShard(String number, UnaryOperator<Layout.DataShard> change) {
+        if (shards.isEmpty() || !number.equals(Integer.toString(shards.size()))) {
+            throw new IllegalArgumentException("the shards are out of order");
+        }
+        shards.add(change.apply(shards.remove(shards.size() - 1)));
     }
 }

@@ -77,9 +77,7 @@ public final class ReplicatedLayout {
     public CompletableFuture<Layout> update(LeaderFiles leader, UnaryOperator<Layout> change) {
         synchronized (updates) {
             try {
-                var before = leader.readAll(ClusterFiles.LAYOUT)
-                        .map(bytes -> LayoutFormat.parse(UTF_8.decode(bytes).toString()))
-                        .orElse(Layout.SINGLE_SHARD);
+                var before = read(leader);
                 var after = change.apply(before);
                 var committed = after.equals(before)
                         ? leader.barrier()
@@ -89,6 +87,23 @@ public final class ReplicatedLayout {
                 return CompletableFuture.failedFuture(e);
             }
         }
+    }
+
+    /** Returns the layout on shard 0's leader, including changes that are not committed yet. Writes no log entry. */
+    public CompletableFuture<Layout> latest(LeaderFiles leader) {
+        synchronized (updates) {
+            try {
+                return CompletableFuture.completedFuture(read(leader));
+            } catch (IOException | RuntimeException e) {
+                return CompletableFuture.failedFuture(e);
+            }
+        }
+    }
+
+    private static Layout read(LeaderFiles leader) throws IOException {
+        return leader.readAll(ClusterFiles.LAYOUT)
+                .map(bytes -> LayoutFormat.parse(UTF_8.decode(bytes).toString()))
+                .orElse(Layout.SINGLE_SHARD);
     }
 
     /** Brings the node's copy up to date. Must be called periodically, from one thread. */

@@ -21,7 +21,7 @@ public final class ClusterFiles {
     public static final FileName CREDENTIALS = new FileName("cluster/credential");
     /** The nodes that have been admitted to join. */
     public static final FileName ADMISSIONS = new FileName("cluster/admissions");
-    /** The shards and their tenants. It exists only in a cluster with several shards. */
+    /** The shards, their replicas and their tenants. Clusters of earlier versions begin without it. */
     public static final FileName LAYOUT = new FileName("cluster/layout");
 
     /** The configuration record of the most recent leader. */

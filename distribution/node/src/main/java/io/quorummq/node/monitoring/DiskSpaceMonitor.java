@@ -196,8 +196,12 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, AutoCloseable 
         return shards.all().stream().filter(shard -> shard.member().isPresent()).toList();
     }
 
-    private static LowDiskActions actions(Shard shard) {
-        return new LowDiskActions(shard.raft(), reason -> {});
+    /** Runs an action on a replica, unless that has just been deleted. */
+    private static void run(Shard shard, ReplicaAction action) throws Exception {
+        var member = shard.member();
+        if (member.isPresent()) {
+            action.run(new LowDiskActions(member.get(), reason -> {}));
+        }
     }
 
     /** A leadership transfer can take seconds, during which the other replicas must not go on filling the disk. */
@@ -206,7 +210,7 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, AutoCloseable 
         try {
             var tasks = replicas.stream()
                     .<Callable<Shard>>map(shard -> () -> {
-                        action.run(actions(shard));
+                        run(shard, action);
                         return shard;
                     })
                     .toList();
@@ -263,7 +267,7 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, AutoCloseable 
     public void open() throws Exception {
         closeStandalonePorts();
         for (var shard : openedShards()) {
-            actions(shard).open();
+            run(shard, LowDiskActions::open);
         }
         isFull = false;
         trouble = Optional.of("just opened again");

@@ -3,11 +3,14 @@ package io.quorummq.node.monitoring;
 
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import io.quorummq.node.shard.Shard;
 import io.quorummq.replication.consensus.ReplicationMetricsSnapshot;
+import io.quorummq.replication.state.BackgroundScrubber;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -24,18 +27,24 @@ public final class ReplicationMeters {
     private static final double NANOS_PER_SECOND = 1e9;
 
     private final Shard shard;
+    private final MeterRegistry meters;
     private final LongSupplier nanoTicker;
+    private final List<Meter> registered = new ArrayList<>();
     private @Nullable ReplicationMetricsSnapshot last;
     private long lookedAt;
-    private @Nullable MultiGauge lags;
+    private final MultiGauge lags;
 
-    public ReplicationMeters(Shard shard, LongSupplier nanoTicker) {
+    public ReplicationMeters(Shard shard, MeterRegistry registry, LongSupplier nanoTicker) {
+        this.meters = registry;
         this.shard = shard;
         this.nanoTicker = nanoTicker;
+        lags = MultiGauge.builder("quorummq.raft.lag.entries")
+                .description("Raft log entries that a follower has not acknowledged; reported by the leader")
+                .register(registry);
     }
 
     /** Registers the meters. Values that are not available yet are reported as NaN. */
-    public void bindTo(MeterRegistry registry) {
+    private void bindTo(MeterRegistry registry) {
         bindRaftMeters(registry);
         bindStorageMeters(registry);
         bindNodeMeters(registry);
@@ -124,62 +133,62 @@ public final class ReplicationMeters {
     }
 
     private void bindNodeMeters(MeterRegistry registry) {
-        Gauge.builder(
+        registered.add(Gauge.builder(
                         "quorummq.activation.seconds",
                         () -> shard.leaderBroker().lastActivation().toNanos() / NANOS_PER_SECOND)
                 .description("Time from becoming the leader to serving clients, for the most recent activation on"
                         + " this node")
                 .tag("shard", shard.name())
-                .register(registry);
-        Gauge.builder(
+                .register(registry));
+        registered.add(Gauge.builder(
                         "quorummq.scrub.damaged",
                         () -> shard.scrubbing()
-                                .last()
+                                .flatMap(BackgroundScrubber::last)
                                 .map(round -> round.damage().size())
                                 .orElse(0))
                 .description("Corrupt blocks found by the last scrub of all files")
                 .tag("shard", shard.name())
-                .register(registry);
-        Gauge.builder("quorummq.clock.ahead.seconds", () -> shard.clock().wallAheadMillis() / 1000.0)
+                .register(registry));
+        registered.add(Gauge.builder("quorummq.clock.ahead.seconds", () -> shard.clock().wallAheadMillis() / 1000.0)
                 .description("How far this machine's clock is ahead of the cluster time")
                 .tag("shard", shard.name())
-                .register(registry);
-        lags = MultiGauge.builder("quorummq.raft.lag.entries")
-                .description("Raft log entries that a follower has not acknowledged; reported by the leader")
-                .register(registry);
+                .register(registry));
     }
 
-    /** Updates the per-follower meters, because the set of followers can change. Must be called before each scrape. */
-    public void refresh() {
-        var rows = lags;
-        if (rows != null) {
-            rows.register(
+    /** Updates the set of meters, because replicas and followers come and go. Must be called before each scrape. */
+    public synchronized void refresh() {
+        if (!shard.hasReplica()) {
+            registered.forEach(meters::remove);
+            registered.clear();
+        } else if (registered.isEmpty()) {
+            bindTo(meters);
+        }
+        lags.register(
                     now().map(ReplicationMetricsSnapshot::lags).stream()
                             .flatMap(List::stream)
                             .map(lag -> MultiGauge.Row.of(
                                     Tags.of("shard", shard.name(), "node", lag.label()), (Number) lag.entries()))
                             .toList(),
                     true);
-        }
     }
 
     private void gauge(
             MeterRegistry registry, String name, String what, ToDoubleFunction<ReplicationMetricsSnapshot> figure) {
-        Gauge.builder(name, () -> now().map(figure::applyAsDouble).orElse(Double.NaN))
+        registered.add(Gauge.builder(name, () -> now().map(figure::applyAsDouble).orElse(Double.NaN))
                 .description(what)
                 .tag("shard", shard.name())
-                .register(registry);
+                .register(registry));
     }
 
     private void counter(
             MeterRegistry registry, String name, String what, ToDoubleFunction<ReplicationMetricsSnapshot> figure) {
-        FunctionCounter.builder(
+        registered.add(FunctionCounter.builder(
                         name,
                         this,
                         meters -> meters.now().map(figure::applyAsDouble).orElse(0.0))
                 .description(what)
                 .tag("shard", shard.name())
-                .register(registry);
+                .register(registry));
     }
 
     private synchronized Optional<ReplicationMetricsSnapshot> now() {

@@ -6,6 +6,7 @@ import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.DaemonThreadFactory;
 import io.quorummq.node.shard.Shard;
 import io.quorummq.replication.identity.Member;
+import io.quorummq.replication.leadership.ReplicaLag;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,9 +88,13 @@ public final class ClientRouter implements AutoCloseable {
         isReady = readiness.update(states) && gateway.portProblems().isEmpty();
     }
 
-    /** Closes the connections that vanished members relayed to this node. Must be called about once per second. */
-    public void closeConnectionsOfVanishedMembers() {
-        routes.forEach(ShardRoute::closeConnectionsOfVanishedMembers);
+    /**
+     * Closes the connections that vanished members relayed to this node. Must be called about once per second.
+     *
+     * @param unreachable the nodes that do not respond to this one, which counts where a node has no replica
+     */
+    public void closeConnectionsOfVanishedMembers(List<ReplicaLag> unreachable) {
+        routes.forEach(route -> route.closeConnectionsOfVanishedMembers(unreachable));
     }
 
     /** Returns whether this node has caught up, is in contact with a majority, and has lost none of its client ports to another program. Does not block. */

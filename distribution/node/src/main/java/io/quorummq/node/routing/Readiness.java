@@ -44,13 +44,14 @@ final class Readiness {
     /**
      * Takes the current state into account. Must be called several times a second.
      *
-     * @param group empty while this node is not a running voting member
+     * @param group empty while this node has no way of knowing the leader
      * @param isServing whether this node's engine serves clients
+     * @param isReplicaBehind whether this node's replica is closed, joining or receiving a snapshot
      */
-    void update(Optional<GroupView> group, boolean isServing, boolean isReceivingSnapshot) {
+    void update(Optional<GroupView> group, boolean isServing, boolean isReplicaBehind) {
         var now = nanoTicker.getAsLong();
         isInContact = group.isPresent() && isInContact(group.get(), now);
-        if (!isInContact || isReceivingSnapshot) {
+        if (!isInContact || isReplicaBehind) {
             isCaughtUp = false;
             target = null;
         } else if (isServing) {

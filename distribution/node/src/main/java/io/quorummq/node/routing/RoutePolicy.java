@@ -47,7 +47,7 @@ final class RoutePolicy {
     /**
      * Returns the route for the current state. Must be called several times a second, and when a check has completed.
      *
-     * @param group empty unless this node is a voting member that is in contact with a majority
+     * @param group empty unless this node is in contact with a majority of the shard
      */
     Route update(Optional<GroupView> group) {
         if (group.isEmpty() || hasLostItsMajority(group.get())) {

@@ -7,6 +7,9 @@ import io.quorummq.node.shard.Shard;
 import io.quorummq.replication.consensus.GroupView;
 import io.quorummq.replication.consensus.RaftMember;
 import io.quorummq.replication.identity.Member;
+import io.quorummq.replication.leadership.ReplicaLag;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -48,10 +51,13 @@ final class ShardRoute {
     NodeReadiness.ReplicaState update() {
         var group = group();
         var wasInContact = readiness.isInContact();
+        var isExpectedToVote = shard.hasReplica() && shard.isListed();
         readiness.update(
                 group,
                 shard.serving().isPresent(),
-                shard.member().filter(RaftMember::isReceivingSnapshot).isPresent());
+                isExpectedToVote
+                        && (shard.voterView().isEmpty()
+                                || shard.member().filter(RaftMember::isReceivingSnapshot).isPresent()));
         var next = policy.update(group.filter(view -> readiness.isInContact()));
         gateway.route(shard.number(), next);
         if (wasInContact && !readiness.isInContact()) {
@@ -67,13 +73,13 @@ final class ShardRoute {
         if (readiness.isReady() && (!next.equals(Route.CLOSED) || problem.isPresent())) {
             return NodeReadiness.ReplicaState.READY;
         }
-        return group.isPresent() && !group.get().hasLeader()
+        return group.map(view -> !view.hasLeader()).orElse(!isExpectedToVote)
                 ? NodeReadiness.ReplicaState.LEADERLESS
                 : NodeReadiness.ReplicaState.CATCHING_UP;
     }
 
     private Optional<GroupView> group() {
-        return shard.member().flatMap(RaftMember::view);
+        return shard.view();
     }
 
     private void logChange(Route next, Optional<GroupView> group) {
@@ -88,8 +94,15 @@ final class ShardRoute {
     }
 
     /** Closes the connections that vanished members relayed to this node. May be called on a thread of its own. */
-    void closeConnectionsOfVanishedMembers() {
-        group().ifPresent(view -> silentMembers.check(shard.lags(), Readiness.silenceMax(view)));
+    void closeConnectionsOfVanishedMembers(List<ReplicaLag> unreachable) {
+        group().ifPresent(view -> {
+            var nodes = new ArrayList<>(shard.lags());
+            var followers = nodes.stream().map(ReplicaLag::label).toList();
+            unreachable.stream()
+                    .filter(node -> view.leads() && !followers.contains(node.label()))
+                    .forEach(nodes::add);
+            silentMembers.check(nodes, Readiness.silenceMax(view));
+        });
     }
 
     /** Returns why this node cannot relay connections to the shard's leader. May be called on any thread. */

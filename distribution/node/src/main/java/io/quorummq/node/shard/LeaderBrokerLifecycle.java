@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,7 +20,7 @@ public final class LeaderBrokerLifecycle implements LeadershipHandler {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderBrokerLifecycle.class);
 
     private final int shard;
-    private final StoreState state;
+    private final Supplier<StoreState> state;
     private final BrokerPreparer activation;
     private final ChangeNotifier change;
     private final LongSupplier nanoTicker;
@@ -36,7 +37,7 @@ public final class LeaderBrokerLifecycle implements LeadershipHandler {
     }
 
     LeaderBrokerLifecycle(
-            int shard, StoreState state, BrokerPreparer activation, ChangeNotifier change, LongSupplier nanoTicker) {
+            int shard, Supplier<StoreState> state, BrokerPreparer activation, ChangeNotifier change, LongSupplier nanoTicker) {
         this.shard = shard;
         this.state = state;
         this.activation = activation;
@@ -62,7 +63,7 @@ public final class LeaderBrokerLifecycle implements LeadershipHandler {
     @Override
     public void becomeLeader(Leadership leadership) throws Exception {
         var begun = nanoTicker.getAsLong();
-        var files = new LeaderFiles(leadership, state.store());
+        var files = new LeaderFiles(leadership, state.get().store());
         try {
             var broker = activation.prepare(files);
             broker.start();

@@ -2,12 +2,12 @@
 package io.quorummq.node.shard;
 
 import io.quorummq.cluster.ClusterStatus.ReplicaStatus;
-import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.queue.Broker;
 import io.quorummq.core.queue.ShardLeader;
 import io.quorummq.core.thread.OffsetClock;
 import io.quorummq.node.shard.LeaderBrokerLifecycle.LeaderContext;
 import io.quorummq.replication.ReplicationSettings;
+import io.quorummq.replication.consensus.GroupView;
 import io.quorummq.replication.consensus.LocalNodeContext;
 import io.quorummq.replication.consensus.RaftMember;
 import io.quorummq.replication.consensus.ReplicationMetricsSnapshot;
@@ -21,106 +21,120 @@ import io.quorummq.replication.peer.PeerRejectedException;
 import io.quorummq.replication.peer.PeerServiceRegistry;
 import io.quorummq.replication.state.BackgroundScrubber;
 import io.quorummq.replication.state.StoreState;
-import io.quorummq.replication.store.LocalDisk;
-import io.quorummq.replication.store.StoreSettings;
 import io.quorummq.replication.time.ClusterClock;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * One Raft group on this node. It holds the local replica of the files, tracks the leader, and runs the broker while
- * this node is the leader.
+ * One Raft group as this node sees it. It tracks the leader, holds the local replica if there is one, and runs the broker
+ * while this node is the leader.
  */
 public final class Shard implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Shard.class);
-    private static final Duration SCRUB_REST = Duration.ofHours(1);
-
     private final ReplicaSpec spec;
     private final ShardId id;
+    private final InstantSource wall;
+    private final Executor threads;
+    private final BooleanSupplier isListed;
     private final ShardCommands commands;
-    private final StoreState state;
     private final ClusterClock clock;
     private final OffsetClock queueClock;
     private final ChangeNotifier change;
     private final LeaderBrokerLifecycle leaderBroker;
     private final RaftLeaderAccess leader;
-    private final BackgroundScrubber scrubbing;
-    private final ReplicaRepair repair;
-    private @Nullable RaftMember created;
-    private volatile @Nullable RaftMember member;
+    private volatile @Nullable LocalReplica replica;
+    private volatile ReportedLeader reported = ReportedLeader.UNKNOWN;
 
     /**
-     * Creates the shard without opening it.
+     * Creates the shard without a replica.
      *
      * @param activation creates the broker when this node becomes the leader
+     * @param isListed tells whether the layout lists a voting replica on this node
      */
     public Shard(
             ReplicaSpec spec,
-            long scrubBytesPerSecond,
             InstantSource wall,
             LeaderBrokerLifecycle.BrokerPreparer activation,
+            BooleanSupplier isListed,
             PeerClient peers,
             Executor threads) {
         this.spec = spec;
+        this.wall = wall;
+        this.threads = threads;
+        this.isListed = isListed;
         id = spec.id();
         commands = new ShardCommands(new LeaderRequestRouter(this, peers), threads);
         services().add(commands);
-        state = new StoreState(id.name(), disk(id, spec.data()), StoreSettings.DEFAULT);
         clock = new ClusterClock(wall, System::nanoTime);
         queueClock = new OffsetClock(clock);
         change = new ChangeNotifier(threads);
-        leaderBroker = new LeaderBrokerLifecycle(spec.number(), state, activation, change, System::nanoTime);
+        leaderBroker = new LeaderBrokerLifecycle(spec.number(), this::state, activation, change, System::nanoTime);
         leader = new RaftLeaderAccess(this::broker, this::otherLeader, peers, change);
-        scrubbing = new BackgroundScrubber(
-                id.name(),
-                state::store,
-                new BackgroundScrubber.ScrubRate(scrubBytesPerSecond, SCRUB_REST),
-                wall,
-                System::nanoTime,
-                state.damage()::report);
-        repair = new ReplicaRepair(this::running, state.damage(), threads, System::nanoTime);
     }
 
-    private static LocalDisk disk(ShardId id, Path data) {
-        try {
-            return new LocalDisk(id.filesDirectory(data));
-        } catch (IOException e) {
-            throw new ConfigurationException(
-                    "cannot open the replicated files in this node's data directory " + data + ": " + e, e);
-        }
+    /** Gives this node a replica with whatever files the shard's directory has, without opening it. */
+    public void createReplica(long scrubBytesPerSecond) {
+        replica = new LocalReplica(spec, scrubBytesPerSecond, wall, threads);
+    }
+
+    /** Returns whether this node has a replica, which may be closed or still joining. */
+    public boolean hasReplica() {
+        return replica != null;
+    }
+
+    /** Returns whether the layout lists a voting replica on this node. */
+    public boolean isListed() {
+        return isListed.getAsBoolean();
     }
 
     /**
      * Joins the Raft group. The member is closed during a snapshot transfer from another node and reopens
      * automatically.
+     *
+     * @param joinBytesPerSecond the rate at which a joining replica copies the files, or 0 for no limit
      */
-    public void open(LocalNodeContext node, List<Member> firstMembers, RaftMember.StartupMode formation)
+    public void open(
+            LocalNodeContext node, List<Member> firstMembers, RaftMember.StartupMode formation, long joinBytesPerSecond)
             throws IOException {
-        // A member registers its peer services, so an attempt that follows a failure must use the same one.
-        if (created == null) {
-            created = new RaftMember(node, id, firstMembers, state, clock, leaderBroker);
-        }
-        created.open(formation);
-        member = created;
-        scrubbing.start();
+        var local = requireReplica();
+        local.open(
+                () -> {
+                    var member = new RaftMember(node, id, firstMembers, local.state(), clock, leaderBroker);
+                    member.limitJoinRate(joinBytesPerSecond);
+                    return member;
+                },
+                formation);
+    }
+
+    /** Closes the replica for good, and leaves its files to the caller. It must no longer be a member of the shard. */
+    public void discardReplica() throws IOException {
+        requireReplica().discard();
+        replica = null;
+        change.signal();
+    }
+
+    private Optional<LocalReplica> replica() {
+        return Optional.ofNullable(replica);
+    }
+
+    private LocalReplica requireReplica() {
+        return replica().orElseThrow(() -> new IllegalStateException("this node has no replica of shard " + name()));
     }
 
     /** Returns whether this node is the only member of the group. */
     public boolean isSingleMember() {
         return running().filter(one -> one.membership().members().size() == 1).isPresent();
+    }
+
+    /** Returns whether this node's replica has learned that it was removed from the group. */
+    public boolean isRemoved() {
+        return member().filter(one -> one.part() == RaftMember.Participation.REMOVED).isPresent();
     }
 
     public String name() {
@@ -185,8 +199,9 @@ public final class Shard implements AutoCloseable {
         return id;
     }
 
+    /** Returns the replicated files, or throws {@link IllegalStateException} if this node has no replica. */
     public StoreState state() {
-        return state;
+        return requireReplica().state();
     }
 
     /** Returns the clock that the queues use. It shows the cluster time unless a test has advanced it. */
@@ -204,7 +219,7 @@ public final class Shard implements AutoCloseable {
      * once.
      */
     public Optional<RaftMember> member() {
-        return Optional.ofNullable(member);
+        return replica().flatMap(LocalReplica::member);
     }
 
     /** Returns this node's Raft member, or throws if it has never been opened. */
@@ -227,8 +242,9 @@ public final class Shard implements AutoCloseable {
         return leaderBroker.serving();
     }
 
-    public BackgroundScrubber scrubbing() {
-        return scrubbing;
+    /** Returns the scrubber of this node's replica, if there is one. */
+    public Optional<BackgroundScrubber> scrubbing() {
+        return replica().map(LocalReplica::scrubbing);
     }
 
     /** Returns the accessor for the leader that serves this shard's queues. */
@@ -247,6 +263,40 @@ public final class Shard implements AutoCloseable {
 
     /** Returns the current leader if it is another node. */
     public Optional<Member> otherLeader() {
+        return otherLeaderOfReplica().or(() -> number() == 0 ? Optional.empty() : view().flatMap(GroupView::otherLeader));
+    }
+
+    /**
+     * Returns what this node knows about the leader. That comes from its own replica if it votes, and otherwise from the
+     * replicas on other nodes. The result is empty if neither is available.
+     */
+    public Optional<GroupView> view() {
+        var now = reported;
+        return voterView()
+                .or(() -> now.equals(ReportedLeader.UNKNOWN)
+                        ? Optional.empty()
+                        : Optional.of(now.asView(spec.electionTimeout())));
+    }
+
+    /** Returns the view of this node's replica if it votes. One that was removed may not know that, but has no leader. */
+    public Optional<GroupView> voterView() {
+        return member().flatMap(RaftMember::view).filter(own -> own.hasLeader() || isListed());
+    }
+
+    /** Returns the leader that the replicas on other nodes name. */
+    public Optional<Member> reportedLeader() {
+        return reported.leader();
+    }
+
+    /** Updates what the replicas on other nodes report. Must be called from one thread at a time. */
+    public void report(ReportedLeader now) {
+        if (!now.equals(reported)) {
+            reported = now;
+            change.signal();
+        }
+    }
+
+    private Optional<Member> otherLeaderOfReplica() {
         return running().flatMap(here -> {
             var leads = here.status().leader();
             return here.membership().members().stream()
@@ -281,7 +331,7 @@ public final class Shard implements AutoCloseable {
 
     /** Returns a description of what the shard is waiting for before it can serve clients. */
     public String startState() {
-        if (running().isEmpty()) {
+        if (hasReplica() && running().isEmpty()) {
             return "reading the Raft log and the data files";
         }
         if (otherLeader().isPresent()) {
@@ -300,12 +350,12 @@ public final class Shard implements AutoCloseable {
 
     /** Returns a description of the known corruption in this replica, if any. */
     public Optional<String> damage() {
-        return repair.problem();
+        return replica().flatMap(local -> local.repair().problem());
     }
 
     /** Starts a repair of corrupt files if one is needed. */
     public void repairFilesIfNeeded() {
-        repair.repairIfNeeded();
+        replica().ifPresent(local -> local.repair().repairIfNeeded());
     }
 
     /** Returns the replication statistics, for use in metrics. */
@@ -320,24 +370,6 @@ public final class Shard implements AutoCloseable {
     /** Transfers leadership if this node is the leader, and stops participating in the Raft group. */
     @Override
     public void close() {
-        running().ifPresent(here -> {
-            retire(here);
-            try {
-                here.close();
-            } catch (IOException e) {
-                LOG.error("Failed to close the Raft member of shard {} cleanly; the shutdown continues", id.name(), e);
-            }
-        });
-        scrubbing.close();
-    }
-
-    private static void retire(RaftMember member) {
-        try {
-            member.retire().get(30, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("Leadership transfer did not complete in time; shutting down anyway");
-        }
+        replica().ifPresent(LocalReplica::close);
     }
 }

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
-/** The shards of which this node has a replica. Shards are added in the order of their numbers and never removed. */
+/** The shards that this node knows, with or without a replica. Shards are added in the order of their numbers and never removed. */
 public final class Shards {
     private final List<Shard> shards = new CopyOnWriteArrayList<>();
     private final List<Consumer<Shard>> listeners = new ArrayList<>();
@@ -37,7 +37,7 @@ public final class Shards {
         return shards.get(0);
     }
 
-    /** Returns a shard, or empty if this node has no replica of it yet. */
+    /** Returns a shard, or empty if this node does not know it yet. */
     public Optional<Shard> find(int number) {
         return number >= 0 && number < shards.size() ? Optional.of(shards.get(number)) : Optional.empty();
     }
@@ -51,12 +51,17 @@ public final class Shards {
         return shards.stream().skip(1).toList();
     }
 
-    /** Executes an administrative request on this node's replica of a shard, which forwards it if necessary. */
+    /** Returns the number of this node's replicas, including that of shard 0. */
+    public int replicaCount() {
+        return (int) shards.stream().filter(Shard::hasReplica).count();
+    }
+
+    /** Executes an administrative request for a shard on this node, which forwards it to the leader if necessary. */
     public CompletableFuture<byte[]> execute(int number, ClusterRequest request) {
         return find(number)
                 .map(shard -> shard.commands().execute(request))
                 .orElseGet(() -> CompletableFuture.failedFuture(new PeerRejectedException(
-                        "this node has no replica of shard " + number + " yet: try again in a moment")));
+                        "this node does not know shard " + number + " yet: try again in a moment")));
     }
 
     /** Closes all shards in parallel, because each may wait for a leadership transfer. */

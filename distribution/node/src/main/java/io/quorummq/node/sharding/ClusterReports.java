@@ -11,8 +11,12 @@ import io.quorummq.core.thread.Futures;
 import io.quorummq.node.administration.ClusterStatusCollector;
 import io.quorummq.node.administration.ReplicaVerifier;
 import io.quorummq.node.layout.ReplicatedLayout;
+import io.quorummq.node.shard.Shard;
 import io.quorummq.node.shard.ShardCommands;
 import io.quorummq.node.shard.Shards;
+import io.quorummq.replication.peer.PeerClient;
+import io.quorummq.replication.peer.PeerRejectedException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,11 +27,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Combines the status and the verification reports of all shards into those of the cluster. */
 public final class ClusterReports {
+    private static final Duration LEADER_STATUS_MAX = Duration.ofSeconds(4);
+
     private final String self;
     private final Shards shards;
     private final ReplicatedLayout layout;
     private final ClusterStatusCollector metadataStatus;
     private final ReplicaVerifier metadataVerifier;
+    private final PeerClient peers;
 
     /** Creates the reports, given the components that report on shard 0. */
     public ClusterReports(
@@ -35,7 +42,9 @@ public final class ClusterReports {
             Shards shards,
             ReplicatedLayout layout,
             ClusterStatusCollector metadataStatus,
-            ReplicaVerifier metadataVerifier) {
+            ReplicaVerifier metadataVerifier,
+            PeerClient peers) {
+        this.peers = peers;
         this.self = self;
         this.shards = shards;
         this.layout = layout;
@@ -71,9 +80,31 @@ public final class ClusterReports {
     }
 
     private CompletableFuture<ClusterStatus.ShardStatus> statusOf(int shard) {
-        return execute(shard, ClusterRequest.STATUS)
-                .thenApply(response -> ClusterStatus.parse(response).shards().get(0))
+        return statusFromLeader(shard)
+                .exceptionallyCompose(notAsked -> execute(shard, ClusterRequest.STATUS))
+                .thenApply(response -> withoutAbsentReplica(shard, ClusterStatus.parse(response).shards().get(0)))
                 .exceptionally(failure -> new ClusterStatus.ShardStatus(Integer.toString(shard), null, 0, List.of()));
+    }
+
+    /** Asks the leader if this node has no voting replica, and so does not know the members. Fails otherwise. */
+    private CompletableFuture<byte[]> statusFromLeader(int number) {
+        return shards.find(number)
+                .filter(shard -> shard.voterView().isEmpty())
+                .flatMap(Shard::reportedLeader)
+                .map(leader -> peers.call(
+                        leader.peerAddress(),
+                        ClusterRequest.SERVICE,
+                        ClusterRequest.of(ClusterRequest.STATUS).bytes(),
+                        LEADER_STATUS_MAX))
+                .orElseGet(() -> CompletableFuture.failedFuture(new PeerRejectedException("the leader was not asked")));
+    }
+
+    private ClusterStatus.ShardStatus withoutAbsentReplica(int number, ClusterStatus.ShardStatus status) {
+        var isAbsent = shards.find(number).filter(shard -> shard.hasReplica() || shard.isListed()).isEmpty();
+        var replicas = status.replicas().stream()
+                .filter(replica -> !isAbsent || !replica.id().equals(self))
+                .toList();
+        return new ClusterStatus.ShardStatus(status.shard(), status.leader(), status.term(), replicas);
     }
 
     private byte[] listing(ClusterStatus status, @Nullable SplitStatus split) {

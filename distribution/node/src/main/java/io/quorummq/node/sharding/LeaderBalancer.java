@@ -125,7 +125,11 @@ public final class LeaderBalancer {
     }
 
     private List<String> targetsFor(LeaderBalancePolicy.LedShard shard, long now) {
+        var current = layout.current();
+        var listed = current.dataShard(shard.shard());
         return responsiveSince.entrySet().stream()
+                .filter(node -> listed.holders().contains(node.getKey()))
+                .filter(node -> !current.policy().draining().contains(node.getKey()))
                 .filter(node -> shard.tenants() == 0 || now - node.getValue() >= stableTime.toNanos())
                 .map(Map.Entry::getKey)
                 .sorted()
@@ -169,7 +173,11 @@ public final class LeaderBalancer {
     }
 
     private boolean isPaused() {
-        return nanoTicker.getAsLong() - pausedUntil < 0;
+        var now = layout.current();
+        // A move can change the leaders again, and a transfer would interrupt it.
+        return nanoTicker.getAsLong() - pausedUntil < 0
+                || !now.moves().isEmpty()
+                || now.policy().isPausedAt(shards.metadata().clock().millis());
     }
 
     private void pause() {

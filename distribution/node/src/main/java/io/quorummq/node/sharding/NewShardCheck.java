@@ -6,7 +6,9 @@ import io.quorummq.cluster.Json;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.node.administration.IdentityService;
+import io.quorummq.node.layout.MemberListFormat;
 import io.quorummq.node.shard.Shard;
+import io.quorummq.node.shard.Shards;
 import io.quorummq.replication.consensus.RaftMember;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.peer.NodeAddress;
@@ -28,14 +30,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks, before a shard is added, that every node has the heap for it, can listen on its port, and can reach that port on
- * the other nodes. A shard cannot be removed, so one that is blocked by a firewall would stay without a leader.
+ * Checks, before a shard is added, that each of its nodes has the heap for it, can listen on its port, and can reach that
+ * port on the others. A shard cannot be removed, so one that is blocked by a firewall would stay without a leader.
  */
 public final class NewShardCheck implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NewShardCheck.class);
 
     private static final String LISTEN = "shard-port-listen";
     private static final String CONNECT = "shard-port-connect";
+    private static final String NODES = "nodes";
     private static final Duration CONNECT_MAX = Duration.ofSeconds(3);
     private static final Duration RESPONSE_MAX = Duration.ofSeconds(10);
     private static final Duration LISTEN_TIME = RESPONSE_MAX.multipliedBy(3);
@@ -45,6 +48,7 @@ public final class NewShardCheck implements AutoCloseable {
 
     private static final byte[] DONE = Json.bytes(Map.of());
 
+    private final Shards shards;
     private final Shard metadata;
     private final PeerPort port;
     private final PeerClient peers;
@@ -58,20 +62,26 @@ public final class NewShardCheck implements AutoCloseable {
      *
      * @param port a port without services, on which this node listens during a check
      */
-    public NewShardCheck(Shard metadata, PeerPort port, PeerClient peers, MemoryBudget budget) {
+    public NewShardCheck(Shards shards, PeerPort port, PeerClient peers, MemoryBudget budget) {
         this.budget = budget;
-        this.metadata = metadata;
+        this.shards = shards;
+        this.metadata = shards.metadata();
         this.port = port;
         this.peers = peers;
         port.services().add(new IdentityService(() -> metadata.member().map(RaftMember::id)));
         metadata.commands().onReplica(LISTEN, request -> listen(shardIn(request)));
-        metadata.commands().onReplica(CONNECT, request -> connect(shardIn(request)));
+        metadata.commands().onReplica(CONNECT, request -> connect(shardIn(request), MemberListFormat.parse(request.argument(NODES))));
     }
 
-    /** Returns why a node's heap is too small for the given number of shards, if it is. */
+    /** Returns the number of replicas, including that of shard 0, for which a node has the heap. */
+    public static int replicasMax(MemoryBudget budget) {
+        return Math.toIntExact(Math.max(1, budget.heapBytes() / SHARD_HEAP_BYTES_MIN));
+    }
+
+    /** Returns why a node's heap is too small for replicas of the given number of shards, if it is. */
     public static Optional<String> heapShortage(MemoryBudget budget, int shardCount) {
         var needed = shardCount * SHARD_HEAP_BYTES_MIN;
-        return shardCount == 1 || budget.heapBytes() >= needed
+        return shardCount <= replicasMax(budget)
                 ? Optional.empty()
                 : Optional.of("the heap is " + (budget.heapBytes() >> 20) + " MB; allowed for " + shardCount
                         + " shards: at least " + (needed >> 20) + " MB. Increase -Xmx in QUORUMMQ_JAVA_OPTS");
@@ -87,7 +97,7 @@ public final class NewShardCheck implements AutoCloseable {
     }
 
     private CompletableFuture<Void> callAll(List<Member> nodes, String command, int shard) {
-        var request = ClusterRequest.of(command).with(ClusterRequest.SHARD, Integer.toString(shard));
+        var request = ClusterRequest.of(command).with(ClusterRequest.SHARD, Integer.toString(shard)).with(NODES, MemberListFormat.text(nodes));
         return forAll(
                 nodes,
                 node -> peers.call(node.peerAddress(), ClusterRequest.SERVICE, request.bytes(), RESPONSE_MAX),
@@ -95,7 +105,7 @@ public final class NewShardCheck implements AutoCloseable {
     }
 
     private synchronized CompletableFuture<byte[]> listen(int shard) throws PeerRejectedException {
-        var shortage = heapShortage(budget, shard + 1);
+        var shortage = heapShortage(budget, shards.replicaCount() + 1);
         if (shortage.isPresent()) {
             throw new PeerRejectedException(shortage.get());
         }
@@ -111,9 +121,9 @@ public final class NewShardCheck implements AutoCloseable {
         }
     }
 
-    private CompletableFuture<byte[]> connect(int shard) {
+    private CompletableFuture<byte[]> connect(int shard, List<Member> nodes) {
         return forAll(
-                        metadata.members(),
+                        nodes,
                         node -> connect(Shard.replicaAddress(shard, node.peerAddress())),
                         node -> "check that the firewall allows " + Shard.replicaAddress(shard, node.peerAddress())
                                 + " of node " + node.label())

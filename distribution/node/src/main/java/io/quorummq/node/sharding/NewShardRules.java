@@ -37,7 +37,7 @@ public final class NewShardRules {
         if (current.shardCount() != planned.shardCount()
                 || !current.lastSplit().equals(planned.lastSplit())
                 || metadata.raft().membership().changing()
-                || !metadata.members().equals(founders)) {
+                || !metadata.members().containsAll(founders)) {
             throw new CompletionException(new PeerRejectedException(
                     "another change of the cluster's shards or nodes is in progress: try again when it has finished"));
         }

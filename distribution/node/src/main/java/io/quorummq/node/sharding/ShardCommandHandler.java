@@ -21,6 +21,7 @@ public final class ShardCommandHandler {
     private final ReplicatedLayout layout;
     private final FeatureLevel level;
     private final NewShardCheck newShardCheck;
+    private final FounderProvider founderProvider;
     private final MetadataPropagation propagation;
     private final LeaderBalancer balancer;
 
@@ -29,6 +30,7 @@ public final class ShardCommandHandler {
             ReplicatedLayout layout,
             FeatureLevel level,
             NewShardCheck newShardCheck,
+            FounderProvider founderProvider,
             MetadataPropagation propagation,
             LeaderBalancer balancer) {
         this.balancer = balancer;
@@ -36,6 +38,7 @@ public final class ShardCommandHandler {
         this.layout = layout;
         this.level = level;
         this.newShardCheck = newShardCheck;
+        this.founderProvider = founderProvider;
         this.propagation = propagation;
     }
 
@@ -49,10 +52,9 @@ public final class ShardCommandHandler {
         var planned = layout.current();
         NewShardRules.requireAllowed(level, planned);
         var number = planned.shardCount();
-        var founders = shards.metadata().members();
-        return newShardCheck
-                .check(number, founders)
-                .thenCompose(checked -> layout.update(files, before -> {
+        return founderProvider.foundersFor(0)
+                .thenCompose(founders -> newShardCheck.check(number, founders).thenApply(checked -> founders))
+                .thenCompose(founders -> layout.update(files, before -> {
                     NewShardRules.requireUnchanged(planned, before, shards.metadata(), founders);
                     return before.withShard(founders);
                 }))

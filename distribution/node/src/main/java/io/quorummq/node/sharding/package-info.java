@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Manages the shards of a cluster as a whole: adds shards, and keeps their members and leaders in order. */
+/** Manages the shards of a cluster as a whole: adds shards, and finds and balances their leaders. */
 @NullMarked
 package io.quorummq.node.sharding;
 

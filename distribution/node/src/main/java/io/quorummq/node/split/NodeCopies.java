@@ -10,6 +10,7 @@ import io.quorummq.node.layout.ReplicatedLayout;
 import io.quorummq.node.layout.ShardSplit;
 import io.quorummq.node.shard.Shard;
 import io.quorummq.node.shard.Shards;
+import io.quorummq.replication.consensus.RaftMember;
 import io.quorummq.replication.installation.DiskSpace;
 import io.quorummq.replication.peer.PeerRejectedException;
 import java.io.IOException;
@@ -90,7 +91,9 @@ final class NodeCopies implements AutoCloseable {
 
     private void advance(ShardSplit split) {
         var source = shards.find(split.source());
-        if (source.isEmpty()) {
+        var self = shards.metadata().member().map(RaftMember::id);
+        // A node that has replaced a founder cannot found the new shard, so its copy must not count.
+        if (source.isEmpty() || split.founders().stream().noneMatch(one -> self.equals(Optional.of(one.id())))) {
             return;
         }
         var copy = current;
@@ -114,7 +117,7 @@ final class NodeCopies implements AutoCloseable {
     /** Deletes the copies that no replica can need any more, and returns whether others are left. */
     private boolean deleteLeftovers(Layout now) throws IOException {
         var areAllOpen = shards.all().stream()
-                        .filter(shard -> shard.member().isPresent())
+                        .filter(shard -> !shard.hasReplica() || shard.member().isPresent())
                         .count()
                 >= now.shardCount();
         var isAnyLeft = false;

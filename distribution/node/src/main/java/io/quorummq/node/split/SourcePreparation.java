@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.UUID;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -55,15 +54,22 @@ final class SourcePreparation {
 
     /** Describes why the running engine's shard cannot be split as planned, if there is a reason. */
     static Optional<String> obstacle(ShardSplit split, Shard source, LeaderContext leader) {
-        if (!ids(source.members()).equals(ids(split.founders()))) {
+        if (!hasFounders(source, split)) {
             return Optional.of("the nodes of shard " + source.name() + " are being changed");
         }
         var check = leader.broker().splitCheck();
         return check.obstacle(split.tenant()).or(() -> check.crossingRoute(split.tenant()));
     }
 
-    private static Set<UUID> ids(List<Member> members) {
-        return members.stream().map(Member::id).collect(Collectors.toSet());
+    /** Returns whether the shard has a replica on each founder of the split, and no others unless it is shard 0. */
+    private static boolean hasFounders(Shard source, ShardSplit split) {
+        return source.number() == 0
+                ? source.members().containsAll(split.founders())
+                : labels(source.members()).equals(labels(split.founders()));
+    }
+
+    private static Set<String> labels(List<Member> members) {
+        return members.stream().map(Member::label).collect(Collectors.toSet());
     }
 
     boolean isFor(ShardSplit planned, LeaderContext serving) {
@@ -83,7 +89,7 @@ final class SourcePreparation {
             isOver = true;
             cancel("node " + failed.get().node() + " failed to copy the files: "
                     + failed.get().failure());
-        } else if (areReady(reports) || !ids(source.members()).equals(ids(split.founders()))) {
+        } else if (areReady(reports) || !hasFounders(source, split)) {
             var obstacle = obstacle(split, source, leader);
             isOver = true;
             if (obstacle.isPresent()) {

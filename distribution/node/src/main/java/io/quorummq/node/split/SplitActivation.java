@@ -54,7 +54,7 @@ record SplitActivation(
         if (shard.number() == 0) {
             // This lets the new shard start now instead of after this one.
             var decided = record;
-            layout.update(files, before -> SplitCoordinator.following(before, decided))
+            layout.update(files, before -> SplitCoordinator.following(before, decided.split(), decided.hash()))
                     .get();
         }
         var pruner =

@@ -16,6 +16,7 @@ import io.quorummq.node.layout.ReplicatedLayout;
 import io.quorummq.node.layout.ShardSplit;
 import io.quorummq.node.shard.Shard;
 import io.quorummq.node.shard.Shards;
+import io.quorummq.node.sharding.FounderProvider;
 import io.quorummq.node.sharding.MetadataPropagation;
 import io.quorummq.node.sharding.NewShardCheck;
 import io.quorummq.node.sharding.NewShardRules;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +39,7 @@ public record SplitCommandHandler(
         ReplicatedLayout layout,
         FeatureLevel level,
         NewShardCheck newShardCheck,
+        FounderProvider founderProvider,
         MetadataPropagation propagation,
         PeerClient peers) {
     private static final Logger LOG = LoggerFactory.getLogger(SplitCommandHandler.class);
@@ -70,7 +73,12 @@ public record SplitCommandHandler(
         var tenant = tenantIn(request);
         var planned = layout.current();
         NewShardRules.requireAllowed(level, planned);
-        var split = plan(tenant, planned);
+        return founderProvider.foundersFor(planned.shardOf(tenant))
+                .thenCompose(founders -> start(plan(tenant, planned, founders), planned, request, files));
+    }
+
+    private CompletableFuture<byte[]> start(ShardSplit split, Layout planned, ClusterRequest request, LeaderFiles files) {
+        requireNoMove(split, planned);
         var checked = shards.execute(split.source(), ClusterRequest.of(CHECK).with(PLAN, split.text()))
                 .thenCompose(possible -> estimate(split))
                 .thenCompose(copies ->
@@ -81,6 +89,7 @@ public record SplitCommandHandler(
         }
         return checked.thenCompose(copies -> layout.update(files, before -> {
                     NewShardRules.requireUnchanged(planned, before, shards.metadata(), split.founders());
+                    requireNoMove(split, before);
                     return before.withSplit(split);
                 })
                 .thenCompose(started -> {
@@ -94,6 +103,13 @@ public record SplitCommandHandler(
                 .thenApply(known -> statusOf(split, SplitStep.COPYING, copies).bytes()));
     }
 
+    private static void requireNoMove(ShardSplit split, Layout now) {
+        if (split.source() > 0 && now.dataShard(split.source()).move().isPresent()) {
+            throw new CompletionException(new PeerRejectedException("a replica of shard " + split.source()
+                    + " is being moved: try again when 'quorummq cluster plan' no longer shows that move"));
+        }
+    }
+
     private static TenantName tenantIn(ClusterRequest request) throws PeerRejectedException {
         var name = request.argument(ClusterRequest.TENANT);
         if (!TenantName.isValid(name) || new TenantName(name).isDefault()) {
@@ -103,14 +119,14 @@ public record SplitCommandHandler(
         return new TenantName(name);
     }
 
-    private ShardSplit plan(TenantName tenant, Layout now) {
+    private static ShardSplit plan(TenantName tenant, Layout now, List<Member> founders) {
         return new ShardSplit(
                 now.lastSplit().map(ShardSplit::number).orElse(0L) + 1,
                 tenant,
                 now.shardOf(tenant),
                 now.shardCount(),
                 SplitStep.COPYING,
-                shards.metadata().members(),
+                founders,
                 "");
     }
 
@@ -152,7 +168,7 @@ public record SplitCommandHandler(
     }
 
     private SplitStep stepOf(ShardSplit split) {
-        return new SplitCoordinator(shards, layout).stepOf(split);
+        return SplitCoordinator.stepOf(shards, split);
     }
 
     private static SplitStatus statusOf(ShardSplit split, SplitStep step, List<SplitCopyReport> copies) {

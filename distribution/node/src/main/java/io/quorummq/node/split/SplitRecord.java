@@ -44,7 +44,7 @@ record SplitRecord(ShardSplit split, long term, long clockMillis, Set<Long> tran
 
     /** Returns this node's committed record of the given split, unless its replica has none or cannot be read now. */
     static Optional<SplitRecord> committed(Shard shard, ShardSplit split) {
-        var files = new ClusterFiles(shard.state()::store);
+        var files = new ClusterFiles(() -> shard.state().store());
         return files.version(FILE)
                 .flatMap(files::text)
                 .map(SplitRecord::parse)

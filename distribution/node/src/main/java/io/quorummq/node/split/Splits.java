@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>Shard 0's leader records it in the layout, which reserves the new shard's number ({@link SplitCommandHandler}).
- *   <li>Every node copies its replica of the source shard, over and over ({@link NodeCopies}).
+ *   <li>Each founder of the new shard copies its replica of the source shard, over and over ({@link NodeCopies}).
  *   <li>The source shard's leader stops its engine and writes "prepared" ({@link SourcePreparation}).
  *   <li>The nodes seal their copies. The next leader writes "done" if a majority reports the same hash, and otherwise
  *       "cancelled" ({@link SplitActivation}). This one entry decides.
@@ -42,6 +42,7 @@ public final class Splits implements AutoCloseable {
     private final LongSupplier nanoTicker;
     private final NodeCopies copies;
     private final SplitActivation activation;
+    private final SplitCoordinator coordinator;
     private final SplitLoop copying;
     private final SplitLoop coordinating = new SplitLoop("split-coordinator", this::coordinate);
     private volatile Runnable openNewShards = () -> {};
@@ -70,6 +71,7 @@ public final class Splits implements AutoCloseable {
         this.nanoTicker = nanoTicker;
         copies = new NodeCopies(node, shards, layout, data, space, nanoTicker);
         activation = new SplitActivation(layout, peers, journalFileBytes, nanoTicker, RetrySleeper.real());
+        coordinator = new SplitCoordinator(shards, layout);
         copying = new SplitLoop("split-copy", this::copy);
     }
 
@@ -82,6 +84,7 @@ public final class Splits implements AutoCloseable {
     public void register(Runnable opener, BooleanSupplier isBackingUp) {
         openNewShards = opener;
         var commands = shards.metadata().commands();
+        coordinator.register(commands);
         commands.onReplica(NodeCopies.ESTIMATE, request -> {
             if (isBackingUp.getAsBoolean()) {
                 throw new PeerRejectedException("it is writing a backup; try again when that has finished");
@@ -111,7 +114,7 @@ public final class Splits implements AutoCloseable {
         return layout.current().runningSplit().isPresent();
     }
 
-    private boolean coordinate() throws Exception {
+    private boolean coordinate() throws IOException {
         var running = layout.current().runningSplit();
         if (running.isEmpty()) {
             preparation = null;
@@ -123,7 +126,7 @@ public final class Splits implements AutoCloseable {
         } else if (shards.find(split.target()).isEmpty()) {
             openNewShards.run();
         }
-        new SplitCoordinator(shards, layout).advance(split);
+        coordinator.advance(split);
         return true;
     }
 

@@ -8,7 +8,9 @@ import io.quorummq.cluster.SplitStep;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.replication.identity.Member;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,6 +45,41 @@ final class LayoutFormatTest {
         assertThat(List.of(copying, done, cancelled))
                 .allSatisfy(layout -> assertThat(LayoutFormat.parse(LayoutFormat.text(layout)))
                         .isEqualTo(layout));
+    }
+
+    @Test
+    void placementIsStored() {
+        var id = new UUID(0, 9);
+        var move = new ReplicaMove(1, Optional.empty(), Optional.of(FOUNDERS.get(1)), id, "a copy is missing");
+        var layout = Layout.SINGLE_SHARD
+                .withShard(FOUNDERS)
+                .withDataShard(1, shard -> shard.withHolders(List.of("n3", "n1")).withMove(Optional.of(move)))
+                .withPolicy(policy -> policy.withCopies(3)
+                        .withMaintenanceEnd(17)
+                        .withZone("n1", Optional.of("a"))
+                        .withDraining("n3", true)
+                        .withStopped("n4", Optional.of(id)));
+
+        assertThat(LayoutFormat.text(layout).lines())
+                .contains("copies 3", "maintenance 17", "zone n1 a", "draining n3", "stopped n4 " + id)
+                .contains("replicas 1 n1 n3")
+                .contains("move 1 - n2/" + new UUID(0, 2) + "/[fd00::2]:7401 " + id + " a copy is missing");
+        assertThat(LayoutFormat.parse(LayoutFormat.text(layout))).isEqualTo(layout);
+    }
+
+    @Test
+    void shardsOfANewClusterGoToTheNodesInTurn() {
+        var nodes = IntStream.rangeClosed(1, 6)
+                .mapToObj(n -> new Member(new UUID(0, n), "n" + n, "10.0.0." + n, 7400))
+                .toList();
+
+        var layout = Layout.SINGLE_SHARD.withPolicy(policy -> policy.withCopies(3)).withShardCount(7, nodes);
+
+        assertThat(layout.dataShards()).allMatch(shard -> shard.holders().size() == 3);
+        assertThat(nodes).allMatch(node -> layout.replicaCountOn(node.label()) == 3);
+        assertThat(Layout.SINGLE_SHARD.withShardCount(2, nodes).dataShard(1).holders())
+                .as("the replicas in an upgraded cluster")
+                .hasSize(6);
     }
 
     @ParameterizedTest

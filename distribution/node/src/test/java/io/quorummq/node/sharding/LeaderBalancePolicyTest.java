@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class LeaderBalancePolicyTest {
@@ -41,6 +42,21 @@ final class LeaderBalancePolicyTest {
                     .containsExactlyInAnyOrder("n1", "n1", "n2", "n2", "n3", "n3");
             assertThat(LeaderBalancePolicy.transfers(shards, shard -> NODES)).isEmpty();
         }
+    }
+
+    @Test
+    void leadershipIsPassedAlongWhenTheIdleNodeHasNoReplicaOfTheBusyNodesShards() {
+        var holders = Map.of(1, List.of("n1", "n2"), 2, List.of("n2", "n3"));
+        var shards = new ArrayList<>(List.of(led(0, "n1", 1), led(1, "n1", 1), led(2, "n2", 1)));
+
+        for (var expected : List.of(new LeaderBalancePolicy.Transfer(2, "n3"), new LeaderBalancePolicy.Transfer(1, "n2"))) {
+            assertThat(LeaderBalancePolicy.transfers(shards, shard -> holders.get(shard.shard())))
+                    .containsExactly(expected);
+            shards.set(expected.shard(), led(expected.shard(), expected.node(), 1));
+        }
+
+        assertThat(LeaderBalancePolicy.transfers(shards, shard -> holders.get(shard.shard())))
+                .isEmpty();
     }
 
     private static LeaderBalancePolicy.LedShard led(int shard, String leader, int tenants) {

@@ -1,0 +1,219 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.node;
+
+import io.quorummq.core.file.FileTrees;
+import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.node.layout.Layout;
+import io.quorummq.node.layout.ReplicaMove;
+import io.quorummq.node.placement.MoveExecutor;
+import io.quorummq.node.shard.ReplicaMarker;
+import io.quorummq.node.shard.Shard;
+import io.quorummq.replication.consensus.GroupView;
+import io.quorummq.replication.consensus.RaftMember;
+import io.quorummq.replication.identity.Member;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates, opens and deletes this node's replica of one data shard. A replica is created only for a founder or as the
+ * target of a move, and deleted only when the shard's leader has confirmed that it has left. Not thread-safe.
+ */
+final class ReplicaLifecycle {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaLifecycle.class);
+
+    /** The pause between questions about a replica that the layout still lists. Each costs a log entry in shard 0. */
+    private static final Duration QUESTION_PAUSE = Duration.ofSeconds(5);
+
+    private final ShardReplica replica;
+    private final Shard shard;
+    private final NodeResources node;
+    private final ShardReplica.NodeComponents shared;
+    private final Runnable wake;
+    private volatile ReplicaMarker marker;
+    private @Nullable CompletableFuture<Boolean> question;
+    private volatile boolean isSuspended;
+    private long askedAt = System.nanoTime();
+
+    /**
+     * Gives the shard the replica that this node already has, or has to found.
+     *
+     * @param wake schedules a call of {@link #advance}
+     */
+    ReplicaLifecycle(ShardReplica replica, NodeResources node, ShardReplica.NodeComponents shared, Runnable wake)
+            throws IOException {
+        this.replica = replica;
+        this.node = node;
+        this.shared = shared;
+        this.wake = wake;
+        shard = replica.shard();
+        marker = ReplicaMarker.read(data(), shard.number());
+        if (marker.state() == ReplicaMarker.State.LEFT) {
+            FileTrees.delete(shard.id().directory(data()));
+        } else if (beginsWithReplica()) {
+            replica.create();
+        }
+    }
+
+    private boolean beginsWithReplica() {
+        if (marker.state() == ReplicaMarker.State.NEW) {
+            return includesSelf(listed().founders());
+        }
+        var directory = shard.id().directory(data());
+        // A single node has nothing to rebuild from, and fails to open the replica instead.
+        if (marker.state() == ReplicaMarker.State.STARTED
+                && !Files.exists(directory)
+                && !node.cluster().others().isEmpty()) {
+            LOG.error("{} is missing. The replica of shard {} will be rebuilt from the others", directory, shard.name());
+            return false;
+        }
+        return true;
+    }
+
+    private boolean includesSelf(List<Member> nodes) {
+        var self = shared.identity().self().id();
+        return nodes.stream().anyMatch(member -> member.id().equals(self));
+    }
+
+    private Path data() {
+        return node.home().data();
+    }
+
+    private Layout.DataShard listed() {
+        return shared.layout().current().dataShard(shard.number());
+    }
+
+    ShardReplica replica() {
+        return replica;
+    }
+
+    /** Returns the UUID of the current or last replica. May be called on any thread. */
+    UUID id() {
+        return marker.replica().orElseGet(() -> shared.identity().self().id());
+    }
+
+    /** Returns the UUID of the replica that the shard's move gives to this node, if it does. */
+    private Optional<UUID> arriving() {
+        return listed().move()
+                .filter(move -> move.isTo(shared.identity().self().id()))
+                .map(ReplicaMove::replica);
+    }
+
+    /** Returns whether {@link #advance} may have work. May be called on any thread. */
+    boolean needsAttention() {
+        return shard.hasReplica() ? shard.member().isEmpty() || isSuspended || mayHaveLeft() : arriving().isPresent();
+    }
+
+    private boolean mayHaveLeft() {
+        return !arriving().equals(Optional.of(id()))
+                && (!shard.isListed() || shard.voterView().filter(GroupView::hasLeader).isEmpty());
+    }
+
+    /** Takes the next step, and returns the founders of the shard if this node has just founded it. */
+    List<Member> advance(Runnable beforeOpening) throws IOException {
+        if (shard.hasReplica() && mayHaveLeft()) {
+            deleteIfLeft();
+        }
+        if (isSuspended && (shard.isListed() || arriving().equals(Optional.of(id())))) {
+            // The copy became a member just as its move was aborted, or this node's layout was outdated.
+            isSuspended = false;
+            if (shard.running().isEmpty()) {
+                shard.raft().open(RaftMember.StartupMode.RESTART);
+            }
+        }
+        var arriving = arriving();
+        if (!shard.hasReplica() && arriving.isPresent() && !arriving.equals(marker.replica())) {
+            create(arriving.get());
+        }
+        if (shard.hasReplica() && shard.member().isEmpty()) {
+            beforeOpening.run();
+            return open();
+        }
+        return List.of();
+    }
+
+    private void create(UUID id) throws IOException {
+        var joining = new ReplicaMarker(ReplicaMarker.State.JOINING, Optional.of(id));
+        FileTrees.delete(shard.id().directory(data()));
+        joining.write(data(), shard.number());
+        replica.create();
+        marker = joining;
+    }
+
+    private List<Member> open() throws IOException {
+        var state = marker.state();
+        if (state == ReplicaMarker.State.STARTED) {
+            replica.open(id(), List.of(), RaftMember.StartupMode.RESTART);
+            return List.of();
+        }
+        // The founders in a restored layout are the members of the cluster that was backed up.
+        var founders =
+                state == ReplicaMarker.State.RESTORED ? shared.identity().initialMembers() : listed().founders();
+        var founds = state != ReplicaMarker.State.JOINING
+                && includesSelf(founders)
+                && (state == ReplicaMarker.State.RESTORED || shared.splits().provideInitialFiles(shard));
+        if (founds) {
+            replica.open(id(), founders, RaftMember.StartupMode.FIRST_START);
+        } else {
+            replica.open(id(), List.of(), RaftMember.StartupMode.JOINING);
+        }
+        mark(ReplicaMarker.State.STARTED);
+        LOG.info("Opened a new replica of shard {}, listening on {}", shard.name(), shard.address());
+        return founds ? founders : List.of();
+    }
+
+    private void mark(ReplicaMarker.State state) {
+        marker.at(state).write(data(), shard.number());
+        marker = marker.at(state);
+    }
+
+    private void deleteIfLeft() throws IOException {
+        var asked = question;
+        if (asked == null) {
+            stopAbortedCopy();
+            ask();
+        } else if (asked.isDone()) {
+            question = null;
+            if (!asked.isCompletedExceptionally() && asked.join()) {
+                delete();
+            }
+        }
+    }
+
+    /** Raft keeps feeding a joining replica for as long as it responds, even after its move was aborted. */
+    private void stopAbortedCopy() throws IOException {
+        var joining = shard.member().filter(member -> member.part() == RaftMember.Participation.JOINING);
+        if (joining.isPresent() && !shard.isListed() && marker.replica().isPresent()) {
+            joining.get().close();
+            isSuspended = true;
+        }
+    }
+
+    private void ask() {
+        var now = System.nanoTime();
+        var pause = shard.isListed() ? QUESTION_PAUSE : QUESTION_PAUSE.dividedBy(10);
+        var leader = shard.reportedLeader();
+        if (leader.isPresent() && now - askedAt >= pause.toNanos()) {
+            askedAt = now;
+            var asked = MoveExecutor.askWhetherLeft(node.peers(), leader.get(), id());
+            question = asked;
+            BackgroundTasks.whenDone(asked, (hasLeft, failure) -> wake.run());
+        }
+    }
+
+    private void delete() throws IOException {
+        mark(ReplicaMarker.State.LEFT);
+        isSuspended = false;
+        shard.discardReplica();
+        FileTrees.delete(shard.id().directory(data()));
+        LOG.info("Deleted this node's replica of shard {}, which is no longer a member of it", shard.name());
+    }
+}

@@ -1,0 +1,92 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.node;
+
+import io.quorummq.admin.Metrics;
+import io.quorummq.node.PeriodicTaskRunner.PeriodicTask;
+import io.quorummq.node.placement.MoveExecutor;
+import io.quorummq.node.placement.NodeChanges;
+import io.quorummq.node.placement.NodeReporter;
+import io.quorummq.node.placement.PlacementCommandHandler;
+import io.quorummq.node.placement.PlacementCoordinator;
+import io.quorummq.node.placement.PlacementMeters;
+import io.quorummq.node.planner.ClusterState;
+import io.quorummq.node.shard.Shards;
+import io.quorummq.node.sharding.FounderProvider;
+import io.quorummq.node.sharding.LeaderDirectory;
+import io.quorummq.node.sharding.MetadataPropagation;
+import io.quorummq.node.sharding.NewShardCheck;
+import java.util.List;
+
+/** Assembles the components that place the replicas of the data shards on the nodes, and that find their leaders. */
+final class ReplicaPlacement {
+    private final String self;
+    private final LeaderDirectory leaders;
+    private final NodeReporter reporter;
+    private final PlacementCoordinator coordinator;
+    private final PlacementCommandHandler commands;
+    private final MoveExecutor moves;
+    private final NodeChanges nodeChanges;
+    private volatile boolean isStopped;
+
+    /** Creates the components and registers their commands. */
+    ReplicaPlacement(
+            NodeResources node,
+            ShardReplica.NodeComponents shared,
+            Shards shards,
+            DataReplicas replicas,
+            MetadataPropagation propagation) {
+        self = node.cluster().self();
+        var metadata = shards.metadata();
+        var layout = shared.layout();
+        var settings = node.settings();
+        leaders = new LeaderDirectory(
+                self,
+                shards,
+                () -> !isStopped && !shared.disk().isFull() && !metadata.isRemoved(),
+                node.peers(),
+                System::nanoTime);
+        reporter = new NodeReporter(
+                shards,
+                node.home().data(),
+                NewShardCheck.replicasMax(node.budget()) - 1,
+                replicas::replicaId,
+                System::nanoTime);
+        var limits = new ClusterState.Limits(
+                settings.healAfter(), settings.copyDiskPercentMax(), settings.copyBytesPerSecond());
+        coordinator =
+                new PlacementCoordinator(self, metadata, layout, propagation, node.peers(), limits, System::nanoTime);
+        commands = new PlacementCommandHandler(metadata, layout, shared.level(), coordinator);
+        commands.register();
+        moves = new MoveExecutor(self, shards, layout, node.peers());
+        nodeChanges = new NodeChanges(layout, shared.level(), coordinator);
+    }
+
+    LeaderDirectory leaders() {
+        return leaders;
+    }
+
+    FounderProvider founders() {
+        return coordinator;
+    }
+
+    NodeChanges nodeChanges() {
+        return nodeChanges;
+    }
+
+    List<PeriodicTask> periodicTasks() {
+        return List.of(
+                new PeriodicTask("find the leaders of data shards", leaders::check),
+                new PeriodicTask("plan the placement of replicas", coordinator::check),
+                new PeriodicTask("move replicas", moves::check));
+    }
+
+    void bindTo(Metrics metrics) {
+        metrics.beforeScrape(new PlacementMeters(coordinator, metrics.registry())::refresh);
+    }
+
+    /** Announces this node's shutdown. Must be called while its replica of shard 0 is still open. */
+    void stop() {
+        commands.announceStop(self, reporter);
+        isStopped = true;
+    }
+}

@@ -7,9 +7,11 @@ import io.quorummq.cluster.ClusterException;
 import io.quorummq.cluster.ClusterRequest;
 import io.quorummq.cluster.ClusterStatus;
 import io.quorummq.cluster.ClusterStatus.ReplicaStatus;
+import io.quorummq.cluster.ClusterStatus.ShardStatus;
 import io.quorummq.replication.identity.RetrySleeper;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /** Waits until an admitted node has caught up and become a voting member, and prints its progress. */
@@ -60,17 +62,32 @@ final class CatchUpWaiter {
             // A leader change may be in progress.
             return "status unavailable: " + e.getMessage();
         }
-        var replicas = status.replicas(admitted.node())
+        var member = status.shards().get(0).replicas().stream()
                 .filter(replica -> replica.uuid().equals(admitted.member().toString()))
-                .toList();
-        if (replicas.size() < status.shards().size() || replicas.isEmpty()) {
+                .findFirst();
+        if (member.isEmpty()) {
             return "waiting for the node to be started";
         }
-        return replicas.stream()
-                .filter(replica -> !replica.isUpToDate())
+        if (!member.get().isUpToDate()) {
+            return line(member.get());
+        }
+        return status.shards().stream()
+                .skip(1)
+                .flatMap(shard -> progress(shard, admitted.node()).stream())
                 .findFirst()
-                .map(CatchUpWaiter::line)
                 .orElse("");
+    }
+
+    /** A data shard lists the node's lost replica until it is rebuilt. Other shards do not list the node. */
+    private static Optional<String> progress(ShardStatus shard, String node) {
+        var prefix = "shard " + shard.shard() + ": ";
+        if (shard.replicas().isEmpty()) {
+            return Optional.of(prefix + "status unavailable");
+        }
+        return shard.replicas().stream()
+                .filter(replica -> replica.id().equals(node) && !replica.isUpToDate())
+                .findFirst()
+                .map(replica -> prefix + line(replica));
     }
 
     private static String line(ReplicaStatus replica) {

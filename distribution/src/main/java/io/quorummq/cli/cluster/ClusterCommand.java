@@ -4,12 +4,17 @@ package io.quorummq.cli.cluster;
 import io.quorummq.cli.option.HomeOption;
 import io.quorummq.cli.option.VersionProvider;
 import io.quorummq.cli.output.CliErrorHandler;
+import io.quorummq.cli.output.TimeLeft;
 import io.quorummq.cluster.AdmissionResponse;
 import io.quorummq.cluster.ClusterConnector;
 import io.quorummq.cluster.ClusterConnector.Session;
+import io.quorummq.cluster.ClusterException;
+import io.quorummq.cluster.ClusterOverview;
 import io.quorummq.cluster.ClusterRequest;
 import io.quorummq.cluster.ClusterStatus;
+import io.quorummq.cluster.Json;
 import io.quorummq.cluster.LeadershipTransferResponse;
+import io.quorummq.cluster.PlacementStatus;
 import io.quorummq.cluster.VerifyReport;
 import io.quorummq.config.CertificateAuthority;
 import io.quorummq.config.ClusterInitializer;
@@ -42,8 +47,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * The {@code cluster status|add|remove|replace|transfer|verify|renew-certificates} commands, which manage the nodes of
- * a running cluster from any of its instances.
+ * The {@code cluster} commands, which manage the nodes of a running cluster and the placement of its replicas from any
+ * of its instances.
  */
 @Command(
         name = "cluster",
@@ -58,6 +63,10 @@ public final class ClusterCommand implements Runnable {
      */
     private static final Duration CHANGE_MAX = Duration.ofSeconds(90);
 
+    /** The status must not wait long for information that it can do without. */
+    private static final Duration OPTIONAL_ANSWER_MAX = Duration.ofSeconds(3);
+
+    private static final int COPIES_MIN = 3;
     private static final int PORT_USUAL = NodeAddress.USUAL_PORT;
 
     private final ClusterConnector connector;
@@ -92,7 +101,8 @@ public final class ClusterCommand implements Runnable {
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "missing subcommand: status, add, remove, replace, transfer, verify or" + " renew-certificates");
+                "missing subcommand: status, plan, add, drain, remove, replace, copies, zone, maintenance, transfer,"
+                        + " verify or renew-certificates");
     }
 
     @Command(
@@ -100,15 +110,195 @@ public final class ClusterCommand implements Runnable {
             mixinStandardHelpOptions = true,
             description = "Show the leader and the replication progress and state of every replica. Exits"
                     + " with code 1 if there is no leader.")
-    int status(@Mixin HomeOption home, @Option(names = "--json", description = "Print JSON") boolean isJson) {
+    int status(
+            @Mixin HomeOption home,
+            @Option(names = "--json", description = "Print JSON") boolean isJson,
+            @Option(
+                            names = "--can-stop",
+                            paramLabel = "ID",
+                            description = "Check whether every shard keeps an up-to-date majority without this node."
+                                    + " Exits with code 0 only if the node can be stopped safely.")
+                    @Nullable
+                    String stopped) {
         try (var session = connector.open(home.home())) {
             var status = send(session, ClusterRequest.of(ClusterRequest.STATUS), ANSWER_MAX, ClusterStatus::parse);
+            if (stopped != null) {
+                return printStopCheck(status, stopped, isJson);
+            }
+            var placement = placementIfAvailable(session, status);
             if (isJson) {
-                print(status.bytes());
+                print(Json.bytes(new ClusterOverview(status, placement).members()));
             } else {
                 ClusterReportPrinter.print(status, out());
+                if (placement != null) {
+                    new PlacementPrinter(placement, out()).printSummary();
+                }
             }
             return status.hasLeader() ? 0 : CliErrorHandler.FAILED;
+        }
+    }
+
+    private int printStopCheck(ClusterStatus status, String label, boolean isJson) {
+        var check = StopCheck.of(status, label);
+        if (isJson) {
+            var members = new ClusterOverview(status, null).members();
+            members.put("canStop", check.members());
+            print(Json.bytes(members));
+        } else {
+            check.print(out());
+        }
+        return check.isSafe() ? 0 : CliErrorHandler.FAILED;
+    }
+
+    private @Nullable PlacementStatus placementIfAvailable(Session session, ClusterStatus status) {
+        if (!ClusterOverview.hasPlacement(status)) {
+            return null;
+        }
+        try {
+            return send(session, ClusterRequest.of(ClusterRequest.PLAN), OPTIONAL_ANSWER_MAX, PlacementStatus::parse);
+        } catch (ClusterException e) {
+            err().println("quorummq: the placement of replicas is not shown: " + e.getMessage());
+            return null;
+        }
+    }
+
+    @Command(
+            name = "plan",
+            mixinStandardHelpOptions = true,
+            description = "Show which nodes have the replicas of the shards, the running and planned moves, and the"
+                    + " obstacles.")
+    int plan(
+            @Mixin HomeOption home,
+            @Option(names = "--json", description = "Print JSON") boolean isJson,
+            @Option(
+                            names = "--wait",
+                            description = "Wait until no move is running or planned. Exits with code 1 after the"
+                                    + " timeout.")
+                    boolean isWaiting,
+            @Option(
+                            names = "--timeout",
+                            paramLabel = "SECONDS",
+                            defaultValue = "600",
+                            description = "With --wait: seconds to wait (default: 600)")
+                    int seconds)
+            throws InterruptedException {
+        try (var session = connector.open(home.home())) {
+            var placement = isWaiting
+                    ? new PlacementWaiter(session.client(), pause, nanoTime, isJson ? err() : out())
+                            .awaitSettled(Duration.ofSeconds(seconds))
+                    : sendToPlanner(session, ClusterRequest.of(ClusterRequest.PLAN));
+            if (isJson) {
+                print(placement.bytes());
+            } else {
+                new PlacementPrinter(placement, out()).printPlan();
+            }
+            return isWaiting && !placement.isSettled()
+                    ? fail("moves are still running or planned after " + seconds + " s; they continue in the background")
+                    : 0;
+        }
+    }
+
+    @Command(
+            name = "copies",
+            mixinStandardHelpOptions = true,
+            description = "Set the number of replicas of each data shard. Shard 0 always has a replica on every node.")
+    void copies(
+            @Mixin HomeOption home,
+            @Parameters(paramLabel = "N|all", description = "3 to 15, or all for a replica on every node")
+                    String count) {
+        var isAll = count.equals(ClusterRequest.ALL);
+        var number = count.matches("[0-9]{1,2}") ? Integer.parseInt(count) : 0;
+        if (!isAll && (number < COPIES_MIN || number > ClusterConfiguration.NODES_MAX)) {
+            throw new ConfigurationException("cluster copies " + count + "; allowed: " + COPIES_MIN + " to "
+                    + ClusterConfiguration.NODES_MAX + ", or all");
+        }
+        changePlacement(
+                home,
+                ClusterRequest.of(ClusterRequest.COPIES).with(ClusterRequest.COUNT, count),
+                "Set the number of replicas of each data shard to " + count);
+    }
+
+    @Command(
+            name = "zone",
+            mixinStandardHelpOptions = true,
+            description = "Assign a node to a zone, such as a rack or a data center. The replicas of a data shard are"
+                    + " placed in different zones.")
+    void zone(
+            @Mixin HomeOption home,
+            @Parameters(index = "0", paramLabel = "ID", description = "ID of the node") String label,
+            @Parameters(index = "1", arity = "0..1", paramLabel = "ZONE", description = "Name of the zone") @Nullable
+                    String zone,
+            @Option(names = "--clear", description = "Remove the node from its zone, so that it is a zone of its own")
+                    boolean isCleared) {
+        if (isCleared == (zone != null)) {
+            throw new ConfigurationException("cluster zone " + label + " needs either ZONE or --clear");
+        }
+        var request = ClusterRequest.of(ClusterRequest.ZONE).with(ClusterRequest.NODE, label);
+        if (zone == null) {
+            changePlacement(home, request, "Cleared the zone of " + label);
+        } else {
+            changePlacement(home, request.with(ClusterRequest.NAME, zone), "Assigned " + label + " to zone " + zone);
+        }
+    }
+
+    @Command(
+            name = "drain",
+            mixinStandardHelpOptions = true,
+            description = "Move all data shards and leaderships off a node, so that it can be removed, and wait until"
+                    + " that is done. Exits with code 1 if the drain makes no progress.")
+    int drain(
+            @Mixin HomeOption home,
+            @Parameters(paramLabel = "ID", description = "ID of the node to drain") String label,
+            @Option(names = "--cancel", description = "End the drain, so that the node receives replicas again")
+                    boolean isCanceled,
+            @Option(names = "--no-wait", description = "Start the drain and exit") boolean isDetached)
+            throws InterruptedException {
+        var request = ClusterRequest.of(ClusterRequest.DRAIN).with(ClusterRequest.NODE, label);
+        if (isCanceled) {
+            changePlacement(home, request.with(ClusterRequest.CANCEL, "true"), "Canceled the drain of " + label);
+            return 0;
+        }
+        try (var session = connector.open(home.home())) {
+            sendToPlanner(session, request);
+            out().println("Draining " + label);
+            if (isDetached) {
+                return 0;
+            }
+            var failure = new PlacementWaiter(session.client(), pause, nanoTime, out()).awaitDrained(label);
+            if (failure.isPresent()) {
+                return fail(failure.get());
+            }
+            out().println(label + " is drained. To remove it, run 'quorummq cluster remove " + label + "'.");
+            return 0;
+        }
+    }
+
+    @Command(
+            name = "maintenance",
+            mixinStandardHelpOptions = true,
+            description = "Pause replica moves, self-healing and leader balancing for a limited time. Running moves"
+                    + " finish.")
+    void maintenance(
+            @Mixin HomeOption home,
+            @Parameters(
+                            paramLabel = "DURATION|off",
+                            converter = MaintenanceDurationConverter.class,
+                            description = "Up to 7 days, such as 30m, 2h or 1d, or off to end the pause")
+                    Duration duration) {
+        changePlacement(
+                home,
+                ClusterRequest.of(ClusterRequest.MAINTENANCE)
+                        .with(ClusterRequest.SECONDS, Long.toString(duration.toSeconds())),
+                duration.isZero() ? "Maintenance is off" : "Maintenance is on and ends " + new TimeLeft(duration));
+    }
+
+    private void changePlacement(HomeOption home, ClusterRequest request, String confirmation) {
+        try (var session = connector.open(home.home())) {
+            var placement = sendToPlanner(session, request);
+            out().println(confirmation);
+            if (!placement.isSettled() || !placement.obstacles().isEmpty()) {
+                out().println("Run 'quorummq cluster plan' to see the moves and obstacles.");
+            }
         }
     }
 
@@ -121,6 +311,9 @@ public final class ClusterCommand implements Runnable {
             @Mixin HomeOption home,
             @Parameters(paramLabel = "ID=HOST[:PORT]", description = "ID and peer endpoint of the new node")
                     String text,
+            @Option(names = "--zone", paramLabel = "ZONE", description = "Zone of the new node (default: its own)")
+                    @Nullable
+                    String zone,
             @Mixin NewInstanceOptions bundle) {
         var node = NodeOption.of("cluster add", text, PORT_USUAL);
         try (var session = connector.open(home.home())) {
@@ -129,8 +322,14 @@ public final class ClusterCommand implements Runnable {
                         + session.cluster().address(node.label()) + ": use 'quorummq cluster replace " + node.label()
                         + "' to replace it");
             }
+            var request = ClusterRequest.of(ClusterRequest.ADD);
+            if (zone != null) {
+                // A leader without placement would ignore the zone, but it rejects this request.
+                sendToPlanner(session, ClusterRequest.of(ClusterRequest.PLAN));
+                request = request.with(ClusterRequest.ZONE, zone);
+            }
             createInstance(home.home(), node, bundle);
-            var admitted = admit(home.home(), session, ClusterRequest.ADD, node);
+            var admitted = admit(home.home(), session, request, node);
             out().println("Admitted " + admitted.node() + " as member " + admitted.member());
             printStartInstructions(admitted.node(), bundle);
         }
@@ -168,25 +367,23 @@ public final class ClusterCommand implements Runnable {
                                     address,
                                     configuredEndpoint(session.cluster(), label).port()));
             createInstance(home.home(), node, bundle);
-            var admitted = admit(home.home(), session, ClusterRequest.REPLACE, node);
+            var admitted = admit(home.home(), session, ClusterRequest.of(ClusterRequest.REPLACE), node);
             out().println("Admitted " + label + " as member " + admitted.member());
             printStartInstructions(label, bundle);
             var wait = new CatchUpWaiter(session.client(), pause, nanoTime, out());
             if (wait.await(admitted, Duration.ofSeconds(seconds))) {
                 return 0;
             }
-            spec.commandLine()
-                    .getErr()
-                    .println("quorummq: " + label + " has not caught up within " + seconds
-                            + " s; the replacement continues in the background: see 'quorummq cluster status'");
-            return CliErrorHandler.FAILED;
+            return fail(label + " has not caught up within " + seconds
+                    + " s; the replacement continues in the background: see 'quorummq cluster status'");
         }
     }
 
     @Command(
             name = "remove",
             mixinStandardHelpOptions = true,
-            description = "Remove a node from the cluster. Its data can be deleted afterwards.")
+            description = "Remove a node from the cluster. Drain a running node first if it has data shards. Its data can"
+                    + " be deleted afterwards.")
     void remove(
             @Mixin HomeOption home,
             @Parameters(paramLabel = "ID", description = "ID of the node to remove") String label) {
@@ -210,7 +407,7 @@ public final class ClusterCommand implements Runnable {
             description = "Transfer leadership to a node. Clients reconnect to the new leader.")
     int transfer(
             @Mixin HomeOption home,
-            @Parameters(paramLabel = "ID", description = "ID of the new leader") String label,
+            @Parameters(paramLabel = "ID", description = "ID of the new leader, which must have a replica of the shard") String label,
             @Option(
                             names = "--shard",
                             paramLabel = "N",
@@ -225,8 +422,7 @@ public final class ClusterCommand implements Runnable {
             var trouble = send(session, request, CHANGE_MAX, LeadershipTransferResponse::parse)
                     .trouble();
             if (!trouble.isEmpty()) {
-                spec.commandLine().getErr().println("quorummq: " + trouble);
-                return CliErrorHandler.FAILED;
+                return fail(trouble);
             }
             out().println(label + " leads");
             return 0;
@@ -284,7 +480,7 @@ public final class ClusterCommand implements Runnable {
                 return 0;
             }
             return renewal.renewOnline(
-                            session.client(), out(), spec.commandLine().getErr())
+                            session.client(), out(), err())
                     ? 0
                     : CliErrorHandler.FAILED;
         }
@@ -320,9 +516,9 @@ public final class ClusterCommand implements Runnable {
      * Admits the node and records its endpoint in the instance's cluster configuration, so that later commands can
      * reach it.
      */
-    private static AdmissionResponse admit(InstanceDirectory home, Session session, String command, NodeOption node) {
-        var request = ClusterRequest.of(command)
-                .with(ClusterRequest.NODE, node.label())
+    private static AdmissionResponse admit(
+            InstanceDirectory home, Session session, ClusterRequest command, NodeOption node) {
+        var request = command.with(ClusterRequest.NODE, node.label())
                 .with(ClusterRequest.ADDRESS, node.address().toString());
         var admitted = send(session, request, CHANGE_MAX, AdmissionResponse::parse);
         var cluster = session.cluster();
@@ -352,12 +548,25 @@ public final class ClusterCommand implements Runnable {
         }
     }
 
+    private static PlacementStatus sendToPlanner(Session session, ClusterRequest request) {
+        return send(session, request, ANSWER_MAX, PlacementStatus::parse);
+    }
+
     private static <T> T send(Session session, ClusterRequest request, Duration limit, Function<byte[], T> reader) {
         return session.client().call(request, limit, reader);
     }
 
     private void print(byte[] json) {
         out().println(new String(json, StandardCharsets.UTF_8));
+    }
+
+    private int fail(String message) {
+        err().println("quorummq: " + message);
+        return CliErrorHandler.FAILED;
+    }
+
+    private PrintWriter err() {
+        return spec.commandLine().getErr();
     }
 
     private PrintWriter out() {

@@ -105,7 +105,7 @@ public final class ShardCommand implements Runnable {
             name = "add",
             mixinStandardHelpOptions = true,
             description =
-                    "Add an empty shard for new tenants, with a replica on every node. All nodes must be running. A shard cannot be removed.")
+                    "Add an empty shard for new tenants. All nodes must be running. A shard cannot be removed.")
     int add(@Mixin HomeOption home) throws InterruptedException {
         try (var session = connector.open(home.home())) {
             var added = session.client()

@@ -14,7 +14,7 @@ public record TimeLeft(Duration time) {
     }
 
     /** Returns the duration as text, such as "3 h 12 min". */
-    String span() {
+    public String span() {
         if (time.toDays() > 0) {
             return units(time.toDays(), "d", time.toHoursPart(), "h");
         }

@@ -1,0 +1,152 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.cluster;
+
+import io.quorummq.cli.output.TimeLeft;
+import io.quorummq.cluster.ClusterClient;
+import io.quorummq.cluster.ClusterException;
+import io.quorummq.cluster.ClusterRequest;
+import io.quorummq.cluster.PlacementStatus;
+import io.quorummq.cluster.PlacementStatus.NodeEntry;
+import io.quorummq.replication.identity.RetrySleeper;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+/** Waits for the planner and prints its progress. The moves do not depend on this process. */
+final class PlacementWaiter {
+    private static final Duration POLL_PERIOD = Duration.ofSeconds(1);
+    private static final Duration RESPONSE_MAX = Duration.ofSeconds(10);
+    /** How long requests may keep failing, as they do while shard 0 changes its leader. */
+    private static final Duration OUTAGE_MAX = Duration.ofMinutes(2);
+    /** How long a drain may make no progress for a known reason. Some obstacles disappear by themselves. */
+    private static final Duration BLOCKED_MAX = Duration.ofMinutes(1);
+    /** How long a drain may make no progress without a known reason, such as between leadership transfers. */
+    private static final Duration IDLE_MAX = Duration.ofMinutes(5);
+
+    private static final int PERCENT_STEP = 10;
+
+    private final ClusterClient client;
+    private final RetrySleeper pause;
+    private final LongSupplier nanoTime;
+    private final PrintWriter out;
+    private List<String> printed = List.of();
+
+    PlacementWaiter(ClusterClient client, RetrySleeper pause, LongSupplier nanoTime, PrintWriter out) {
+        this.client = client;
+        this.pause = pause;
+        this.nanoTime = nanoTime;
+        this.out = out;
+    }
+
+    /** Returns the first placement that is settled, or the last one that was seen within the time limit. */
+    PlacementStatus awaitSettled(Duration limit) throws InterruptedException {
+        var begun = nanoTime.getAsLong();
+        while (true) {
+            var left = limit.minus(since(begun));
+            var placement = poll(left.compareTo(OUTAGE_MAX) < 0 ? left : OUTAGE_MAX);
+            if (placement.isSettled() || since(begun).compareTo(limit) >= 0) {
+                return placement;
+            }
+            printChanges(progress(placement));
+            pause.sleep(POLL_PERIOD);
+        }
+    }
+
+    /** Waits until the node has no data shards and leads no shard, or returns why that does not happen. */
+    Optional<String> awaitDrained(String label) throws InterruptedException {
+        var lastActive = nanoTime.getAsLong();
+        var wasDraining = false;
+        while (true) {
+            var placement = poll(OUTAGE_MAX);
+            var node = placement.nodes().stream()
+                    .filter(one -> one.node().equals(label))
+                    .findFirst();
+            if (node.isEmpty() || isDrained(node.get(), placement)) {
+                return Optional.empty();
+            }
+            if (wasDraining && !node.get().isDraining()) {
+                return Optional.of("the drain of " + label + " was canceled");
+            }
+            wasDraining = node.get().isDraining();
+            var lines = new ArrayList<>(List.of(remainder(node.get())));
+            lines.addAll(progress(placement));
+            printChanges(lines);
+            if (isActive(placement)) {
+                lastActive = nanoTime.getAsLong();
+            }
+            var blockers = blockers(placement);
+            if (since(lastActive).compareTo(blockers.isEmpty() ? IDLE_MAX : BLOCKED_MAX) >= 0) {
+                return Optional.of("the drain of " + label + " is making no progress"
+                        + (blockers.isEmpty() ? "" : " (" + String.join("; ", blockers) + ")")
+                        + "; it stays in effect until you run 'quorummq cluster drain " + label + " --cancel'");
+            }
+            pause.sleep(POLL_PERIOD);
+        }
+    }
+
+    private PlacementStatus poll(Duration outageMax) throws InterruptedException {
+        var begun = nanoTime.getAsLong();
+        while (true) {
+            try {
+                return client.call(ClusterRequest.of(ClusterRequest.PLAN), RESPONSE_MAX, PlacementStatus::parse);
+            } catch (ClusterException e) {
+                if (since(begun).compareTo(outageMax) >= 0) {
+                    throw e;
+                }
+                printChanges(List.of("status unavailable, retrying: " + e.getMessage()));
+            }
+            pause.sleep(POLL_PERIOD);
+        }
+    }
+
+    private static boolean isDrained(NodeEntry node, PlacementStatus placement) {
+        return node.shards().isEmpty()
+                && node.leads().isEmpty()
+                && placement.running().stream().noneMatch(move -> node.node().equals(move.to()));
+    }
+
+    private static boolean isActive(PlacementStatus placement) {
+        return !placement.running().isEmpty()
+                || (!placement.planned().isEmpty() && placement.maintenanceSeconds() == 0);
+    }
+
+    private static List<String> blockers(PlacementStatus placement) {
+        var blockers = new ArrayList<>(placement.obstacles());
+        if (placement.maintenanceSeconds() > 0) {
+            blockers.add("maintenance ends " + new TimeLeft(Duration.ofSeconds(placement.maintenanceSeconds())));
+        }
+        return blockers;
+    }
+
+    private static String remainder(NodeEntry node) {
+        return node.node() + " has " + count(node.shards().size(), "data shard") + " and is the leader of "
+                + count(node.leads().size(), "shard");
+    }
+
+    private static String count(int number, String noun) {
+        return number + " " + noun + (number == 1 ? "" : "s");
+    }
+
+    private static List<String> progress(PlacementStatus placement) {
+        var lines = new ArrayList<String>();
+        placement.running().forEach(move -> lines.add("running: " + PlacementPrinter.progress(move, PERCENT_STEP)));
+        if (placement.maintenanceSeconds() > 0) {
+            lines.add("maintenance: no new move starts until it ends");
+        }
+        placement.obstacles().forEach(obstacle -> lines.add("obstacle: " + obstacle));
+        return lines;
+    }
+
+    private void printChanges(List<String> lines) {
+        lines.stream().filter(line -> !printed.contains(line)).forEach(out::println);
+        out.flush();
+        printed = lines;
+    }
+
+    private Duration since(long nanos) {
+        return Duration.ofNanos(nanoTime.getAsLong() - nanos);
+    }
+}

@@ -32,9 +32,13 @@ export function bytes(value) {
   return scaled(value, SIZES, "B");
 }
 
+export function duration(seconds) {
+  return scaled(seconds, SPANS, "s");
+}
+
 /** Both times must come from the cluster's clock, because the browser's clock may differ. */
 export function age(millis, nowMillis) {
-  return millis ? scaled(Math.max(0, Math.round((nowMillis - millis) / 1000)), SPANS, "s") : NONE;
+  return millis ? duration(Math.max(0, Math.round((nowMillis - millis) / 1000))) : NONE;
 }
 
 /** Formats a time in the browser's time zone as 2026-05-31 08:00:00, the format of the Swedish locale. */

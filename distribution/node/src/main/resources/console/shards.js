@@ -19,9 +19,14 @@ export function replicasOf(status) {
   return status.shards.flatMap(({ shard, replicas }) => replicas.map((replica) => ({ ...replica, shard })));
 }
 
-/** Returns the nodes, which are the members of shard 0, each with its `replicas` of all shards. */
+/** Returns whether a replica is the target of a move, which is expected to be behind. */
+export function isArriving({ shard, role }) {
+  return shard !== "0" && role === "joining";
+}
+
+/** Returns the nodes, which are the members of shard 0, each with the `replicas` that it has. */
 export function nodesOf(status) {
-  const all = replicasOf(status);
+  const all = replicasOf(status).filter((replica) => !isArriving(replica));
   return status.shards[0].replicas.map((node) => ({ ...node, replicas: all.filter(({ id }) => id === node.id) }));
 }
 

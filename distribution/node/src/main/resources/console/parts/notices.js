@@ -61,7 +61,7 @@ function NoLeader({ status }) {
   return html`
     <p class="notice warn" role="alert">
       There is no leader for <a href=${link("shards")}>${shardNames(shards)}</a>. The tenants there are unavailable
-      until a majority of the nodes elects one, so lists and counts may be incomplete or out of date. ${metadata}
+      until a majority of the replicas elects one, so lists and counts may be incomplete or out of date. ${metadata}
     </p>`;
 }
 

@@ -39,6 +39,11 @@ function unavailableShards(status) {
   return isSharded(status) ? leaderless(status).map(line) : [];
 }
 
+function underReplicatedShards({ placement }) {
+  const line = (shard) => html`<a href=${link("shards")}>Shard ${shard}</a> is under-replicated.`;
+  return placement?.underReplicated.map(line) ?? [];
+}
+
 function deadLettersIn({ msgCount, counting }) {
   const atLeast = counting ? "At least " : "";
   return (
@@ -52,6 +57,7 @@ function Attention({ status, overview }) {
   const unattended = (name) => html`${queueLink(name)} has messages older than five minutes and no consumer.`;
   const items = [
     ...unavailableShards(status),
+    ...underReplicatedShards(status),
     ...nodesOf(status).flatMap((node) => troublesOf(node, status)),
     ...status.warnings,
     ...(overview.data?.unattendedQueues.map(unattended) ?? []),
@@ -74,8 +80,10 @@ function roleOf(node, status) {
 }
 
 function nodeCard(node, status) {
+  const zone = status.placement?.nodes.find((entry) => entry.node === node.id)?.zone;
   const facts = {
     Address: node.address,
+    ...(zone && { Zone: zone }),
     Lag: lagOf(node.replicas.reduce((most, replica) => (replica.lagEntries > most.lagEntries ? replica : most))),
     Disk: node.diskTotalBytes ? `${bytes(node.diskFreeBytes)} free of ${bytes(node.diskTotalBytes)}` : NONE,
     Heap: node.heapMaxBytes ? `${bytes(node.heapLiveBytes)} used of ${bytes(node.heapMaxBytes)}` : NONE,

@@ -3,18 +3,31 @@
 import { number } from "../format.js";
 import { html } from "../lib/preact.js";
 import { Answered, badge, Card, Heading } from "../parts/blocks.js";
+import { Placement } from "../parts/placement.js";
 import { isBehind, lagOf, roleBadge } from "../parts/replicas.js";
 import { figures, Table } from "../parts/table.js";
-import { leaderOf, replicasOf } from "../shards.js";
+import { isArriving, leaderOf, replicasOf } from "../shards.js";
 
 const isHealthy = (replica) =>
   ["leader", "follower"].includes(replica.role) && replica.state === "ok" && !isBehind(replica);
+
+/** Returns a shard without the targets of moves, and with the member `isUnderReplicated`. */
+function summaryOf(shard, placement) {
+  return {
+    ...shard,
+    replicas: shard.replicas.filter(({ role }) => !isArriving({ shard: shard.shard, role })),
+    isUnderReplicated: placement?.underReplicated.includes(Number(shard.shard)),
+  };
+}
 
 function health(shard) {
   if (!leaderOf(shard)) {
     return badge("unavailable", "bad");
   }
-  return shard.replicas.every(isHealthy) ? badge("healthy", "good") : badge("degraded", "warn");
+  if (!shard.replicas.every(isHealthy)) {
+    return badge("degraded", "warn");
+  }
+  return shard.isUnderReplicated ? badge("under-replicated", "warn") : badge("healthy", "good");
 }
 
 const SHARD = { title: "Shard", cell: (row) => `Shard ${row.shard}`, look: "name" };
@@ -38,7 +51,8 @@ const REPLICA_COLUMNS = [
 
 export function Shards({ cluster }) {
   const tables = (status) => html`
-    <${Card}><${Table} columns=${SHARD_COLUMNS} rows=${status.shards} /><//>
+    <${Card}><${Table} columns=${SHARD_COLUMNS} rows=${status.shards.map((shard) => summaryOf(shard, status.placement))} /><//>
+    ${status.placement && html`<${Placement} placement=${status.placement} />`}
     <${Card} title="Replicas"><${Table} columns=${REPLICA_COLUMNS} rows=${replicasOf(status)} /><//>`;
   return html`
     <${Heading} title="Shards" about="Each shard is a Raft group with its own leader. A tenant lives on one shard." />

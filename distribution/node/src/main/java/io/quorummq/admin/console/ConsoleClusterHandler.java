@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.admin.console;
 
+import io.quorummq.cluster.ClusterOverview;
 import io.quorummq.cluster.ClusterRequest;
 import io.quorummq.cluster.ClusterStatus;
 import io.quorummq.cluster.CredentialListing;
 import io.quorummq.cluster.Json;
+import io.quorummq.cluster.PlacementStatus;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.tenant.TenantName;
 import java.security.SecureRandom;
@@ -23,6 +25,8 @@ import org.eclipse.jetty.http.HttpStatus;
  */
 public final class ConsoleClusterHandler {
     private static final long ANSWER_SECONDS_MAX = 15;
+    /** The status is shown without the placement if that takes longer. */
+    private static final long PLACEMENT_SECONDS_MAX = 3;
 
     private final Function<ClusterRequest, CompletableFuture<byte[]>> cluster;
     private final ToIntFunction<TenantName> shardOf;
@@ -51,10 +55,20 @@ public final class ConsoleClusterHandler {
     CompletableFuture<byte[]> status(Credential user) {
         var status = send(ClusterRequest.of(ClusterRequest.STATUS));
         return user.tenant().isDefault()
-                ? status
+                ? status.thenApply(ClusterStatus::parse).thenCompose(this::withPlacement)
                 : status.thenApply(
                         all -> TenantClusterView.of(ClusterStatus.parse(all), shardOf.applyAsInt(user.tenant()))
                                 .bytes());
+    }
+
+    private CompletableFuture<byte[]> withPlacement(ClusterStatus status) {
+        if (!ClusterOverview.hasPlacement(status)) {
+            return CompletableFuture.completedFuture(status.bytes());
+        }
+        return cluster.apply(ClusterRequest.of(ClusterRequest.PLAN))
+                .orTimeout(PLACEMENT_SECONDS_MAX, TimeUnit.SECONDS)
+                .thenApply(plan -> Json.bytes(new ClusterOverview(status, PlacementStatus.parse(plan)).members()))
+                .exceptionally(unavailable -> status.bytes());
     }
 
     /** Returns the properties of a credential that the console may display. Keys are never included. */

@@ -16,7 +16,7 @@ final class TenantClusterView {
 
     private TenantClusterView() {}
 
-    /** Returns the status for a tenant that lives on the given shard. */
+    /** Returns the status for a tenant on the given shard. It lists the nodes that vote in that shard, if known. */
     static ClusterStatus of(ClusterStatus status, int shard) {
         if (status.shards().size() == 1) {
             return status;
@@ -25,12 +25,21 @@ final class TenantClusterView {
         var own = shard < status.shards().size()
                 ? status.shards().get(shard)
                 : new ShardStatus(metadata.shard(), null, 0, List.of());
-        var replicas = metadata.replicas().stream().map(node -> view(node, own)).toList();
+        var replicas = metadata.replicas().stream()
+                .filter(node -> own.replicas().isEmpty() || isVoter(node, own))
+                .map(node -> view(node, own))
+                .toList();
         return new ClusterStatus(
                 status.cluster(),
                 List.of(new ShardStatus(metadata.shard(), own.leader(), 0, replicas)),
                 List.of(),
                 status.level());
+    }
+
+    private static boolean isVoter(ReplicaStatus node, ShardStatus own) {
+        return own.replica(node.id())
+                .filter(replica -> !replica.role().equals(ReplicaStatus.JOINING))
+                .isPresent();
     }
 
     private static ReplicaStatus view(ReplicaStatus node, ShardStatus own) {

@@ -1,0 +1,71 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.admin.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorummq.cluster.ClusterRequest;
+import io.quorummq.cluster.ClusterStatus;
+import io.quorummq.cluster.ClusterStatus.ReplicaStatus;
+import io.quorummq.cluster.ClusterStatus.ShardStatus;
+import io.quorummq.cluster.Json;
+import io.quorummq.cluster.PlacementStatus;
+import io.quorummq.core.credential.Credential;
+import io.quorummq.core.tenant.TenantName;
+import io.quorummq.replication.peer.PeerRejectedException;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+final class ConsoleClusterHandlerTest {
+    private static final Credential OPERATOR = new Credential("operator", "key");
+    private static final ClusterStatus STATUS = new ClusterStatus(
+            "c",
+            List.of(
+                    new ShardStatus(
+                            "0",
+                            "n1",
+                            1,
+                            List.of(replica("n1", "leader"), replica("n2", "follower"), replica("n3", "follower"))),
+                    new ShardStatus("1", "n2", 1, List.of(replica("n2", "leader"), replica("n3", "joining")))),
+            List.of(),
+            4);
+
+    private final CompletableFuture<byte[]> plan = new CompletableFuture<>();
+    private final ConsoleClusterHandler handler = new ConsoleClusterHandler(
+            request -> request.command().equals(ClusterRequest.PLAN)
+                    ? plan
+                    : CompletableFuture.completedFuture(STATUS.bytes()),
+            tenant -> 1,
+            false,
+            new SecureRandom());
+
+    @Test
+    void operatorSeesThePlacement() {
+        plan.complete(new PlacementStatus(3, 0, List.of(), List.of(), List.of(), List.of(), List.of(1)).bytes());
+
+        assertThat(Json.parse(handler.status(OPERATOR).join())).containsKeys("shards", "placement");
+    }
+
+    @Test
+    void statusIsShownIfThePlacementIsUnavailable() {
+        plan.completeExceptionally(new PeerRejectedException("there is no leader"));
+
+        assertThat(handler.status(OPERATOR).join()).isEqualTo(STATUS.bytes());
+    }
+
+    @Test
+    void tenantSeesOnlyTheVotersOfItsShard() {
+        var response = handler.status(new Credential("user", "key", null, null, new TenantName("acme")))
+                .join();
+
+        assertThat(Json.parse(response)).doesNotContainKey("placement");
+        assertThat(ClusterStatus.parse(response).shards().get(0).replicas())
+                .extracting(ReplicaStatus::id)
+                .containsExactly("n2");
+    }
+
+    private static ReplicaStatus replica(String node, String role) {
+        return new ReplicaStatus(node, "u", "h:1", role, 5, 5, 0, 0, null, "ok", 4);
+    }
+}

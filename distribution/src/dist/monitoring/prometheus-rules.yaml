@@ -16,13 +16,16 @@ groups:
         annotations:
           summary: 'All nodes of {{ $labels.job }} are unreachable'
           description: 'Start the nodes.'
+      # A shard has no current series if all nodes with a replica of it are down, so the rule looks back for the shards.
       - alert: QuorumMQNoLeader
-        expr: count by (job, shard) (quorummq_raft_leader) unless on (job, shard) quorummq_raft_leader == 1
+        expr: >-
+          (count by (job, shard) (count_over_time(quorummq_raft_leader[1d])) and on (job) quorummq_raft_leader)
+          unless on (job, shard) quorummq_raft_leader == 1
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: 'Shard {{ $labels.shard }} of cluster {{ $labels.job }} has no leader'
-          description: 'A majority of the nodes must be running. Run "quorummq cluster status" to see what each node is waiting for.'
+          description: 'A majority of the replicas must be running. Run "quorummq cluster status" to see what each node is waiting for.'
       - alert: QuorumMQLeaderChangesOften
         expr: max by (job, shard) (increase(quorummq_raft_leader_changes_total[15m])) > 6
         for: 1m
@@ -37,6 +40,33 @@ groups:
         annotations:
           summary: '{{ $labels.node }} is {{ $value }} entries behind the leader of shard {{ $labels.shard }}'
           description: 'Check the disk and network of this node. Do not stop another node until it has caught up.'
+  # Only the leader of shard 0 exports these metrics, and only in a cluster with several shards.
+  - name: quorummq-placement
+    rules:
+      - alert: QuorumMQShardsUnderReplicated
+        expr: max by (job) (max_over_time(quorummq_placement_under_replicated_shards[2m])) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $value }} shards of {{ $labels.job }} have too few working replicas'
+          description: 'Run "quorummq cluster plan" to see whether they are being rebuilt. Do not stop another node.'
+      - alert: QuorumMQPlacementBlocked
+        expr: >-
+          max by (job) (quorummq_placement_obstacles) > 0
+          unless on (job) quorummq_placement_moves > 0
+          unless on (job) quorummq_placement_maintenance == 1
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Replicas of {{ $labels.job }} cannot be moved'
+          description: 'Run "quorummq cluster plan" to see the obstacles.'
+      - alert: QuorumMQMaintenanceLong
+        expr: max by (job) (max_over_time(quorummq_placement_maintenance[2m])) == 1
+        for: 6h
+        labels: {severity: info}
+        annotations:
+          summary: '{{ $labels.job }} has been in maintenance for more than 6 hours'
+          description: 'Lost replicas are not rebuilt during maintenance. End it with "quorummq cluster maintenance off".'
   - name: quorummq-nodes
     rules:
       - alert: QuorumMQDiskLow
@@ -73,7 +103,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'The 99th percentile of fsync latency on {{ $labels.instance }} is {{ $value | humanizeDuration }}'
-          description: 'Slow disks delay producers, because every send waits for an fsync on a majority of the nodes.'
+          description: 'Slow disks delay producers, because every send waits for an fsync on a majority of the replicas.'
       - alert: QuorumMQFilesDamaged
         expr: quorummq_scrub_damaged > 0
         for: 1m

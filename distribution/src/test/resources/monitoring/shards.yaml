@@ -18,7 +18,56 @@ tests:
           - exp_labels: {job: quorummq, shard: "1", severity: critical}
             exp_annotations:
               summary: Shard 1 of cluster quorummq has no leader
-              description: A majority of the nodes must be running. Run "quorummq cluster status" to see what each node is waiting for.
+              description: A majority of the replicas must be running. Run "quorummq cluster status" to see what each node is waiting for.
+
+  - name: all replicas of shard 1 are down, a replica of shard 2 has moved, and another cluster is down altogether
+    interval: 1m
+    input_series:
+      - {series: 'quorummq_raft_leader{job="quorummq", instance="n1", shard="0"}', values: 1x20}
+      - {series: 'quorummq_raft_leader{job="quorummq", instance="n4", shard="1"}', values: 1 1 stale}
+      - {series: 'quorummq_raft_leader{job="quorummq", instance="n1", shard="2"}', values: 1 1 stale}
+      - {series: 'quorummq_raft_leader{job="quorummq", instance="n2", shard="2"}', values: _ _ 1x18}
+      - {series: 'quorummq_raft_leader{job="quorummq-other", instance="m1", shard="0"}', values: 1 1 stale}
+    promql_expr_test:
+      - expr: count by (alertname, job, shard) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="QuorumMQNoLeader", job="quorummq", shard="1"}', value: 1}
+
+  - name: shards stay under-replicated while the leader of shard 0 changes
+    interval: 1m
+    input_series:
+      - {series: 'quorummq_placement_under_replicated_shards{job="quorummq", instance="n1"}', values: 2x9 stale}
+      - {series: 'quorummq_placement_under_replicated_shards{job="quorummq", instance="n2"}', values: _x11 2x9}
+    promql_expr_test:
+      - {expr: 'panel(Under-replicated shards)', eval_time: 12m, exp_samples: [{labels: '{}', value: 2}]}
+    alert_rule_test:
+      - {eval_time: 14m, alertname: QuorumMQShardsUnderReplicated, exp_alerts: []}
+      - eval_time: 16m
+        alertname: QuorumMQShardsUnderReplicated
+        exp_alerts:
+          - exp_labels: {job: quorummq, severity: warning}
+            exp_annotations:
+              summary: 2 shards of quorummq have too few working replicas
+              description: Run "quorummq cluster plan" to see whether they are being rebuilt. Do not stop another node.
+
+  - name: obstacles raise an alert unless a move is running or the cluster is in maintenance
+    interval: 1m
+    input_series:
+      - {series: 'quorummq_placement_obstacles{job="blocked", instance="n1"}', values: 1x400}
+      - {series: 'quorummq_placement_moves{job="blocked", instance="n1"}', values: 0x400}
+      - {series: 'quorummq_placement_maintenance{job="blocked", instance="n1"}', values: 0x400}
+      - {series: 'quorummq_placement_obstacles{job="quorummq", instance="n1"}', values: 1x400}
+      - {series: 'quorummq_placement_moves{job="quorummq", instance="n1"}', values: 2x400}
+      - {series: 'quorummq_placement_obstacles{job="paused", instance="n1"}', values: 1x400}
+      - {series: 'quorummq_placement_maintenance{job="paused", instance="n1"}', values: 1x400}
+    promql_expr_test:
+      - {expr: 'panel(Replica moves)', eval_time: 1m, exp_samples: [{labels: '{}', value: 2}]}
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 370m
+        exp_samples:
+          - {labels: '{alertname="QuorumMQPlacementBlocked", job="blocked"}', value: 1}
+          - {labels: '{alertname="QuorumMQMaintenanceLong", job="paused"}', value: 1}
 
   - name: a wrong clock raises one alert, and a slow disk one for each shard that it delays
     interval: 1m

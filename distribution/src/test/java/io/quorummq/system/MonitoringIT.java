@@ -24,7 +24,7 @@ final class MonitoringIT {
 
     /**
      * Uses two nodes with TLS, because the lag metric requires a follower and the certificate metrics require TLS
-     * between the nodes and on a port for clients.
+     * between the nodes and on a port for clients. The placement metrics require several shards.
      */
     @BeforeAll
     static void scrapeALeader(@TempDir Path directory) throws Exception {
@@ -39,7 +39,7 @@ final class MonitoringIT {
                         "QUORUMMQ_ADMIN_KEY_STORE_PASSWORD",
                         "changeit"));
         var offset = ReservedPorts.offset(2);
-        assertThat(launcher.run("create", "nodes", "--nodes=2", "--tls", "--port-offset=" + offset)
+        assertThat(launcher.run("create", "nodes", "--nodes=2", "--shards=2", "--tls", "--port-offset=" + offset)
                         .exitCode())
                 .isZero();
         var second =
@@ -51,11 +51,16 @@ final class MonitoringIT {
             await().atMost(TestCluster.PATIENCE)
                     .until(() -> launcher.run("send", "DLQ", "hello", "--home=nodes/n1")
                             .isSuccess());
-            try (var page = first.adminEndpoint().resolve("/metrics").toURL().openStream()) {
-                exported = new ExportedMetrics(new String(page.readAllBytes(), UTF_8));
-            }
+            exported = new ExportedMetrics(await().atMost(TestCluster.PATIENCE)
+                    .until(() -> scrape(first), page -> page.contains("quorummq_placement_moves")));
         } finally {
             second.destroyForcibly().waitFor();
+        }
+    }
+
+    private static String scrape(RunningNode node) throws IOException {
+        try (var page = node.adminEndpoint().resolve("/metrics").toURL().openStream()) {
+            return new String(page.readAllBytes(), UTF_8);
         }
     }
 

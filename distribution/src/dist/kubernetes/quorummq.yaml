@@ -1,4 +1,4 @@
-# A three-node QuorumMQ cluster. Requires the secrets written by make-secrets: see docs/deployment/containers.md.
+# A QuorumMQ cluster of 3 to 15 nodes. Requires the secrets written by make-secrets: see docs/deployment/containers.md.
 apiVersion: v1
 kind: Service
 metadata:
@@ -48,7 +48,7 @@ metadata:
   labels: {app.kubernetes.io/name: quorummq}
 spec:
   serviceName: quorummq-nodes
-  # Cluster membership is defined by make-secrets. Changing this number does not add or remove members.
+  # Raising this number adds nodes. Before you lower it, drain and remove the last node: see docs/deployment/containers.md.
   replicas: 3
   # Start all pods together, because one pod alone never becomes ready.
   podManagementPolicy: Parallel

@@ -76,6 +76,9 @@ final class ContainerIT {
         assertThat(machine.run(pods.exec("quorummq-2", "quorummq receive orders")))
                 .contains("kept");
         machine.eventually(pods.exec("quorummq-1", "quorummq cluster verify"), SimulatedStatefulSet.LOGS);
+
+        addedPodJoinsWithoutACommand("quorummq-3");
+        removedPodJoinsAgainWithANewVolume("quorummq-3");
     }
 
     private void configureWithoutWarmUp() throws Exception {
@@ -168,6 +171,24 @@ final class ContainerIT {
 
         machine.eventually("test -e replaced", "replacing " + SimulatedStatefulSet.LOGS);
         pods.awaitProbe(pod, READY);
+    }
+
+    private void addedPodJoinsWithoutACommand(String pod) throws Exception {
+        pods.start(pod);
+        pods.publishNames();
+
+        pods.awaitProbe(pod, READY);
+        machine.eventually(
+                pods.exec("quorummq-0", "quorummq cluster status") + " | grep '" + pod + " .* follower '",
+                SimulatedStatefulSet.LOGS);
+    }
+
+    private void removedPodJoinsAgainWithANewVolume(String pod) throws Exception {
+        machine.eventually(pods.exec("quorummq-0", "quorummq cluster remove " + pod), SimulatedStatefulSet.LOGS);
+        pods.stop(pod);
+        pods.loseVolume(pod);
+
+        addedPodJoinsWithoutACommand(pod);
     }
 
     private void assertStartRejected(String pod, String reason) throws Exception {

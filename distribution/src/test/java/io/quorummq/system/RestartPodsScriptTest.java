@@ -29,15 +29,17 @@ final class RestartPodsScriptTest {
             shift 4
             case $1 in
                 exec) read -r since <"$2.ready"; [ "$now" -ge "$since" ] || [ -e "$2.evicted-at-$now" ] ;;
-                get) if [ -e "$3.evicted" ] && [ ! -e "$3.evicted-at-$now" ]; then echo new; else echo old; fi ;;
+                get)
+                    if [ "$2" = statefulset ]; then ls ./*.ready | grep -c ready
+                    elif [ -e "$3.evicted" ] && [ ! -e "$3.evicted-at-$now" ]; then echo new; else echo old; fi ;;
                 create)
                     cat >/dev/null
                     if [ -e error ]; then cat error >&2; rm error; exit 1; fi
                     pod=${3%/eviction}
                     pod=${pod##*/}
-                    for other in quorummq-0 quorummq-1 quorummq-2; do
-                        read -r since <"$other.ready"
-                        [ "$other" = "$pod" ] || [ "$now" -ge "$since" ] || echo 'majority lost' >>evictions
+                    for other in *.ready; do
+                        read -r since <"$other"
+                        [ "$other" = "$pod.ready" ] || [ "$now" -ge "$since" ] || echo 'majority lost' >>evictions
                     done
                     echo "$pod" >>evictions
                     touch "$pod.evicted" "$pod.evicted-at-$now"
@@ -83,6 +85,16 @@ final class RestartPodsScriptTest {
         assertThat(run("mq").exitCode()).isZero();
 
         assertThat(evictions()).containsExactly("quorummq-2", "quorummq-1", "quorummq-0");
+    }
+
+    @Test
+    void addedPodIsRestartedAndWaitedFor() throws Exception {
+        readyAt("quorummq-3", 2);
+
+        assertThat(run("mq", "quorummq-1").out()).contains("Waiting for quorummq-3 to be ready");
+        assertThat(run("mq", "quorummq-3").exitCode()).isZero();
+
+        assertThat(evictions()).containsExactly("quorummq-1", "quorummq-3");
     }
 
     @Test

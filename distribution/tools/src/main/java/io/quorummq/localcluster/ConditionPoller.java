@@ -13,9 +13,15 @@ final class ConditionPoller {
     private static final Duration POLL = Duration.ofMillis(20);
 
     private final LongSupplier nanoTime;
+    private final Duration period;
 
     ConditionPoller(LongSupplier nanoTime) {
+        this(nanoTime, POLL);
+    }
+
+    ConditionPoller(LongSupplier nanoTime, Duration period) {
         this.nanoTime = nanoTime;
+        this.period = period;
     }
 
     /** Returns whether the condition became true within the given time. */
@@ -35,7 +41,7 @@ final class ConditionPoller {
             } else if (nanoTime.getAsLong() - changed > stillMax.toNanos()) {
                 return false;
             }
-            LockSupport.parkNanos(POLL.toNanos());
+            LockSupport.parkNanos(period.toNanos());
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
@@ -51,7 +57,7 @@ final class ConditionPoller {
             if (found.isPresent() || nanoTime.getAsLong() - begun > max.toNanos()) {
                 return found;
             }
-            LockSupport.parkNanos(POLL.toNanos());
+            LockSupport.parkNanos(period.toNanos());
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }

@@ -22,6 +22,7 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -38,14 +39,24 @@ import org.slf4j.LoggerFactory;
 public final class LocalCluster implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LocalCluster.class);
     private static final String LOOPBACK = "127.0.0.1";
+    private static final Duration LEADER_MAX = Duration.ofMinutes(1);
     /** The networks that contain the IP addresses of all nodes, and the addresses at which they reach this machine. */
     public static final String NETWORKS = LOOPBACK + "," + LocalNetwork.ALL;
+
+    /** The largest number of nodes, including spare ones, whose ports do not overlap on one machine. */
+    public static final int NODES_MAX = 9;
 
     private final ClusterSettings settings;
     private final Credential credential;
     private final SecureRandom random;
     private final ConditionPoller waiting;
-    private final List<LocalNode> nodes = new ArrayList<>();
+    private final NodeCommands commands;
+    private final LocalPlacement placement;
+    private final List<NodeSlot> slots = new ArrayList<>();
+    private final List<LocalNode> nodes = new CopyOnWriteArrayList<>();
+
+    /** Also has the nodes that were killed for good or removed. */
+    private final List<LocalNode> created = new CopyOnWriteArrayList<>();
     /** The resources to close, in reverse order of creation. */
     private final Deque<AutoCloseable> made = new ArrayDeque<>();
 
@@ -59,6 +70,8 @@ public final class LocalCluster implements AutoCloseable {
         this.credential = InitialCredentialProvider.generate(random);
         this.random = random;
         this.waiting = new ConditionPoller(nanoTime);
+        this.commands = new NodeCommands(settings, credential);
+        this.placement = new LocalPlacement(this, nanoTime);
     }
 
     /** Creates the instance directories and the system resources that they need, without starting any node. */
@@ -85,25 +98,24 @@ public final class LocalCluster implements AutoCloseable {
         Files.createDirectories(settings.directory());
         requireEmpty(settings.directory());
         made.push(() -> delete(settings.directory()));
-        var commands = new NodeCommands(settings, credential);
+        var capacity = settings.nodes() + settings.spareNodes();
         if (has(FaultPrerequisite.NETWORK)) {
-            var network = LocalNetwork.create(settings.nodes(), random);
+            var network = LocalNetwork.create(capacity, random);
             made.push(network);
+            network.nodes().forEach(own -> slots.add(new NodeSlot(own.address(), 0, own)));
             commands.create(createArguments(network));
-            for (int n = 0; n < settings.nodes(); n++) {
-                var own = network.nodes().get(n);
-                nodes.add(node(n, own.address(), 0, own, commands));
-            }
         } else {
-            var ports = FreePortFinder.reserve(settings.nodes(), random);
+            var ports = FreePortFinder.reserve(capacity, random);
             made.push(ports);
             var offset = ports.offset();
+            IntStream.range(0, capacity).forEach(n -> slots.add(new NodeSlot(LOOPBACK, offset + n, null)));
             commands.create(
                     List.of(instances().toString(), "--nodes", "" + settings.nodes(), "--port-offset", "" + offset));
-            for (int n = 0; n < settings.nodes(); n++) {
-                nodes.add(node(n, LOOPBACK, offset + n, null, commands));
-            }
         }
+        for (int n = 0; n < settings.nodes(); n++) {
+            setUpNextNode();
+        }
+        made.push(placement::disconnect);
         made.push(commands);
     }
 
@@ -125,8 +137,8 @@ public final class LocalCluster implements AutoCloseable {
         return words;
     }
 
-    private LocalNode node(int n, String host, int portOffset, @Nullable NodeNetwork network, NodeCommands commands)
-            throws IOException {
+    private LocalNode setUpNextNode() throws IOException {
+        var n = created.size();
         var home = InstanceDirectory.at(instances().resolve(label(n)));
         enableOpenWire(home.brokerXml());
         var beside = Files.createDirectory(settings.directory().resolve(label(n)));
@@ -137,7 +149,12 @@ public final class LocalCluster implements AutoCloseable {
         }
         var sync = has(FaultPrerequisite.SYNC) ? new FsyncFaultInjector(beside.resolve("sync"), home.data()) : null;
         var clock = has(FaultPrerequisite.CLOCK) ? new NodeClock(beside.resolve("clock")) : null;
-        return new LocalNode(home, host, portOffset, new NodeFaultLayers(network, disk, sync, clock), commands);
+        var slot = slots.get(n);
+        var layers = new NodeFaultLayers(slot.network(), disk, sync, clock);
+        var node = new LocalNode(home, slot.host(), slot.portOffset(), layers, commands);
+        created.add(node);
+        nodes.add(node);
+        return node;
     }
 
     /** Enables OpenWire in addition to the default protocols of a new instance. */
@@ -158,9 +175,59 @@ public final class LocalCluster implements AutoCloseable {
         return settings.directory().resolve("cluster");
     }
 
-    /** Returns all nodes, starting with n1. */
+    /** Returns the nodes in the order of their labels, except those that were killed for good or removed. */
     public List<LocalNode> nodes() {
         return List.copyOf(nodes);
+    }
+
+    /** Returns the node with the given label, which must be one of {@link #nodes}. */
+    public LocalNode node(String label) {
+        return nodes.stream()
+                .filter(node -> node.label().equals(label))
+                .findFirst()
+                .orElseThrow(() -> new ClusterFailure("the test cluster has no node " + label + "; it has " + nodes));
+    }
+
+    /** Admits the next spare node to the running cluster, without starting it. It gets the configuration of n1. */
+    public synchronized LocalNode addNode() throws IOException, InterruptedException {
+        var n = created.size();
+        if (n == slots.size()) {
+            throw new IllegalStateException(
+                    "cannot add a test node: all " + settings.spareNodes() + " spare nodes have been used");
+        }
+        var slot = slots.get(n);
+        // Only the first instance has the key of the certificate authority, and the offset is added to its ports.
+        created.get(0)
+                .commandOutput(
+                        "cluster",
+                        "add",
+                        label(n) + "=" + slot.host() + ":" + (Port.RAFT.defaultNumber() + slot.portOffset()),
+                        "--directory=" + instances().resolve(label(n)),
+                        "--port-offset=" + (slot.portOffset() - slots.get(0).portOffset()));
+        var node = setUpNextNode();
+        // The processes must be killed before the new disk is unmounted.
+        made.push(commands);
+        return node;
+    }
+
+    /**
+     * Kills a node and never starts it again. It keeps its vote in shard 0, so the cluster is not healthy until {@link
+     * #removeNode} has been called.
+     */
+    public void killForGood(LocalNode node) {
+        nodes.remove(node);
+        node.kill();
+    }
+
+    /** Removes a dead or drained node from the running cluster, and then kills it. */
+    public void removeNode(LocalNode node) throws IOException, InterruptedException {
+        awaitLeader(LEADER_MAX).commandOutput("cluster", "remove", node.label());
+        killForGood(node);
+    }
+
+    /** Returns the operator's controls for the placement of replicas. */
+    public LocalPlacement placement() {
+        return placement;
     }
 
     /** Returns the number of shards. An added shard counts once {@link LocalShards#list} has reported it. */
@@ -193,6 +260,21 @@ public final class LocalCluster implements AutoCloseable {
     /** Keeps the cluster from moving leaders on its own. Must be called before the nodes are started. */
     public void disableLeaderBalancing() throws IOException {
         setReplicationProperty("leader-balance-seconds", 0);
+    }
+
+    /**
+     * Sets how long a node must be silent before its replicas are rebuilt. Must be called before the nodes are started.
+     */
+    public void setHealingDelay(Duration delay) throws IOException {
+        setReplicationProperty("heal-after-seconds", Math.toIntExact(delay.toSeconds()));
+    }
+
+    /**
+     * Lets replicas move to any node that has room, however full this machine's disk already is. Must be called before
+     * the nodes are started.
+     */
+    public void disableCopyDiskLimit() throws IOException {
+        setReplicationProperty("copy-disk-percent-max", 100);
     }
 
     private void setReplicationProperty(String key, int value) throws IOException {
@@ -313,7 +395,7 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Returns one line for each node that has ever run out of memory, even if it has been restarted since. */
     public List<String> outOfMemoryErrors() {
-        return nodes.stream()
+        return created.stream()
                 .flatMap(node ->
                         node.outOfMemoryError().map(line -> node.label() + " ran out of memory: " + line).stream())
                 .toList();
@@ -394,7 +476,7 @@ public final class LocalCluster implements AutoCloseable {
     /** Copies the nodes' output and logs to the given directory, creating it if necessary. */
     public void keepLogs(Path directory) throws IOException {
         Files.createDirectories(directory);
-        for (var node : nodes) {
+        for (var node : created) {
             for (var log : node.logs()) {
                 var kept = directory.resolve(node.label() + "-" + log.getFileName());
                 Files.copy(log, kept, StandardCopyOption.REPLACE_EXISTING);
@@ -434,4 +516,7 @@ public final class LocalCluster implements AutoCloseable {
             }
         }
     }
+
+    /** The IP address and the ports that are reserved for one node. */
+    private record NodeSlot(String host, int portOffset, @Nullable NodeNetwork network) {}
 }

@@ -64,6 +64,11 @@ public final class LocalNode {
         return home.data();
     }
 
+    /** Returns the directory that exists while the node has a replica of the given shard. */
+    public Path replicaDirectory(int shard) {
+        return data().resolve("shard-" + shard);
+    }
+
     /** Starts the process without waiting for it to become ready. */
     public void start() throws IOException {
         if (isAlive()) {
@@ -249,6 +254,16 @@ public final class LocalNode {
      */
     public NodeCommandResult command(String... words) throws IOException, InterruptedException {
         return commands.execute(home, parts, List.of(words));
+    }
+
+    /** Runs a CLI command with a subcommand like {@link #command}, and returns its output. Fails if the command does. */
+    String commandOutput(String... words) throws IOException, InterruptedException {
+        var outcome = command(words);
+        if (!outcome.isSuccess()) {
+            throw new ClusterFailure("quorummq %s %s exited with code %d: %s"
+                    .formatted(words[0], words[1], outcome.exitCode(), (outcome.out() + outcome.err()).strip()));
+        }
+        return outcome.out();
     }
 
     /** Returns the controls for the node's network. */

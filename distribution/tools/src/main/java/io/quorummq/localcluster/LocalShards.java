@@ -67,12 +67,28 @@ public final class LocalShards {
                 .toList();
     }
 
-    /** Makes the nodes the leaders of the shards in turn, beginning with n1 for shard 0. */
+    /** Transfers each shard to the leader that {@link #evenLeaders} names. */
     public void spreadLeaders() throws IOException, InterruptedException {
-        var nodes = cluster.nodes();
-        for (var shard = 0; shard < cluster.shardCount(); shard++) {
-            transfer(shard, nodes.get(shard % nodes.size()));
+        var leaders = evenLeaders();
+        for (var shard = 0; shard < leaders.size(); shard++) {
+            transfer(shard, leaders.get(shard));
         }
+    }
+
+    /**
+     * Returns a leader for each shard, spread evenly over the nodes. If every node has every shard, the nodes take
+     * turns, beginning with n1 for shard 0.
+     */
+    public List<LocalNode> evenLeaders() throws InterruptedException {
+        var shards = IntStream.range(0, cluster.shardCount());
+        if (!cluster.placement().isPartial()) {
+            var nodes = cluster.nodes();
+            return shards.mapToObj(shard -> nodes.get(shard % nodes.size())).toList();
+        }
+        var snapshot = cluster.placement().snapshot();
+        return LeaderAssignment.of(shards.mapToObj(snapshot::votersOf).toList()).stream()
+                .map(cluster::node)
+                .toList();
     }
 
     /** Makes the node the leader of the shard. A transfer is an election, so it is repeated if the node loses. */
@@ -90,11 +106,6 @@ public final class LocalShards {
     }
 
     private String run(String... words) throws IOException, InterruptedException {
-        var outcome = cluster.awaitLeader(WAIT_MAX).command(words);
-        if (!outcome.isSuccess()) {
-            throw new ClusterFailure("quorummq %s %s exited with code %d: %s"
-                    .formatted(words[0], words[1], outcome.exitCode(), (outcome.out() + outcome.err()).strip()));
-        }
-        return outcome.out();
+        return cluster.awaitLeader(WAIT_MAX).commandOutput(words);
     }
 }

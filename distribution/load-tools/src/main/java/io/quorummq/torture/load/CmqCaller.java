@@ -3,6 +3,8 @@ package io.quorummq.torture.load;
 
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqErrorResponseException;
+import io.quorummq.cmqclient.CmqTransportException;
+import java.net.ConnectException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -50,7 +52,7 @@ final class CmqCaller {
         }
     }
 
-    /** Creates a resource that may already exist, and retries while no leader responds. */
+    /** Creates a resource that may already exist. Retries while no leader responds, and skips nodes that are gone. */
     <T> void callIdempotent(Function<CmqClient, CompletableFuture<T>> action) throws Exception {
         for (var calls = 1; ; calls++) {
             try {
@@ -62,6 +64,10 @@ final class CmqCaller {
                 }
                 if (rejection.code() != FAILED_IN_THE_NODE || calls == MAKING_CALLS_MAX) {
                     throw rejection;
+                }
+            } catch (CmqTransportException failure) {
+                if (!(failure.getCause() instanceof ConnectException) || calls == MAKING_CALLS_MAX) {
+                    throw failure;
                 }
             }
         }

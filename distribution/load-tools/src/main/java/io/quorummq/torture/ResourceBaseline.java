@@ -6,10 +6,12 @@ import io.quorummq.probe.DirectorySize;
 import io.quorummq.probe.JavaHeap;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * The heap and disk usage of the nodes in a run of the fault-injection test ({@code quorummq torture}) while its queues
@@ -40,12 +42,22 @@ public record ResourceBaseline(Map<String, Long> heapBytes, Map<String, Long> di
         return new ResourceBaseline(heaps, disks);
     }
 
+    /** Returns a baseline in which each given node has the highest usage of any node, because replicas may have moved. */
+    ResourceBaseline highestFor(List<String> nodes) {
+        return new ResourceBaseline(highestFor(nodes, heapBytes), highestFor(nodes, diskBytes));
+    }
+
+    private static Map<String, Long> highestFor(List<String> nodes, Map<String, Long> bytes) {
+        var highest = Collections.max(bytes.values());
+        return nodes.stream().collect(Collectors.toMap(node -> node, node -> highest));
+    }
+
     /** Describes each value that has grown well beyond this baseline. Returns an empty list if there is none. */
     public List<String> excess(ResourceBaseline now) {
         return excess(now, 1);
     }
 
-    /** Like {@link #excess(ResourceBaseline)}, for nodes that have a replica of each of several shards. */
+    /** Like {@link #excess(ResourceBaseline)}, for nodes that can have a replica of each of several shards. */
     List<String> excess(ResourceBaseline now, int shards) {
         var found = new ArrayList<String>();
         addExcess(found, "heap", heapBytes, now.heapBytes, shards * HEAP_SLACK);

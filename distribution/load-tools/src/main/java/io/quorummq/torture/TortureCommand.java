@@ -2,6 +2,7 @@
 package io.quorummq.torture;
 
 import io.quorummq.localcluster.FaultPrerequisite;
+import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.torture.fault.Fault;
 import io.quorummq.torture.fault.FaultCatalog;
@@ -16,6 +17,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
@@ -34,7 +36,7 @@ import picocli.CommandLine.Spec;
  */
 @Command(
         name = "torture",
-        description = "Run a fault-injection test. Creates a three-node cluster on this machine, sends messages to"
+        description = "Run a fault-injection test. Creates a cluster on this machine, sends messages to"
                 + " its queues and a topic over all protocols, injects faults, and checks what the clients"
                 + " observed: no acknowledged message is lost, there are no forbidden duplicates, and no message"
                 + " is delivered early. Exit code 0 means that all guarantees held.",
@@ -42,6 +44,8 @@ import picocli.CommandLine.Spec;
 public final class TortureCommand implements Callable<Integer> {
     private static final int FAILED = 1;
     private static final String ALL = "all";
+    private static final int NODES_MIN = 3;
+    private static final int LARGER_CLUSTER_SHARDS = 4;
     private static final int RATE_MAX = 100_000;
     private static final int BODY_MIN = 64;
     private static final int BODY_MAX = 65_536;
@@ -75,12 +79,19 @@ public final class TortureCommand implements Callable<Integer> {
     private List<String> names = List.of(ALL);
 
     @Option(
+            names = "--nodes",
+            paramLabel = "N",
+            defaultValue = "3",
+            description =
+                    "Number of nodes. With more than three and several shards, all also includes the faults that move replicas (default: 3)")
+    private int nodes;
+
+    @Option(
             names = "--shards",
             paramLabel = "N",
-            defaultValue = "1",
             description =
-                    "Number of shards, each with a tenant that runs the whole workload. With more than one, all also includes the faults for shards (default: 1)")
-    private int shards;
+                    "Number of shards, each with a tenant that runs the whole workload. With more than one, all also includes the faults for shards (default: 1, or 4 with more than three nodes)")
+    private @Nullable Integer shards;
 
     @Option(names = "--list", description = "List the faults and any prerequisites that this machine lacks, then exit")
     private boolean isList;
@@ -191,14 +202,16 @@ public final class TortureCommand implements Callable<Integer> {
         require("--rate", rate, 1, RATE_MAX);
         require("--message-size", messageSize, BODY_MIN, BODY_MAX);
         require("--election-timeout", electionTimeout, 100, 60_000);
-        require("--shards", shards, 1, ReplicationSettings.SHARDS_MAX);
+        require("--nodes", nodes, NODES_MIN, LocalCluster.NODES_MAX);
+        require("--shards", shardCount(), 1, ReplicationSettings.SHARDS_MAX);
         if (heap != null && !heap.matches("[1-9][0-9]{0,6}[mg]")) {
             throw invalidOption("--heap=" + heap, "a number followed by m or g");
         }
         var faults = faults(out);
         return new TortureSettings(
                 clusterDirectory(),
-                shards,
+                nodes,
+                shardCount(),
                 seed == null ? random.nextLong(Integer.MAX_VALUE) : seed,
                 faults,
                 minutes == null ? Duration.ZERO : Duration.ofMinutes(minutes),
@@ -212,9 +225,13 @@ public final class TortureCommand implements Callable<Integer> {
                 electionTimeout);
     }
 
+    private int shardCount() {
+        return Objects.requireNonNullElse(shards, nodes == NODES_MIN ? 1 : LARGER_CLUSTER_SHARDS);
+    }
+
     private String defaultHeap(List<Fault> faults) {
         var splits = faults.stream().filter(Fault::addsShard).count();
-        return ((long) shards * HEAP_MEGABYTES_PER_SHARD + splits * HEAP_MEGABYTES_PER_SHARD / 2) + "m";
+        return ((long) shardCount() * HEAP_MEGABYTES_PER_SHARD + splits * HEAP_MEGABYTES_PER_SHARD / 2) + "m";
     }
 
     private Path clusterDirectory() throws IOException {
@@ -231,9 +248,9 @@ public final class TortureCommand implements Callable<Integer> {
     private List<Fault> faults(PrintWriter out) {
         var isAll = names.equals(List.of(ALL));
         var chosen = new ArrayList<Fault>();
-        for (var fault : isAll ? known(shards > 1) : named()) {
-            if (shards < fault.shardsMin()) {
-                throw invalidOption("--shards=" + shards, fault.shardsMin() + " or more for the fault " + fault.name());
+        for (var fault : isAll ? known(shardCount() > 1) : named()) {
+            if (shardCount() < fault.shardsMin()) {
+                throw invalidOption("--shards=" + shardCount(), fault.shardsMin() + " or more for the fault " + fault.name());
             }
             var missing = missing(fault);
             if (missing.isEmpty()) {

@@ -9,11 +9,14 @@ import io.quorummq.localcluster.ClusterFailure;
 import io.quorummq.localcluster.ClusterSettings;
 import io.quorummq.localcluster.FaultPrerequisite;
 import io.quorummq.localcluster.LocalCluster;
+import io.quorummq.localcluster.LocalNode;
+import io.quorummq.localcluster.PlacementSnapshot;
 import io.quorummq.replication.identity.RetrySleeper;
 import io.quorummq.torture.fault.FaultFailure;
 import io.quorummq.torture.load.LoadFailure;
 import io.quorummq.torture.load.OutageTracker;
 import io.quorummq.torture.load.TortureLoad;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -54,6 +57,9 @@ public final class TortureRun {
 
     private static final Duration WARM_UP = Duration.ofSeconds(5);
 
+    /** Longer than most restarts take, so that only some faults cause replicas to be rebuilt. */
+    private static final Duration HEALING_DELAY = Duration.ofSeconds(30);
+
     private final TortureSettings settings;
     private final PrintWriter out;
     private final LongSupplier nanoTime;
@@ -92,14 +98,10 @@ public final class TortureRun {
         try (var cluster = LocalCluster.create(clusterSettings(), secrets, nanoTime)) {
             var isSound = false;
             try {
-                cluster.setWarmUps(REHEARSALS);
-                // An unplanned transfer would hit a shard that a fault expects to be undisturbed.
-                cluster.disableLeaderBalancing();
-                for (var fault : settings.faults()) {
-                    fault.prepare(cluster);
-                }
+                configure(cluster);
                 cluster.startAll();
                 cluster.awaitStarted(WHOLE_MAX);
+                cluster.placement().awaitSettledIfPartial();
                 spreadLeaders(cluster);
                 isSound = torture(cluster) && cluster.outOfMemoryErrors().isEmpty();
             } finally {
@@ -117,6 +119,7 @@ public final class TortureRun {
 
     private ClusterSettings clusterSettings() {
         return ClusterSettings.plain(InstallationDirectory.ofThisProcess(), settings.directory())
+                .withNodes(settings.nodes())
                 .withShards(settings.shards())
                 .withNeeds(needs())
                 .withDisksOf(settings.diskMegabytes())
@@ -134,6 +137,19 @@ public final class TortureRun {
         var needs = EnumSet.noneOf(FaultPrerequisite.class);
         settings.faults().forEach(fault -> needs.addAll(fault.prerequisites()));
         return needs;
+    }
+
+    private void configure(LocalCluster cluster) throws IOException {
+        cluster.setWarmUps(REHEARSALS);
+        // An unplanned transfer would hit a shard that a fault expects to be undisturbed.
+        cluster.disableLeaderBalancing();
+        if (settings.nodes() + cluster.settings().spareNodes() > PlacementSnapshot.COPIES) {
+            cluster.setHealingDelay(HEALING_DELAY);
+            cluster.disableCopyDiskLimit();
+        }
+        for (var fault : settings.faults()) {
+            fault.prepare(cluster);
+        }
     }
 
     private String names() {
@@ -212,6 +228,7 @@ public final class TortureRun {
         cluster.killAll();
         cluster.startAll();
         cluster.awaitStarted(WHOLE_MAX);
+        cluster.placement().awaitSettledIfPartial();
         workloads.all().forEach(workload -> workload.history().faultEnded());
         workloads.inParallel(TenantWorkload::drainAgain);
     }
@@ -261,7 +278,10 @@ public final class TortureRun {
         return isComplete;
     }
 
-    private boolean returnsToBaseline(LocalCluster cluster, ResourceBaseline baseline) throws Exception {
+    private boolean returnsToBaseline(LocalCluster cluster, ResourceBaseline measured) throws Exception {
+        var baseline = cluster.placement().isPartial()
+                ? measured.highestFor(cluster.nodes().stream().map(LocalNode::label).toList())
+                : measured;
         var end = nanoTime.getAsLong() + DISK_BACK_MAX.toNanos();
         var now = ResourceBaseline.of(cluster.nodes());
         while (!baseline.excess(now, cluster.shardCount()).isEmpty() && nanoTime.getAsLong() < end) {

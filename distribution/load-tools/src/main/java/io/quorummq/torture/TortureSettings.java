@@ -11,6 +11,7 @@ import java.util.List;
  * The settings of one run of the fault-injection test ({@code quorummq torture}).
  *
  * @param directory the directory in which the cluster is created; it does not exist yet
+ * @param nodes the number of nodes with which the cluster begins
  * @param shards the number of shards with which the cluster begins
  * @param seed determines the order of the faults and all their random choices
  * @param faults the faults to inject, each once per round
@@ -26,6 +27,7 @@ import java.util.List;
  */
 record TortureSettings(
         Path directory,
+        int nodes,
         int shards,
         long seed,
         List<Fault> faults,

@@ -46,6 +46,7 @@ final class TortureSettingsTest {
         var faults = FaultCatalog.upTo(Duration.ofSeconds(10), backlog).all();
         var settings = new TortureSettings(
                 Path.of("cluster"),
+                3,
                 1,
                 1,
                 faults,

@@ -2,7 +2,9 @@
 package io.quorummq.torture.fault;
 
 import io.quorummq.localcluster.FaultPrerequisite;
+import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.LocalNode;
+import io.quorummq.localcluster.PlacementSnapshot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -54,7 +56,7 @@ final class CpuStarvationFault implements Fault {
         awaitWarmUps(ground);
         var before = terms(ground);
         ground.markDisruption();
-        ground.cluster().limitProcessors(PROCESSORS * ground.cluster().shardCount());
+        ground.cluster().limitProcessors(processors(ground.cluster()));
         Duration wait;
         try {
             ground.sendAtMost(MESSAGES_PER_SECOND);
@@ -76,6 +78,11 @@ final class CpuStarvationFault implements Fault {
                     .formatted(elections, ELECTIONS_MAX, wait.toMillis(), WAIT_MAX.toMillis()));
         }
         ground.awaitService();
+    }
+
+    /** The limit applies to every three replicas, and shard 0 has one on each node. */
+    private static double processors(LocalCluster cluster) {
+        return PROCESSORS * (cluster.shardCount() - 1 + (double) cluster.nodes().size() / PlacementSnapshot.COPIES);
     }
 
     /**

@@ -44,7 +44,21 @@ final class DataWipeFault implements Fault {
         ReplicaAdmin.replace(ground, node);
         ground.awaitService();
         ReplicaAdmin.awaitEqual(ground);
-        LeadershipTransferFault.to(node, ground);
+        makeLeader(ground, node);
+    }
+
+    /** The new member need not get the targeted shard back. It then becomes the leader of another one. */
+    private static void makeLeader(FaultContext ground, LocalNode node) throws Exception {
+        var placement = ground.cluster().placement();
+        if (placement.replicasOf(ground.shard()).contains(node)) {
+            LeadershipTransferFault.to(node, ground);
+            return;
+        }
+        int shard = placement.snapshot().shardsOn(node.label()).stream().findFirst().orElse(0);
+        ground.note("%s no longer has shard %d, and becomes the leader of shard %d".formatted(node, ground.shard(), shard));
+        ground.markDisruption();
+        ground.cluster().shards().transfer(shard, node);
+        ground.awaitService();
     }
 
     private static void requireRefusal(FaultContext ground, LocalNode node) throws Exception {

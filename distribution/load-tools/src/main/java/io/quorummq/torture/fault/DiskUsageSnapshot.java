@@ -20,11 +20,12 @@ record DiskUsageSnapshot(Map<LocalNode, Long> bytes) {
         bytes = Map.copyOf(bytes);
     }
 
-    /** Measures the current disk usage. */
+    /** Measures the current disk usage. If the other shards can move between nodes, only the targeted one counts. */
     static DiskUsageSnapshot of(FaultContext ground) throws IOException {
         var bytes = new HashMap<LocalNode, Long>();
+        var isPartial = ground.cluster().placement().isPartial();
         for (var node : ground.cluster().nodes()) {
-            bytes.put(node, DirectorySize.of(node.data()));
+            bytes.put(node, DirectorySize.of(isPartial ? node.replicaDirectory(ground.shard()) : node.data()));
         }
         return new DiskUsageSnapshot(bytes);
     }

@@ -22,6 +22,13 @@ public interface FaultContext {
         return cluster().awaitLeader(shard(), max);
     }
 
+    /** Returns the nodes that have a replica of the targeted shard, except the given one. */
+    default List<LocalNode> replicasExcept(LocalNode excluded) throws InterruptedException {
+        return cluster().placement().replicasOf(shard()).stream()
+                .filter(node -> node != excluded)
+                .toList();
+    }
+
     /** Returns the credential of a tenant that runs the load on the given shard. On shard 0, it is the default tenant. */
     Credential loginOn(int shard);
 
@@ -119,10 +126,11 @@ public interface FaultContext {
     }
 
     /**
-     * Waits until every node is running and ready and every shard has a leader. Fails if the cluster does not recover unaided
-     * within a timeout that allows for a busy machine.
+     * Waits until every node is running and ready, every shard has a leader, and the placement of replicas has settled.
+     * Fails if the cluster does not recover unaided within a timeout that allows for a busy machine.
      */
     default void awaitHealthy() throws InterruptedException {
+        cluster().placement().awaitSettledIfPartial();
         cluster().awaitHealthy(Duration.ofMinutes(4));
     }
 }

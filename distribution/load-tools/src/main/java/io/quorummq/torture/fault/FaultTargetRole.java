@@ -17,10 +17,7 @@ public enum FaultTargetRole {
     FOLLOWER {
         @Override
         public LocalNode pickNode(FaultContext ground) throws InterruptedException {
-            var leader = LEADER.pickNode(ground);
-            var others = ground.cluster().nodes().stream()
-                    .filter(node -> node != leader)
-                    .toList();
+            var others = ground.replicasExcept(LEADER.pickNode(ground));
             return others.get(ground.random().nextInt(others.size()));
         }
     };

@@ -65,9 +65,7 @@ final class FrozenFollowersFault implements Fault {
         try (var guests = clients.join(ground, FaultTargetRole.LEADER.pickNode(ground))) {
             FaultWaits.until(ground, BUSY_MAX, "some clients have not received a response", guests::areServed);
             var leader = FaultTargetRole.LEADER.pickNode(ground);
-            var followers = ground.cluster().nodes().stream()
-                    .filter(node -> node != leader)
-                    .toList();
+            var followers = ground.replicasExcept(leader);
             ground.markDisruption();
             for (var follower : followers) {
                 follower.pause();

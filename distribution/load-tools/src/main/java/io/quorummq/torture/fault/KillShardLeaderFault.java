@@ -56,7 +56,7 @@ final class KillShardLeaderFault implements Fault {
                 ground.cluster().nodes().stream().filter(node -> node != victim).toList();
         var probes = new TreeMap<Integer, SendProbe>();
         try {
-            for (var shard : shardsLedElsewhere(ground, victim, survivors)) {
+            for (var shard : shardsLedElsewhere(ground, victim)) {
                 probes.put(shard, new SendProbe(ground.cluster(), survivors, ground.loginOn(shard)));
             }
             awaitService(probes.values());
@@ -81,7 +81,7 @@ final class KillShardLeaderFault implements Fault {
     }
 
     /** Returns the shards that the victim does not lead. If earlier faults have left it with all, one is moved. */
-    private static List<Integer> shardsLedElsewhere(FaultContext ground, LocalNode victim, List<LocalNode> survivors)
+    private static List<Integer> shardsLedElsewhere(FaultContext ground, LocalNode victim)
             throws Exception {
         var others = ground.loadedShards().stream()
                 .filter(shard -> shard != ground.shard())
@@ -91,8 +91,11 @@ final class KillShardLeaderFault implements Fault {
             return elsewhere;
         }
         int moved = others.get(0);
+        var followers = ground.cluster().placement().replicasOf(moved).stream()
+                .filter(node -> node != victim)
+                .toList();
         ground.markDisruption();
-        ground.cluster().shards().transfer(moved, RandomChoices.one(ground.random(), survivors));
+        ground.cluster().shards().transfer(moved, RandomChoices.one(ground.random(), followers));
         ground.markDisruption();
         ground.awaitService();
         return List.of(moved);

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.List;
 import java.util.Properties;
 import java.util.Set;
 
@@ -38,32 +39,38 @@ final class PowerCutAfterVoteFault implements Fault {
     public void inject(FaultContext ground) throws Exception {
         var leader = FaultTargetRole.LEADER.pickNode(ground);
         var voter = FaultTargetRole.FOLLOWER.pickNode(ground);
-        var next = ground.cluster().nodes().stream()
-                .filter(node -> node != leader && node != voter)
-                .findFirst()
-                .orElseThrow();
+        var others = ground.replicasExcept(leader).stream()
+                .filter(node -> node != voter)
+                .toList();
+        // Only a bare majority may remain, so that no leader can be elected without the voter.
+        var candidates = others.subList(0, (others.size() + 2) / 2);
+        var surplus = others.subList(candidates.size(), others.size());
         var later = ground.randomDuration(CUT_MIN, CUT_MAX);
         ground.note("%s is killed; %s loses power %d ms after its vote"
                 .formatted(leader.label(), voter.label(), later.toMillis()));
         ground.markDisruption();
+        surplus.forEach(LocalNode::kill);
         voter.sync().cutPowerAfterVote(later);
         leader.kill();
-        var counted = termOfLeaderUntilPowerIsCut(ground, voter, next);
+        var counted = termOfLeaderUntilPowerIsCut(ground, voter, candidates);
         voter.kill();
         voter.sync().clearFaults();
         voter.disk().remount();
         requireDurable(ground, voter, counted);
         leader.start();
         voter.start();
+        for (var node : surplus) {
+            node.start();
+        }
         ground.awaitHealthy();
         ground.awaitService();
     }
 
     /**
-     * Returns the last term in which the other follower was the leader, which was possible only with this vote, or 0 if
-     * it never was.
+     * Returns the last term in which another follower was the leader, which was possible only with this vote, or 0 if
+     * none ever was.
      */
-    private static long termOfLeaderUntilPowerIsCut(FaultContext ground, LocalNode voter, LocalNode next)
+    private static long termOfLeaderUntilPowerIsCut(FaultContext ground, LocalNode voter, List<LocalNode> candidates)
             throws Exception {
         var term = new long[1];
         FaultWaits.until(
@@ -72,7 +79,9 @@ final class PowerCutAfterVoteFault implements Fault {
                 voter.label() + " did not vote",
                 () -> !voter.sync().isPowerCutPending());
         FaultWaits.holdsWithin(ground, VOTED_MAX, () -> {
-            term[0] = Math.max(term[0], termIfLeader(next, ground.shard()));
+            for (var candidate : candidates) {
+                term[0] = Math.max(term[0], termIfLeader(candidate, ground.shard()));
+            }
             return !voter.isAlive();
         });
         return term[0];

@@ -93,10 +93,10 @@ final class PowerCutFault implements Fault {
             @Override
             List<LocalNode> pick(FaultContext ground) throws InterruptedException {
                 var leader = FaultTargetRole.LEADER.pickNode(ground);
-                var others = ground.cluster().nodes().stream()
-                        .filter(node -> node != leader)
-                        .toList();
-                return List.of(leader, RandomChoices.one(ground.random(), others));
+                var others = ground.replicasExcept(leader);
+                var majority = new ArrayList<>(List.of(leader));
+                majority.addAll(RandomChoices.some(ground.random(), others, (others.size() + 1) / 2));
+                return majority;
             }
         },
         ALL("every node", false) {

@@ -41,9 +41,20 @@ final class SnapshotTransferFault implements Fault {
 
     @Override
     public void inject(FaultContext ground) throws Exception {
+        var placement = ground.cluster().placement();
+        if (ground.shard() == 0 || !placement.isPartial()) {
+            interruptTransfer(ground);
+            return;
+        }
+        // The follower's replica would otherwise be rebuilt on another node while it is down.
+        placement.beginMaintenance();
+        interruptTransfer(ground);
+        placement.endMaintenance();
+    }
+
+    private static void interruptTransfer(FaultContext ground) throws Exception {
         var away = FaultTargetRole.FOLLOWER.pickNode(ground);
-        var others =
-                ground.cluster().nodes().stream().filter(node -> node != away).toList();
+        var others = ground.replicasExcept(away);
         ground.markDisruption();
         away.kill();
         ground.awaitService();

@@ -6,6 +6,7 @@ import io.quorummq.cluster.SplitStep;
 import io.quorummq.localcluster.FaultPrerequisite;
 import io.quorummq.localcluster.LocalNode;
 import io.quorummq.localcluster.NodeCommandResult;
+import io.quorummq.localcluster.PlacementSnapshot;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -94,10 +95,7 @@ final class SplitFault implements Fault {
             } finally {
                 ground.resumeConsumers();
             }
-            var split = split(
-                    ground,
-                    new SplitMoment.Plan(
-                            number, tenant.tenant().value(), ground.shard(), FaultTargetRole.LEADER.pickNode(ground)));
+            var split = split(ground, plan(ground, number, tenant.tenant().value()));
             var isMoved = split.step() == SplitStep.FINISHED;
             finished += isMoved ? 1 : 0;
             cancelled += isMoved ? 0 : 1;
@@ -110,10 +108,18 @@ final class SplitFault implements Fault {
         ReplicaAdmin.awaitEqual(ground);
     }
 
+    private static SplitMoment.Plan plan(FaultContext ground, long number, String tenant) throws InterruptedException {
+        var leader = FaultTargetRole.LEADER.pickNode(ground);
+        var replicas = ground.cluster().placement().replicasOf(ground.shard());
+        // Only the nodes that get the new shard copy files. If the source has more replicas, its leader may not.
+        var copiers = replicas.size() > PlacementSnapshot.COPIES ? replicas : List.of(leader);
+        return new SplitMoment.Plan(number, tenant, ground.shard(), leader, copiers);
+    }
+
     /** Runs the split, strikes, restarts the victim, and returns how the split has ended. */
     private SplitStatus split(FaultContext ground, SplitMoment.Plan plan) throws Exception {
         var reached = new LinkedHashMap<LocalNode, FaultWaits.Condition>();
-        for (var node : ground.cluster().nodes()) {
+        for (var node : ground.cluster().placement().replicasOf(plan.source())) {
             reached.put(node, moment.reachedAsLeader(node, plan));
         }
         var losesPower = ground.random().nextBoolean();

@@ -4,6 +4,7 @@ package io.quorummq.torture.fault;
 import io.quorummq.localcluster.LocalNode;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.List;
 import java.util.Locale;
 
 /** The step of a shard split at which {@link SplitFault} strikes, and how to see from outside that it has begun. */
@@ -11,8 +12,10 @@ enum SplitMoment {
     COPYING("while the files are copied") {
         @Override
         FaultWaits.Condition reachedAsLeader(LocalNode node, Plan plan) {
-            var copy = node.data().resolve("split-" + plan.number());
-            return () -> Files.exists(copy) && node == plan.firstLeader();
+            var copies = plan.copiers().stream()
+                    .map(copier -> copier.data().resolve("split-" + plan.number()))
+                    .toList();
+            return () -> node == plan.firstLeader() && copies.stream().anyMatch(Files::exists);
         }
     },
     PREPARED("while the shard is stopped and the copies are completed") {
@@ -54,6 +57,7 @@ enum SplitMoment {
      * A split that is about to begin.
      *
      * @param number counts the splits of the cluster, from 1
+     * @param copiers the nodes on at least one of which a copy of the files will appear
      */
-    record Plan(long number, String tenant, int source, LocalNode firstLeader) {}
+    record Plan(long number, String tenant, int source, LocalNode firstLeader, List<LocalNode> copiers) {}
 }

@@ -195,7 +195,7 @@ public final class TortureCommand implements Callable<Integer> {
         }
     }
 
-    private TortureSettings settings(PrintWriter out) throws IOException {
+    TortureSettings settings(PrintWriter out) throws IOException {
         require("--minutes", minutes == null ? 1 : minutes, 1, 7 * 24 * 60);
         require("--rounds", rounds, 1, 100_000);
         require("--longest", longest, 1, 3600);
@@ -248,10 +248,8 @@ public final class TortureCommand implements Callable<Integer> {
     private List<Fault> faults(PrintWriter out) {
         var isAll = names.equals(List.of(ALL));
         var chosen = new ArrayList<Fault>();
-        for (var fault : isAll ? known(shardCount() > 1) : named()) {
-            if (shardCount() < fault.shardsMin()) {
-                throw invalidOption("--shards=" + shardCount(), fault.shardsMin() + " or more for the fault " + fault.name());
-            }
+        for (var fault : isAll ? allThatFit() : named()) {
+            requireFit(fault);
             var missing = missing(fault);
             if (missing.isEmpty()) {
                 chosen.add(fault);
@@ -264,10 +262,34 @@ public final class TortureCommand implements Callable<Integer> {
         return chosen;
     }
 
+    private List<Fault> allThatFit() {
+        return known(shardCount() > 1).stream()
+                .filter(fault -> nodes >= fault.nodesMin() && fault.addedNodes() == 0)
+                .toList();
+    }
+
+    private void requireFit(Fault fault) {
+        var forFault = " for the fault " + fault.name();
+        if (nodes < fault.nodesMin()) {
+            throw invalidOption("--nodes=" + nodes, fault.nodesMin() + " or more" + forFault);
+        }
+        if (nodes + fault.addedNodes() > LocalCluster.NODES_MAX) {
+            throw invalidOption("--nodes=" + nodes, "at most " + (LocalCluster.NODES_MAX - fault.addedNodes()) + forFault);
+        }
+        if (shardCount() < fault.shardsMin()) {
+            throw invalidOption("--shards=" + shardCount(), fault.shardsMin() + " or more" + forFault);
+        }
+        if (fault.addedNodes() > 0 && (names.size() > 1 || rounds > 1 || minutes != null)) {
+            throw invalidOption(
+                    "--faults=" + String.join(",", names),
+                    fault.name() + " only as the single fault of one round, without --minutes");
+        }
+    }
+
     private List<Fault> known(boolean includesShardFaults) {
         try {
             var catalog = FaultCatalog.upTo(Duration.ofSeconds(longest), backlog.size());
-            return (includesShardFaults ? catalog.withShardFaults(Duration.ofSeconds(longest)) : catalog).all();
+            return (includesShardFaults ? catalog.withShardFaults(Duration.ofSeconds(longest)).withPlacementFaults() : catalog).all();
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }

@@ -12,6 +12,7 @@ import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.LocalNode;
 import io.quorummq.localcluster.PlacementSnapshot;
 import io.quorummq.replication.identity.RetrySleeper;
+import io.quorummq.torture.fault.Fault;
 import io.quorummq.torture.fault.FaultFailure;
 import io.quorummq.torture.load.LoadFailure;
 import io.quorummq.torture.load.OutageTracker;
@@ -120,6 +121,7 @@ public final class TortureRun {
     private ClusterSettings clusterSettings() {
         return ClusterSettings.plain(InstallationDirectory.ofThisProcess(), settings.directory())
                 .withNodes(settings.nodes())
+                .withSpareNodes(settings.faults().stream().mapToInt(Fault::addedNodes).sum())
                 .withShards(settings.shards())
                 .withNeeds(needs())
                 .withDisksOf(settings.diskMegabytes())

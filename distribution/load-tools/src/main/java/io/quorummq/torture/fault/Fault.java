@@ -3,6 +3,7 @@ package io.quorummq.torture.fault;
 
 import io.quorummq.localcluster.FaultPrerequisite;
 import io.quorummq.localcluster.LocalCluster;
+import io.quorummq.localcluster.PlacementSnapshot;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
@@ -36,7 +37,7 @@ public interface Fault {
         return true;
     }
 
-    /** Returns false if the fault works on queues of the default tenant, and therefore always targets shard 0. */
+    /** Returns false if the fault always targets shard 0, because it works on the default tenant or on whole nodes. */
     default boolean targetsAnyShard() {
         return true;
     }
@@ -44,6 +45,19 @@ public interface Fault {
     /** Returns the smallest number of shards with which the fault can be injected. */
     default int shardsMin() {
         return 1;
+    }
+
+    /** Returns the smallest number of nodes with which the fault can be injected. */
+    default int nodesMin() {
+        return PlacementSnapshot.COPIES;
+    }
+
+    /**
+     * Returns how many nodes the fault adds. Such a fault must be the only injection of its run, because it also
+     * removes nodes that the clients would need during other faults.
+     */
+    default int addedNodes() {
+        return 0;
     }
 
     /** Returns whether an injection can leave the cluster with one more shard. */

@@ -93,6 +93,13 @@ public final class FaultCatalog {
         return new FaultCatalog(more);
     }
 
+    /** Returns a catalog that also has the faults that move replicas between nodes. */
+    public FaultCatalog withPlacementFaults() {
+        var more = new ArrayList<>(all);
+        more.addAll(List.of(new HealFault(), new DrainFault(), new InterruptedMoveFault(), new ElasticFault()));
+        return new FaultCatalog(more);
+    }
+
     /** Returns all faults. */
     public List<Fault> all() {
         return all;

@@ -123,7 +123,7 @@ public final class BenchCommand implements Callable<Integer> {
             mixinStandardHelpOptions = true,
             sortOptions = false,
             description = {
-                "Measure how throughput grows with shards. Starts two clusters on this machine, gives every node the same CPU quota, and puts the same load on both in turns.",
+                "Measure how throughput grows with shards and nodes. Starts two clusters on this machine, gives every node the same CPU quota, and puts the same load on both in turns.",
                 "Exits with code 1 if a message was lost or duplicated, if any operation failed, or if no round was limited by the quota alone."
             })
     int scale(@Mixin ScaleOptions options) throws Exception {

@@ -34,8 +34,8 @@ final class ScaleBenchmark {
     ScaleReport run() throws Exception {
         try (var first = start(settings.baseline());
                 var second = start(settings.measured())) {
-            var baseline = new ScaleCluster(first, settings, clock, random);
-            var measured = new ScaleCluster(second, settings, clock, random);
+            var baseline = new ScaleCluster(first, settings.baseline(), settings, clock, random);
+            var measured = new ScaleCluster(second, settings.measured(), settings, clock, random);
             var both = List.of(baseline, measured);
             for (var cluster : both) {
                 cluster.createTenants();
@@ -51,7 +51,7 @@ final class ScaleBenchmark {
 
     private LocalCluster start(ScaleSettings.ClusterSize size) throws IOException, InterruptedException {
         progress.accept("starting a cluster with " + size);
-        return settings.clusters().start(size.nodes(), size.shards(), PROPERTIES);
+        return settings.clusters().start(size.nodes(), settings.createdShards(size), PROPERTIES);
     }
 
     private void warmUp(List<ScaleCluster> clusters) throws Exception {

@@ -4,6 +4,7 @@ package io.quorummq.bench;
 import io.quorummq.config.Port;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.localcluster.LocalCluster;
+import io.quorummq.localcluster.LocalNode;
 import io.quorummq.localcluster.ProcessorLimit;
 import jakarta.jms.JMSException;
 import java.io.IOException;
@@ -21,27 +22,30 @@ final class ScaleCluster {
     private static final Duration QUOTA_PERIOD = Duration.ofMillis(10);
 
     private final LocalCluster cluster;
+    private final ScaleSettings.ClusterSize size;
     private final ScaleSettings settings;
     private final InstantSource clock;
     private final RandomGenerator random;
     private final List<Credential> tenants = new ArrayList<>();
     private final List<ProcessorLimit> quotas = new ArrayList<>();
 
-    ScaleCluster(LocalCluster cluster, ScaleSettings settings, InstantSource clock, RandomGenerator random) {
+    ScaleCluster(LocalCluster cluster, ScaleSettings.ClusterSize size, ScaleSettings settings, InstantSource clock, RandomGenerator random) {
         this.cluster = cluster;
+        this.size = size;
         this.settings = settings;
         this.clock = clock;
         this.random = random;
     }
 
     ScaleSettings.ClusterSize size() {
-        return new ScaleSettings.ClusterSize(cluster.nodes().size(), cluster.shardCount());
+        return size;
     }
 
     void createTenants() throws IOException, InterruptedException {
+        cluster.placement().awaitSettledIfPartial();
         cluster.shards().spreadLeaders();
         for (var tenant = 0; tenant < settings.tenants(); tenant++) {
-            tenants.add(cluster.shards().createTenant(ScaleSettings.tenantName(tenant), size().shardOf(tenant)));
+            tenants.add(cluster.shards().createTenant(ScaleSettings.tenantName(tenant), settings.shardOf(tenant, size)));
         }
     }
 
@@ -54,13 +58,14 @@ final class ScaleCluster {
     /** Runs one round. Metrics are scraped outside of it, because a scrape would use up quota. */
     ScaleMeasurement measure(ScaleSettings.Sends sends, Duration time) throws Exception {
         cluster.shards().spreadLeaders();
+        var leaders = cluster.shards().evenLeaders();
         var termsBefore = cluster.shards().terms();
-        var entriesBefore = entries();
+        var entriesBefore = entries(leaders);
         var load = new RoundContext(
                 settings.round(sends, time), DelayGenerator.none(), NanoClock.SYSTEM, clock, random.nextInt());
         var samples = new ArrayList<CpuSample>();
         var targets =
-                IntStream.range(0, settings.queues()).mapToObj(this::targetOf).toList();
+                IntStream.range(0, settings.queues()).mapToObj(queue -> targetOf(queue, leaders)).toList();
         var result = new BenchRound(targets.get(0), 1, load, new ServerProbe(List.of(), List.of(), false), line -> {})
                 .observedBy(() -> samples.add(CpuSample.take(cluster.nodes(), quotas)))
                 .run(new PerQueueWorkers(targets.stream()
@@ -69,19 +74,24 @@ final class ScaleCluster {
         var figures = result.figures().get(0);
         return new ScaleMeasurement(
                 Math.min(figures.sendsPerSecond(), figures.receivesPerSecond()),
-                result.confirmed() / Math.max(1, entries() - entriesBefore),
+                result.confirmed() / Math.max(1, entries(leaders) - entriesBefore),
                 samples.get(1).since(samples.get(0)),
                 !cluster.shards().terms().equals(termsBefore),
                 BenchCommand.describeFailures(result));
     }
 
-    /** Returns the number of entries in the Raft logs of all shards. Every node applies all of them. */
-    private double entries() throws IOException {
-        return cluster.nodes().get(0).metric("quorummq_raft_entries_total{");
+    /** Returns the number of entries in the Raft logs of all shards, given a node that has each of them. */
+    private static double entries(List<LocalNode> leaders) throws IOException {
+        var entries = 0.0;
+        for (var shard = 0; shard < leaders.size(); shard++) {
+            entries += leaders.get(shard).metrics().ofShard(shard).sum("quorummq_raft_entries_total{");
+        }
+        return entries;
     }
 
-    private BenchTarget targetOf(int queue) {
-        var node = cluster.nodes().get(settings.nodeOf(queue, size()));
+    private BenchTarget targetOf(int queue, List<LocalNode> leaders) {
+        var nodes = cluster.nodes();
+        var node = nodes.get(settings.nodeOf(queue, size, leaders.stream().map(nodes::indexOf).toList()));
         var uri = settings.protocol() == BenchTarget.Protocol.AMQP
                 ? "amqp://" + node.at(Port.AMQP)
                 : "tcp://" + node.at(Port.CORE);

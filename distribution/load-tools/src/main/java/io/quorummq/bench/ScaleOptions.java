@@ -2,8 +2,9 @@
 package io.quorummq.bench;
 
 import io.quorummq.localcluster.FaultPrerequisite;
+import io.quorummq.localcluster.LocalCluster;
+import io.quorummq.localcluster.PlacementSnapshot;
 import io.quorummq.replication.ReplicationSettings;
-import io.quorummq.replication.identity.ClusterConfiguration;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -17,7 +18,7 @@ final class ScaleOptions {
     private static final int SECONDS_MAX = 3600;
     private static final int MESSAGE_BYTES_MAX = 65_536;
 
-    @Option(names = "--nodes", paramLabel = "N", description = "Nodes of the measured cluster (default: 3)")
+    @Option(names = "--nodes", paramLabel = "N", description = "Nodes of the measured cluster. If either cluster has more than three, both get an additional shard 0 without load (default: 3)")
     private int nodes = 3;
 
     @Option(names = "--shards", paramLabel = "N", description = "Shards of the measured cluster (default: 3)")
@@ -123,10 +124,12 @@ final class ScaleOptions {
         return isJson;
     }
 
-    private static ScaleSettings.ClusterSize size(String prefix, int nodes, int shards) {
-        BenchSettings.checkRange(prefix + "nodes", nodes, 1, ClusterConfiguration.NODES_MAX);
-        BenchSettings.checkRange(prefix + "shards", shards, 1, ReplicationSettings.SHARDS_MAX);
-        return new ScaleSettings.ClusterSize(nodes, shards);
+    private ScaleSettings.ClusterSize size(String prefix, int nodeCount, int shardCount) {
+        // With more than three nodes, shard 0 is created in addition.
+        var idleShards = Math.max(nodes, baselineNodes) > PlacementSnapshot.COPIES ? 1 : 0;
+        BenchSettings.checkRange(prefix + "nodes", nodeCount, 1, LocalCluster.NODES_MAX);
+        BenchSettings.checkRange(prefix + "shards", shardCount, 1, ReplicationSettings.SHARDS_MAX - idleShards);
+        return new ScaleSettings.ClusterSize(nodeCount, shardCount);
     }
 
     private static void requireOneOf(String option, String value, String... allowed) {

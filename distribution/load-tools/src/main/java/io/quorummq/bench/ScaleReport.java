@@ -75,6 +75,9 @@ record ScaleReport(ScaleSettings settings, List<Round> rounds) {
                 settings.baseline(),
                 settings.cpu(),
                 settings.protocol()));
+        if (settings.loadsOnlyDataShards()) {
+            out.println("only data shards carry load and are counted; each cluster also has shard 0, which is on every node");
+        }
         for (var sends : settings.sends()) {
             out.println(sends + ": " + summary(sends).map(this::describe).orElse("no round counts"));
         }
@@ -123,6 +126,7 @@ record ScaleReport(ScaleSettings settings, List<Round> rounds) {
             json.writeNumberField("coresPerNode", settings.cpu());
             json.writeStringField("protocol", settings.protocol().toString());
             json.writeStringField("through", settings.isThroughLeader() ? "leader" : "any");
+            json.writeBooleanField("onlyDataShards", settings.loadsOnlyDataShards());
             json.writeArrayFieldStart("rounds");
             for (var round : rounds) {
                 json.writeStartObject();

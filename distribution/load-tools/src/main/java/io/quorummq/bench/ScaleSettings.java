@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.bench;
 
+import io.quorummq.localcluster.PlacementSnapshot;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -36,6 +37,27 @@ record ScaleSettings(
         sends = List.copyOf(sends);
     }
 
+    /**
+     * Returns whether both clusters get an additional shard 0 without load. In a cluster with more than three nodes,
+     * shard 0 has more replicas than the other shards, so a message would cost more there.
+     */
+    boolean loadsOnlyDataShards() {
+        return Math.max(baseline.nodes(), measured.nodes()) > PlacementSnapshot.COPIES;
+    }
+
+    /** Returns the number of shards with which a cluster is created. */
+    int createdShards(ClusterSize cluster) {
+        return firstLoadedShard() + cluster.shards();
+    }
+
+    int shardOf(int tenant, ClusterSize cluster) {
+        return firstLoadedShard() + tenant % cluster.shards();
+    }
+
+    private int firstLoadedShard() {
+        return loadsOnlyDataShards() ? 1 : 0;
+    }
+
     int tenants() {
         return Math.max(baseline.shards(), measured.shards());
     }
@@ -52,9 +74,9 @@ record ScaleSettings(
         return queue % tenants();
     }
 
-    /** Returns the index of the node to which the clients of a queue connect. Node {@code k} leads shard {@code k}. */
-    int nodeOf(int queue, ClusterSize cluster) {
-        return (isThroughLeader ? cluster.shardOf(tenantOf(queue)) : queue / tenants()) % cluster.nodes();
+    /** Returns the index of the node to which the clients of a queue connect, given that of each shard's leader. */
+    int nodeOf(int queue, ClusterSize cluster, List<Integer> leaders) {
+        return isThroughLeader ? leaders.get(shardOf(tenantOf(queue), cluster)) : (queue / tenants()) % cluster.nodes();
     }
 
     /** Returns the load of one round. Worker {@code n} uses queue {@code n} modulo the number of queues. */
@@ -81,12 +103,8 @@ record ScaleSettings(
                 false);
     }
 
-    /** The numbers of nodes and shards of a cluster. */
+    /** The number of nodes of a cluster, and the number of its shards that carry load. */
     record ClusterSize(int nodes, int shards) {
-        int shardOf(int tenant) {
-            return tenant % shards;
-        }
-
         @Override
         public String toString() {
             return nodes + (nodes == 1 ? " node, " : " nodes, ") + shards + (shards == 1 ? " shard" : " shards");

@@ -20,6 +20,8 @@ final class ScaleReportTest {
     private static final double QUOTA = 0.25;
     private static final ScaleSettings.ClusterSize ONE_SHARD = new ScaleSettings.ClusterSize(3, 1);
     private static final ScaleSettings.ClusterSize THREE_SHARDS = new ScaleSettings.ClusterSize(3, 3);
+    private static final ScaleSettings.ClusterSize SIX_NODES = new ScaleSettings.ClusterSize(6, 6);
+    private static final List<Integer> LEADERS = List.of(0, 1, 2);
 
     @Test
     void everyTenantConnectsThroughEveryNode() {
@@ -27,7 +29,7 @@ final class ScaleReportTest {
 
         for (var size : List.of(ONE_SHARD, THREE_SHARDS)) {
             assertThat(IntStream.range(0, settings.queues())
-                            .mapToObj(queue -> settings.tenantOf(queue) + " via " + settings.nodeOf(queue, size)))
+                            .mapToObj(queue -> settings.tenantOf(queue) + " via " + settings.nodeOf(queue, size, LEADERS)))
                     .hasSize(9)
                     .doesNotHaveDuplicates();
         }
@@ -37,10 +39,27 @@ final class ScaleReportTest {
     void clientsCanConnectToTheLeaderOfTheirShard() {
         var settings = settings(true);
 
-        assertThat(IntStream.range(0, 6).map(queue -> settings.nodeOf(queue, ONE_SHARD)))
+        assertThat(IntStream.range(0, 6).map(queue -> settings.nodeOf(queue, ONE_SHARD, LEADERS)))
                 .containsOnly(0);
-        assertThat(IntStream.range(0, 6).map(queue -> settings.nodeOf(queue, THREE_SHARDS)))
+        assertThat(IntStream.range(0, 6).map(queue -> settings.nodeOf(queue, THREE_SHARDS, LEADERS)))
                 .containsExactly(0, 1, 2, 0, 1, 2);
+    }
+
+    @Test
+    void largerClusterMovesTheLoadOfBothClustersOffShardZero() {
+        var settings = settings(THREE_SHARDS, SIX_NODES, true);
+        var leaders = List.of(0, 0, 3, 1, 4, 2, 5);
+        var text = new StringWriter();
+
+        new ScaleReport(settings, List.of()).print(new PrintWriter(text));
+
+        assertThat(settings.createdShards(THREE_SHARDS)).isEqualTo(4);
+        assertThat(settings.createdShards(SIX_NODES)).isEqualTo(7);
+        assertThat(IntStream.range(0, settings.tenants()).map(tenant -> settings.shardOf(tenant, THREE_SHARDS)))
+                .containsExactly(1, 2, 3, 1, 2, 3);
+        assertThat(IntStream.range(0, 6).map(queue -> settings.nodeOf(queue, SIX_NODES, leaders)))
+                .containsExactly(0, 3, 1, 4, 2, 5);
+        assertThat(text.toString()).contains("only data shards carry load");
     }
 
     @Test
@@ -109,9 +128,14 @@ final class ScaleReportTest {
     }
 
     private static ScaleSettings settings(boolean isThroughLeader) {
+        return settings(ONE_SHARD, THREE_SHARDS, isThroughLeader);
+    }
+
+    private static ScaleSettings settings(
+            ScaleSettings.ClusterSize baseline, ScaleSettings.ClusterSize measured, boolean isThroughLeader) {
         return new ScaleSettings(
-                ONE_SHARD,
-                THREE_SHARDS,
+                baseline,
+                measured,
                 QUOTA,
                 BenchTarget.Protocol.AMQP,
                 isThroughLeader,

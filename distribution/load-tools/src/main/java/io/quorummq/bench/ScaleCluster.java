@@ -29,7 +29,12 @@ final class ScaleCluster {
     private final List<Credential> tenants = new ArrayList<>();
     private final List<ProcessorLimit> quotas = new ArrayList<>();
 
-    ScaleCluster(LocalCluster cluster, ScaleSettings.ClusterSize size, ScaleSettings settings, InstantSource clock, RandomGenerator random) {
+    ScaleCluster(
+            LocalCluster cluster,
+            ScaleSettings.ClusterSize size,
+            ScaleSettings settings,
+            InstantSource clock,
+            RandomGenerator random) {
         this.cluster = cluster;
         this.size = size;
         this.settings = settings;
@@ -45,7 +50,8 @@ final class ScaleCluster {
         cluster.placement().awaitSettledIfPartial();
         cluster.shards().spreadLeaders();
         for (var tenant = 0; tenant < settings.tenants(); tenant++) {
-            tenants.add(cluster.shards().createTenant(ScaleSettings.tenantName(tenant), settings.shardOf(tenant, size)));
+            tenants.add(
+                    cluster.shards().createTenant(ScaleSettings.tenantName(tenant), settings.shardOf(tenant, size)));
         }
     }
 
@@ -64,8 +70,9 @@ final class ScaleCluster {
         var load = new RoundContext(
                 settings.round(sends, time), DelayGenerator.none(), NanoClock.SYSTEM, clock, random.nextInt());
         var samples = new ArrayList<CpuSample>();
-        var targets =
-                IntStream.range(0, settings.queues()).mapToObj(queue -> targetOf(queue, leaders)).toList();
+        var targets = IntStream.range(0, settings.queues())
+                .mapToObj(queue -> targetOf(queue, leaders))
+                .toList();
         var result = new BenchRound(targets.get(0), 1, load, new ServerProbe(List.of(), List.of(), false), line -> {})
                 .observedBy(() -> samples.add(CpuSample.take(cluster.nodes(), quotas)))
                 .run(new PerQueueWorkers(targets.stream()
@@ -91,7 +98,8 @@ final class ScaleCluster {
 
     private BenchTarget targetOf(int queue, List<LocalNode> leaders) {
         var nodes = cluster.nodes();
-        var node = nodes.get(settings.nodeOf(queue, size, leaders.stream().map(nodes::indexOf).toList()));
+        var node = nodes.get(settings.nodeOf(
+                queue, size, leaders.stream().map(nodes::indexOf).toList()));
         var uri = settings.protocol() == BenchTarget.Protocol.AMQP
                 ? "amqp://" + node.at(Port.AMQP)
                 : "tcp://" + node.at(Port.CORE);

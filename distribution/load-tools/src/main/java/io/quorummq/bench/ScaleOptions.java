@@ -18,7 +18,11 @@ final class ScaleOptions {
     private static final int SECONDS_MAX = 3600;
     private static final int MESSAGE_BYTES_MAX = 65_536;
 
-    @Option(names = "--nodes", paramLabel = "N", description = "Nodes of the measured cluster. If either cluster has more than three, both get an additional shard 0 without load (default: 3)")
+    @Option(
+            names = "--nodes",
+            paramLabel = "N",
+            description =
+                    "Nodes of the measured cluster. If either cluster has more than three, both get an additional shard 0 without load (default: 3)")
     private int nodes = 3;
 
     @Option(names = "--shards", paramLabel = "N", description = "Shards of the measured cluster (default: 3)")

@@ -76,7 +76,8 @@ record ScaleReport(ScaleSettings settings, List<Round> rounds) {
                 settings.cpu(),
                 settings.protocol()));
         if (settings.loadsOnlyDataShards()) {
-            out.println("only data shards carry load and are counted; each cluster also has shard 0, which is on every node");
+            out.println(
+                    "only data shards carry load and are counted; each cluster also has shard 0, which is on every node");
         }
         for (var sends : settings.sends()) {
             out.println(sends + ": " + summary(sends).map(this::describe).orElse("no round counts"));

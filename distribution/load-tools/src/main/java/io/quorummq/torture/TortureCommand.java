@@ -274,7 +274,8 @@ public final class TortureCommand implements Callable<Integer> {
             throw invalidOption("--nodes=" + nodes, fault.nodesMin() + " or more" + forFault);
         }
         if (nodes + fault.addedNodes() > LocalCluster.NODES_MAX) {
-            throw invalidOption("--nodes=" + nodes, "at most " + (LocalCluster.NODES_MAX - fault.addedNodes()) + forFault);
+            throw invalidOption(
+                    "--nodes=" + nodes, "at most " + (LocalCluster.NODES_MAX - fault.addedNodes()) + forFault);
         }
         if (shardCount() < fault.shardsMin()) {
             throw invalidOption("--shards=" + shardCount(), fault.shardsMin() + " or more" + forFault);
@@ -289,7 +290,11 @@ public final class TortureCommand implements Callable<Integer> {
     private List<Fault> known(boolean includesShardFaults) {
         try {
             var catalog = FaultCatalog.upTo(Duration.ofSeconds(longest), backlog.size());
-            return (includesShardFaults ? catalog.withShardFaults(Duration.ofSeconds(longest)).withPlacementFaults() : catalog).all();
+            return (includesShardFaults
+                            ? catalog.withShardFaults(Duration.ofSeconds(longest))
+                                    .withPlacementFaults()
+                            : catalog)
+                    .all();
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }

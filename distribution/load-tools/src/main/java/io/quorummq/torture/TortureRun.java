@@ -121,7 +121,8 @@ public final class TortureRun {
     private ClusterSettings clusterSettings() {
         return ClusterSettings.plain(InstallationDirectory.ofThisProcess(), settings.directory())
                 .withNodes(settings.nodes())
-                .withSpareNodes(settings.faults().stream().mapToInt(Fault::addedNodes).sum())
+                .withSpareNodes(
+                        settings.faults().stream().mapToInt(Fault::addedNodes).sum())
                 .withShards(settings.shards())
                 .withNeeds(needs())
                 .withDisksOf(settings.diskMegabytes())
@@ -282,7 +283,8 @@ public final class TortureRun {
 
     private boolean returnsToBaseline(LocalCluster cluster, ResourceBaseline measured) throws Exception {
         var baseline = cluster.placement().isPartial()
-                ? measured.highestFor(cluster.nodes().stream().map(LocalNode::label).toList())
+                ? measured.highestFor(
+                        cluster.nodes().stream().map(LocalNode::label).toList())
                 : measured;
         var end = nanoTime.getAsLong() + DISK_BACK_MAX.toNanos();
         var now = ResourceBaseline.of(cluster.nodes());

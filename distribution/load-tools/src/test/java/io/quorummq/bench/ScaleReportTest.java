@@ -29,7 +29,8 @@ final class ScaleReportTest {
 
         for (var size : List.of(ONE_SHARD, THREE_SHARDS)) {
             assertThat(IntStream.range(0, settings.queues())
-                            .mapToObj(queue -> settings.tenantOf(queue) + " via " + settings.nodeOf(queue, size, LEADERS)))
+                            .mapToObj(queue ->
+                                    settings.tenantOf(queue) + " via " + settings.nodeOf(queue, size, LEADERS)))
                     .hasSize(9)
                     .doesNotHaveDuplicates();
         }

@@ -54,48 +54,120 @@ public record ClusterSettings(
     /** Returns a copy with the given number of nodes. */
     public ClusterSettings withNodes(int number) {
         return new ClusterSettings(
-                installation, directory, number, spareNodes, shards, needs, javaOptions, properties, diskMegabytes, isLogShown);
+                installation,
+                directory,
+                number,
+                spareNodes,
+                shards,
+                needs,
+                javaOptions,
+                properties,
+                diskMegabytes,
+                isLogShown);
     }
 
     /** Returns a copy with the given number of spare nodes. */
     public ClusterSettings withSpareNodes(int number) {
         return new ClusterSettings(
-                installation, directory, nodes, number, shards, needs, javaOptions, properties, diskMegabytes, isLogShown);
+                installation,
+                directory,
+                nodes,
+                number,
+                shards,
+                needs,
+                javaOptions,
+                properties,
+                diskMegabytes,
+                isLogShown);
     }
 
     /** Returns a copy with the given number of shards. */
     public ClusterSettings withShards(int number) {
         return new ClusterSettings(
-                installation, directory, nodes, spareNodes, number, needs, javaOptions, properties, diskMegabytes, isLogShown);
+                installation,
+                directory,
+                nodes,
+                spareNodes,
+                number,
+                needs,
+                javaOptions,
+                properties,
+                diskMegabytes,
+                isLogShown);
     }
 
     /** Returns a copy with the given required capabilities. */
     public ClusterSettings withNeeds(Set<FaultPrerequisite> more) {
         return new ClusterSettings(
-                installation, directory, nodes, spareNodes, shards, more, javaOptions, properties, diskMegabytes, isLogShown);
+                installation,
+                directory,
+                nodes,
+                spareNodes,
+                shards,
+                more,
+                javaOptions,
+                properties,
+                diskMegabytes,
+                isLogShown);
     }
 
     /** Returns a copy with the given JVM options for each node. */
     public ClusterSettings withJavaOptions(String options) {
         return new ClusterSettings(
-                installation, directory, nodes, spareNodes, shards, needs, options, properties, diskMegabytes, isLogShown);
+                installation,
+                directory,
+                nodes,
+                spareNodes,
+                shards,
+                needs,
+                options,
+                properties,
+                diskMegabytes,
+                isLogShown);
     }
 
     /** Returns a copy with the given startup properties for each node. */
     public ClusterSettings withProperties(Map<String, String> others) {
         return new ClusterSettings(
-                installation, directory, nodes, spareNodes, shards, needs, javaOptions, others, diskMegabytes, isLogShown);
+                installation,
+                directory,
+                nodes,
+                spareNodes,
+                shards,
+                needs,
+                javaOptions,
+                others,
+                diskMegabytes,
+                isLogShown);
     }
 
     /** Returns a copy with the given disk size. */
     public ClusterSettings withDisksOf(int megabytes) {
         return new ClusterSettings(
-                installation, directory, nodes, spareNodes, shards, needs, javaOptions, properties, megabytes, isLogShown);
+                installation,
+                directory,
+                nodes,
+                spareNodes,
+                shards,
+                needs,
+                javaOptions,
+                properties,
+                megabytes,
+                isLogShown);
     }
 
     /** Returns a copy that does or does not write the nodes' logs to stderr. */
     public ClusterSettings withLogShown(boolean isShown) {
         return new ClusterSettings(
-                installation, directory, nodes, spareNodes, shards, needs, javaOptions, properties, diskMegabytes, isShown);
+                installation,
+                directory,
+                nodes,
+                spareNodes,
+                shards,
+                needs,
+                javaOptions,
+                properties,
+                diskMegabytes,
+                isShown);
     }
 }

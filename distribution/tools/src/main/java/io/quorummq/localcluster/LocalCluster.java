@@ -518,5 +518,6 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /** The IP address and the ports that are reserved for one node. */
-    private record NodeSlot(String host, int portOffset, @Nullable NodeNetwork network) {}
+    private record NodeSlot(
+            String host, int portOffset, @Nullable NodeNetwork network) {}
 }

@@ -55,8 +55,8 @@ public final class LocalPlacement {
     /** Returns the current placement. Waits if shard 0 has no leader. */
     public PlacementSnapshot snapshot() throws InterruptedException {
         return waiting.untilPresent(PLANNER_OUTAGE_MAX, this::trySnapshot)
-                .orElseThrow(() -> new ClusterFailure(
-                        "the placement is still unknown after " + PLANNER_OUTAGE_MAX.toSeconds() + " s: " + lastProblem));
+                .orElseThrow(() -> new ClusterFailure("the placement is still unknown after "
+                        + PLANNER_OUTAGE_MAX.toSeconds() + " s: " + lastProblem));
     }
 
     /** Returns the current placement, or empty if the planner does not respond. May be called on any thread. */
@@ -119,7 +119,8 @@ public final class LocalPlacement {
     }
 
     private boolean isSettled(PlacementSnapshot snapshot, List<LocalNode> running) {
-        var reason = snapshot.unsettledReason(running.stream().map(LocalNode::label).toList())
+        var reason = snapshot.unsettledReason(
+                        running.stream().map(LocalNode::label).toList())
                 .or(() -> undeletedReplica(snapshot, running));
         reason.ifPresent(text -> lastProblem = text + "; replicas: " + snapshot + "; obstacles: "
                 + snapshot.status().obstacles());

@@ -19,9 +19,8 @@ public record PlacementSnapshot(PlacementStatus status, int knownShards) {
 
     /** Returns the numbers of all shards but shard 0. */
     public List<Integer> dataShards() {
-        var last = status.nodes().stream()
-                .flatMap(node -> node.shards().stream())
-                .reduce(knownShards - 1, Math::max);
+        var last =
+                status.nodes().stream().flatMap(node -> node.shards().stream()).reduce(knownShards - 1, Math::max);
         return IntStream.rangeClosed(1, last).boxed().toList();
     }
 

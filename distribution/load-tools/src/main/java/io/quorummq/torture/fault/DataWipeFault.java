@@ -54,8 +54,10 @@ final class DataWipeFault implements Fault {
             LeadershipTransferFault.to(node, ground);
             return;
         }
-        int shard = placement.snapshot().shardsOn(node.label()).stream().findFirst().orElse(0);
-        ground.note("%s no longer has shard %d, and becomes the leader of shard %d".formatted(node, ground.shard(), shard));
+        int shard =
+                placement.snapshot().shardsOn(node.label()).stream().findFirst().orElse(0);
+        ground.note(
+                "%s no longer has shard %d, and becomes the leader of shard %d".formatted(node, ground.shard(), shard));
         ground.markDisruption();
         ground.cluster().shards().transfer(shard, node);
         ground.awaitService();

@@ -50,7 +50,9 @@ final class ElasticFault implements Fault {
         var changes = new PlacementChanges(ground);
         var original = cluster.nodes();
         for (var added = 1; added <= ADDED_NODES; added++) {
-            changes.perform("growing to " + (original.size() + added) + " nodes", () -> cluster.addNode().start());
+            changes.perform(
+                    "growing to " + (original.size() + added) + " nodes",
+                    () -> cluster.addNode().start());
             ground.awaitHealthy();
         }
 

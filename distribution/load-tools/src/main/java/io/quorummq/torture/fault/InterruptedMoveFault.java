@@ -84,7 +84,8 @@ final class InterruptedMoveFault implements Fault {
         }
         interrupted++;
         ground.note("%s, %s, %s %d ms after a move was seen"
-                .formatted(victim, participant.description, losesPower ? "lost power" : "was killed", delay.toMillis()));
+                .formatted(
+                        victim, participant.description, losesPower ? "lost power" : "was killed", delay.toMillis()));
         ground.markDisruption();
         ground.awaitService();
         ground.markDisruption();

@@ -81,8 +81,7 @@ final class KillShardLeaderFault implements Fault {
     }
 
     /** Returns the shards that the victim does not lead. If earlier faults have left it with all, one is moved. */
-    private static List<Integer> shardsLedElsewhere(FaultContext ground, LocalNode victim)
-            throws Exception {
+    private static List<Integer> shardsLedElsewhere(FaultContext ground, LocalNode victim) throws Exception {
         var others = ground.loadedShards().stream()
                 .filter(shard -> shard != ground.shard())
                 .toList();

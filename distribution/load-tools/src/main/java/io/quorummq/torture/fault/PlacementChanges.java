@@ -34,7 +34,9 @@ record PlacementChanges(FaultContext ground) {
     }
 
     void cancelDrain(LocalNode node) throws Exception {
-        perform("canceling the drain of " + node, () -> ground.cluster().placement().cancelDrain(node));
+        perform(
+                "canceling the drain of " + node,
+                () -> ground.cluster().placement().cancelDrain(node));
     }
 
     /** Kills a node in the given way, and waits until its replicas have been rebuilt without any operator command. */
@@ -59,7 +61,8 @@ record PlacementChanges(FaultContext ground) {
         var sampler = Executors.newSingleThreadScheduledExecutor(new DaemonThreadFactory("torture-placement"));
         PlacementSnapshot settled;
         try {
-            BackgroundTasks.every(sampler, SAMPLE_PERIOD, () -> placement.trySnapshot().ifPresent(tally::observe));
+            BackgroundTasks.every(
+                    sampler, SAMPLE_PERIOD, () -> placement.trySnapshot().ifPresent(tally::observe));
             ground.markDisruption();
             step.perform();
             settled = placement.awaitSettled(ground.cluster().nodes().stream()

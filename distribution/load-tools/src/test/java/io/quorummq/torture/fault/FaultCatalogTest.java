@@ -8,7 +8,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class FaultCatalogTest {
-    private final FaultCatalog faults = FaultCatalog.upTo(Duration.ofSeconds(8)).withShardFaults(Duration.ofSeconds(8)).withPlacementFaults();
+    private final FaultCatalog faults = FaultCatalog.upTo(Duration.ofSeconds(8))
+            .withShardFaults(Duration.ofSeconds(8))
+            .withPlacementFaults();
 
     @Test
     void faultNamesAreUniqueAndLowercaseWithHyphens() {

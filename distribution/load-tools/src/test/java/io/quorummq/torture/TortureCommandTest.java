@@ -61,7 +61,9 @@ final class TortureCommandTest {
 
     private TortureSettings settings(String options) throws IOException {
         var command = new TortureCommand(new SecureRandom(), InstantSource.system(), Map.of(), System::nanoTime);
-        new CommandLine(command).parseArgs((options + " --directory=" + directory.resolve("cluster")).split(" ", -1));
+        new CommandLine(command)
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .parseArgs((options + " --directory=" + directory.resolve("cluster")).split(" ", -1));
         return command.settings(new PrintWriter(new StringWriter()));
     }
 }

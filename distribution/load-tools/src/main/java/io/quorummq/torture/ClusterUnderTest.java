@@ -186,6 +186,11 @@ final class ClusterUnderTest implements FaultContext {
     }
 
     @Override
+    public void excuseRetainedMessages() {
+        workloads.all().forEach(workload -> workload.load().excuseRetainedMessages());
+    }
+
+    @Override
     public void pauseConsumers() {
         workloads.loads().forEach(TortureLoad::pauseConsumers);
     }

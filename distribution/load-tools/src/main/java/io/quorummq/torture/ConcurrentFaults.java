@@ -159,6 +159,11 @@ record ConcurrentFaults(Fault first, Fault second) implements Fault {
         }
 
         @Override
+        public void excuseRetainedMessages() {
+            ground.excuseRetainedMessages();
+        }
+
+        @Override
         public void pauseConsumers() {
             ground.pauseConsumers();
         }

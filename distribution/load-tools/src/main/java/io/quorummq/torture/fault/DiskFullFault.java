@@ -61,6 +61,7 @@ final class DiskFullFault implements Fault {
             disk.freeSpace();
         }
         ground.awaitHealthy();
+        ground.excuseRetainedMessages();
         if (!node.isAlive() || node.pid() != pid) {
             throw new FaultFailure(
                     "%s exited, although it must survive a full disk: %s".formatted(node.label(), node.recentOutput()));

@@ -96,6 +96,9 @@ public interface FaultContext {
     /** Stops all consumers from receiving. */
     void pauseConsumers();
 
+    /** Records that a node was short of disk space, so it may have deleted the messages that were retained for a rewind. */
+    void excuseRetainedMessages();
+
     /** Lets the consumers receive again. */
     void resumeConsumers();
 

@@ -43,6 +43,7 @@ public final class ClientHistory {
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicLong received = new AtomicLong();
     private final AtomicLong deleted = new AtomicLong();
+    private final Set<String> unretained = ConcurrentHashMap.newKeySet();
     private volatile long backup = NEVER;
 
     /** Creates a history that takes all times from the given monotonic clock. */
@@ -230,11 +231,20 @@ public final class ClientHistory {
         lives.find(name).ifPresent(MessageHistory::staleHandleAccepted);
     }
 
-    /** Returns the acknowledged messages of the matching producers that are not in the given set. */
+    /** Records that the messages that the matching producers have sent so far may no longer be retained for a rewind. */
+    public void mayBeUnretained(Predicate<String> producers) {
+        lives.each((name, life) -> {
+            if (producers.test(name)) {
+                unretained.add(name);
+            }
+        });
+    }
+
+    /** Returns the acknowledged and retained messages of the matching producers that are not in the given set. */
     public List<String> missing(Predicate<String> producers, Set<String> among) {
         var missing = new ArrayList<String>();
         lives.each((name, life) -> {
-            if (life.isAcknowledged() && producers.test(name) && !among.contains(name)) {
+            if (life.isAcknowledged() && producers.test(name) && !among.contains(name) && !unretained.contains(name)) {
                 missing.add(name);
             }
         });

@@ -322,6 +322,11 @@ public final class TortureLoad implements AutoCloseable {
         rewinding.enableRetention();
     }
 
+    /** Records that the cluster may have deleted the messages that it has retained so far for {@link #rewind}. */
+    public void excuseRetainedMessages() {
+        history.mayBeUnretained(names::isOfOrdered);
+    }
+
     /** Rewinds one queue so that all messages from this load are redelivered. The load must have been drained. */
     public void rewind() throws Exception {
         rewinding.rewindTo(began);

@@ -85,6 +85,9 @@ final class NeedFinder {
     }
 
     private void findCrowdedZone(ShardView shard, List<Need> needs) {
+        if (cluster.needsEveryNode()) {
+            return;
+        }
         var most = 0;
         for (var replica : shard.replicas()) {
             most = Math.max(most, shard.copiesIn(replica.node().zone()));

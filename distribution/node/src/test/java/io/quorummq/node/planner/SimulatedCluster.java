@@ -69,13 +69,9 @@ final class SimulatedCluster {
         return count;
     }
 
+    /** Returns the used disk space at the time of the last report. */
     long usedBytes(SimulatedNode node) {
-        var bytes = node.foreignBytes;
-        for (var shard : shards) {
-            var member = shard.memberOn(node);
-            bytes += member != null && !member.isLost ? shard.bytes : 0;
-        }
-        return Math.min(bytes, SimulatedNode.DISK_BYTES);
+        return Math.min(node.foreignBytes + node.replicaBytes, SimulatedNode.DISK_BYTES);
     }
 
     /** Returns how long the current planner has missed a node. */
@@ -85,11 +81,21 @@ final class SimulatedCluster {
 
     ClusterState report() {
         var reportedNodes = new ArrayList<Node>(nodes.size());
+        updateDiskUsage();
         nodes.forEach(node -> reportedNodes.add(report(node)));
         var reportedShards = new ArrayList<DataShard>(shards.size());
         shards.forEach(shard -> reportedShards.add(report(shard)));
         var limits = new Limits(Duration.ofSeconds(healAfter), DISK_PERCENT_MAX, BYTES_PER_SECOND);
         return new ClusterState(copies, isPaused, limits, reportedNodes, reportedShards);
+    }
+
+    private void updateDiskUsage() {
+        nodes.forEach(node -> node.replicaBytes = 0);
+        for (var shard : shards) {
+            for (var member : shard.members) {
+                member.node.replicaBytes += member.isLost ? 0 : shard.bytes;
+            }
+        }
     }
 
     private Node report(SimulatedNode node) {

@@ -13,7 +13,8 @@ final class SimulatedEvents {
     private static final int NODES_MIN = 4;
     private static final int NODES_MAX = 15;
     private static final int SHARDS_MAX = 15;
-    private static final List<Integer> COPIES = List.of(3, 3, 3, 3, 3, 3, 1, 2, 4, 5, ClusterState.EVERY_NODE);
+    private static final List<Integer> COPIES =
+            List.of(3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 1, 2, 4, 5, ClusterState.EVERY_NODE);
     private static final List<Integer> HEAL_AFTER_SECONDS = List.of(600, 600, 600, 60, 10, 7200, 0);
 
     private final SimulatedCluster cluster;

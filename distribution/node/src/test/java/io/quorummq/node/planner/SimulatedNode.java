@@ -21,6 +21,7 @@ final class SimulatedNode {
     /** The disk space that other programs use. */
     long foreignBytes;
 
+    long replicaBytes;
     int replicasMax = 15;
 
     SimulatedNode(String label, String zone) {

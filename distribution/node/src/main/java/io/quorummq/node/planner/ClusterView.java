@@ -159,7 +159,7 @@ final class ClusterView {
         return !limits().healAfter().isZero();
     }
 
-    /** Returns whether more than a third of the nodes with replicas are away, which suggests a network or zone outage. */
+    /** Returns whether more than a third of the nodes with replicas are away, as in a network outage. */
     boolean hasWideOutage() {
         var holders = 0;
         var away = 0;

@@ -25,7 +25,7 @@ final class CopySlots {
         }
     }
 
-    /** The move of a shard without a leader cannot be aborted. Unless an election is likely, it must not block others. */
+    /** A move cannot be aborted without a leader. Unless an election is likely, it must not block other moves. */
     private static boolean isStalled(AbortPolicy aborts, ShardView shard, RunningMove move) {
         return !shard.hasLeader() && (!shard.hasWorkingMajority() || aborts.isOverdue(shard, move));
     }

@@ -29,8 +29,8 @@ public final class Planner {
     }
 
     /**
-     * Returns the steps that follow if every move succeeds that is not already due to be aborted, and the obstacles that
-     * remain after them. During maintenance, the moves are those that follow it.
+     * Returns the steps that follow if every move succeeds that is not already due to be aborted, and the obstacles
+     * that remain after them. During maintenance, the moves are those that follow it.
      */
     public static Plan preview(ClusterState state) {
         var projection = new Projection(state);

@@ -12,8 +12,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Explains to operators why shards keep their remaining needs in a state for which the planner has no more steps. Shards
- * with the same obstacle share one sentence.
+ * Explains to operators why shards keep their remaining needs in a state for which the planner has no more steps.
+ * Shards with the same obstacle share one sentence.
  */
 final class ShardObstacles {
     private final ClusterView cluster;

@@ -17,14 +17,15 @@ final class CopySlots {
     CopySlots(ClusterView cluster) {
         var aborts = new AbortPolicy(cluster);
         for (var shard : cluster.shards()) {
-            if (shard.move().isPresent() && !isStalled(aborts, shard, shard.move().get())) {
+            if (shard.move().isPresent()
+                    && !isStalled(aborts, shard, shard.move().get())) {
                 hasActiveMove = true;
                 shard.move().get().to().ifPresent(target -> occupy(shard, target));
             }
         }
     }
 
-    /** The move of a shard without a leader cannot be aborted. Unless an election is likely, it must not block others. */
+    /** A move cannot be aborted without a leader. Unless an election is likely, it must not block other moves. */
     private static boolean isStalled(AbortPolicy aborts, ShardView shard, RunningMove move) {
         return !shard.hasLeader() && (!shard.hasWorkingMajority() || aborts.isOverdue(shard, move));
     }

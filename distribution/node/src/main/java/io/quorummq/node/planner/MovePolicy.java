@@ -53,7 +53,8 @@ final class MovePolicy {
     private List<Candidate> candidates(Purpose purpose) {
         var candidates = new ArrayList<Candidate>();
         for (var need : needs.find(purpose)) {
-            if (!need.shard().mayBeginMove() || (purpose.isVoluntary() && !need.shard().isFullyUpToDate())) {
+            if (!need.shard().mayBeginMove()
+                    || (purpose.isVoluntary() && !need.shard().isFullyUpToDate())) {
                 continue;
             }
             var targets = need.needsTarget() ? selector.targets(need) : List.<NodeView>of();

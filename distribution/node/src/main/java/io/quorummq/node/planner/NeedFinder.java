@@ -46,7 +46,8 @@ final class NeedFinder {
     }
 
     private boolean hasEnoughCopiesWithout(ShardView shard, ReplicaView lost) {
-        var staying = shard.count(replica -> !replica.isLost() && !replica.node().isDraining());
+        var staying =
+                shard.count(replica -> !replica.isLost() && !replica.node().isDraining());
         var enough = lost.node().isDraining() ? cluster.copiesMin() : cluster.configuredCopies();
         return staying >= cluster.wantedCopies() || shard.intactCopies() >= enough;
     }
@@ -84,6 +85,9 @@ final class NeedFinder {
     }
 
     private void findCrowdedZone(ShardView shard, List<Need> needs) {
+        if (cluster.needsEveryNode()) {
+            return;
+        }
         var most = 0;
         for (var replica : shard.replicas()) {
             most = Math.max(most, shard.copiesIn(replica.node().zone()));
@@ -112,7 +116,8 @@ final class NeedFinder {
         return Collections.min(
                 shard.replicas(),
                 Comparator.comparing(ReplicaView::health)
-                        .thenComparingInt(replica -> -shard.copiesIn(replica.node().zone()))
+                        .thenComparingInt(
+                                replica -> -shard.copiesIn(replica.node().zone()))
                         .thenComparingInt(replica -> -replica.node().plannedReplicas())
                         .thenComparing(ReplicaView::isLeader)
                         .thenComparing(replica -> replica.node().label()));

@@ -190,8 +190,7 @@ public final class Backup {
     }
 
     /** Returns the index of a current entry of each shard. No tenant was placed or removed between these entries. */
-    private List<Long> chooseLastEntries(int count, Set<Integer> localShards)
-            throws IOException, InterruptedException {
+    private List<Long> chooseLastEntries(int count, Set<Integer> localShards) throws IOException, InterruptedException {
         barrier(0, true);
         for (var attempt = 0; attempt < CUT_ATTEMPTS_MAX; attempt++) {
             var revision = source.layoutRevision();

@@ -130,7 +130,8 @@ final class RunningMember {
                 lasting.holds(),
                 node.space(),
                 entries);
-        installation = new SnapshotTransferHandler(lasting, division, machine, checkpoints, purge, new TransferLifecycle());
+        installation =
+                new SnapshotTransferHandler(lasting, division, machine, checkpoints, purge, new TransferLifecycle());
         ticks = Executors.newSingleThreadScheduledExecutor(new DaemonThreadFactory("raft-ticks-" + shard));
         lookups = Executors.newSingleThreadScheduledExecutor(new DaemonThreadFactory("raft-lookups-" + shard));
     }

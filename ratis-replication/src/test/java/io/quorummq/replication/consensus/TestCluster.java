@@ -104,7 +104,8 @@ public final class TestCluster implements AutoCloseable {
             services = new PeerServiceRegistry(shard.groupId(), ForkJoinPool.commonPool());
             calls = new GrpcPeerClient(shard.groupId(), tls, ForkJoinPool.commonPool());
             clock = new ClusterClock(() -> InstantSource.system().instant().plus(wallAhead), System::nanoTime);
-            raft = new RaftMember(context(settings, tls), shard, members, other == null ? state : other, clock, handler);
+            raft = new RaftMember(
+                    context(settings, tls), shard, members, other == null ? state : other, clock, handler);
         }
 
         /** Creates a member with a new UUID in the process of a discarded one. */

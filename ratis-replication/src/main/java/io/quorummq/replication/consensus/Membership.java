@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.consensus;
 
+import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.replication.identity.Member;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -31,6 +33,7 @@ public final class Membership {
     private final RaftServer.Division division;
     private final ClientId client;
     private final LongSupplier calls;
+    private final AtomicInteger requestedChanges = new AtomicInteger();
 
     Membership(
             String shard,
@@ -66,6 +69,11 @@ public final class Membership {
      */
     public boolean changing() {
         return !division.getRaftConf().getPreviousPeers().isEmpty();
+    }
+
+    /** Returns whether this node has requested a change that is waiting for the new member to catch up. */
+    boolean awaitsNewMember() {
+        return requestedChanges.get() > 0 && !changing();
     }
 
     /** Returns whether this node is a member. During a change, both the old and the new configuration count. */
@@ -115,6 +123,8 @@ public final class Membership {
         } catch (IOException | RuntimeException e) {
             changed = CompletableFuture.failedFuture(e);
         }
+        requestedChanges.incrementAndGet();
+        BackgroundTasks.whenDone(changed, (done, failure) -> requestedChanges.decrementAndGet());
         return changed.exceptionally(failure -> {
             throw new CompletionException(failed(failure));
         });

@@ -228,6 +228,7 @@ final class RunningMember {
             checkEnd();
             timeouts.update(LeaderContact.of(division));
             leaderRole.leadership().ifPresent(leadership -> leadership.log().fenceIfOverdue());
+            fenceIfMajorityIsLost();
             leaderRole.stepDownIfStuck();
             time.tick();
             lasting.leaderWatch().poll();
@@ -241,6 +242,25 @@ final class RunningMember {
                     "Shard {}: a periodic check of the Raft group (elections, checkpoints and snapshot transfers) failed and will be retried",
                     shard,
                     e);
+        }
+    }
+
+    /**
+     * Ends a leadership that has lost its majority. Ratis suspends its own check while a new member is catching up, which
+     * can take hours.
+     */
+    private void fenceIfMajorityIsLost() {
+        if (!membership.awaitsNewMember()) {
+            return;
+        }
+        var silenceMillisMax = 2L * timeouts.maxRpcTimeoutMs();
+        var silent = lags().stream()
+                .filter(lag -> lag.silenceMillis() > silenceMillisMax)
+                .count();
+        if (2 * silent >= membership.members().size()) {
+            leaderRole
+                    .leadership()
+                    .ifPresent(leadership -> leadership.log().fence("a majority of the members does not respond"));
         }
     }
 

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param placement null if the cluster has one shard, or if the leader of shard 0 did not report it
  */
-public record ClusterOverview(ClusterStatus status, @Nullable PlacementStatus placement) {
+public record ClusterOverview(
+        ClusterStatus status, @Nullable PlacementStatus placement) {
     /** Returns whether the cluster has data shards, and a leader that can report their placement. */
     public static boolean hasPlacement(ClusterStatus status) {
         return status.shards().size() > 1 && status.shards().get(0).leader() != null;

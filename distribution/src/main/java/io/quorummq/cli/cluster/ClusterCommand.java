@@ -193,7 +193,8 @@ public final class ClusterCommand implements Runnable {
                 new PlacementPrinter(placement, out()).printPlan();
             }
             return isWaiting && !placement.isSettled()
-                    ? fail("moves are still running or planned after " + seconds + " s; they continue in the background")
+                    ? fail("moves are still running or planned after " + seconds
+                            + " s; they continue in the background")
                     : 0;
         }
     }
@@ -382,8 +383,9 @@ public final class ClusterCommand implements Runnable {
     @Command(
             name = "remove",
             mixinStandardHelpOptions = true,
-            description = "Remove a node from the cluster. Drain a running node first if it has data shards. Its data can"
-                    + " be deleted afterwards.")
+            description =
+                    "Remove a node from the cluster. Drain a running node first if it has data shards. Its data can"
+                            + " be deleted afterwards.")
     void remove(
             @Mixin HomeOption home,
             @Parameters(paramLabel = "ID", description = "ID of the node to remove") String label) {
@@ -407,7 +409,8 @@ public final class ClusterCommand implements Runnable {
             description = "Transfer leadership to a node. Clients reconnect to the new leader.")
     int transfer(
             @Mixin HomeOption home,
-            @Parameters(paramLabel = "ID", description = "ID of the new leader, which must have a replica of the shard") String label,
+            @Parameters(paramLabel = "ID", description = "ID of the new leader, which must have a replica of the shard")
+                    String label,
             @Option(
                             names = "--shard",
                             paramLabel = "N",
@@ -479,10 +482,7 @@ public final class ClusterCommand implements Runnable {
                 renewal.writeTo(directory, out());
                 return 0;
             }
-            return renewal.renewOnline(
-                            session.client(), out(), err())
-                    ? 0
-                    : CliErrorHandler.FAILED;
+            return renewal.renewOnline(session.client(), out(), err()) ? 0 : CliErrorHandler.FAILED;
         }
     }
 

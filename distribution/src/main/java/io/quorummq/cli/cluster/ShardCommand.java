@@ -104,8 +104,7 @@ public final class ShardCommand implements Runnable {
     @Command(
             name = "add",
             mixinStandardHelpOptions = true,
-            description =
-                    "Add an empty shard for new tenants. All nodes must be running. A shard cannot be removed.")
+            description = "Add an empty shard for new tenants. All nodes must be running. A shard cannot be removed.")
     int add(@Mixin HomeOption home) throws InterruptedException {
         try (var session = connector.open(home.home())) {
             var added = session.client()

@@ -85,12 +85,11 @@ final class StopCheckTest {
     }
 
     private static ReplicaStatus replica(int node, String role) {
-        var lag =
-                switch (role) {
-                    case "behind" -> 5000;
-                    case "unknown", "none" -> -1;
-                    default -> 0;
-                };
+        var lag = switch (role) {
+            case "behind" -> 5000;
+            case "unknown", "none" -> -1;
+            default -> 0;
+        };
         return new ReplicaStatus(
                 "n" + node,
                 new UUID(0, node).toString(),

@@ -104,6 +104,23 @@ final class ShardLifecycleTest {
                                 .doesNotContain(removed)));
     }
 
+    @Test
+    void clusterOfTwoNodesShrinksToOne(@TempDir Path directory) throws Exception {
+        try (var cluster = ShardedCluster.started(directory, 2, 2)) {
+            var kept = cluster.leaderOf(0);
+            var removed = kept.equals("n1") ? "n2" : "n1";
+
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(cluster.commandOn(kept, "cluster", "remove", removed)
+                                    .exitCode())
+                            .isZero());
+            cluster.stop(removed);
+
+            assertThat(cluster.leaderOf(1)).isEqualTo(kept);
+            assertThat(cluster.status().shards().get(1).replicas()).hasSize(1);
+        }
+    }
+
     /** A replica that returned without its vote could vote twice in one term. */
     @Test
     void nodeDoesNotStartWithoutTheDirectoryOfAShard(@TempDir Path directory) throws Exception {

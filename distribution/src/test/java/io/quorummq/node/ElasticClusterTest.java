@@ -46,8 +46,10 @@ final class ElasticClusterTest {
             cluster = created;
             for (var node : List.of("n1", "n2", "n3")) {
                 new BrokerXmlEditor(cluster.home(node).directory())
-                        .replace("ReplicationPlugin\">", "$0<property key='heal-after-seconds' value='8'/>"
-                                + "<property key='copy-disk-percent-max' value='100'/>");
+                        .replace(
+                                "ReplicationPlugin\">",
+                                "$0<property key='heal-after-seconds' value='8'/>"
+                                        + "<property key='copy-disk-percent-max' value='100'/>");
             }
             cluster.start("n1", "n2", "n3");
             cluster.command("tenant", "create", "acme", "--shard=1");
@@ -91,11 +93,14 @@ final class ElasticClusterTest {
             cluster.command("cluster", "add", node + "=" + cluster.createJoining(node), "--zone=zone-" + node);
             cluster.start(node);
         }
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(cluster.plan().planned())
-                .extracting(PlacementStatus.MoveEntry::to)
-                .containsExactlyInAnyOrder("n4", "n5"));
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(cluster.plan().planned())
+                        .extracting(PlacementStatus.MoveEntry::to)
+                        .containsExactlyInAnyOrder("n4", "n5"));
         assertThat(cluster.plan().running()).isEmpty();
-        assertThat(cluster.plan().nodes()).extracting(PlacementStatus.NodeEntry::zone).contains("zone-n4");
+        assertThat(cluster.plan().nodes())
+                .extracting(PlacementStatus.NodeEntry::zone)
+                .contains("zone-n4");
 
         cluster.command("cluster", "maintenance", "off");
 
@@ -107,12 +112,15 @@ final class ElasticClusterTest {
         var settled = new AtomicReference<PlacementStatus>();
         await().atMost(PATIENCE).pollInterval(Duration.ofMillis(500)).untilAsserted(() -> {
             var plan = cluster.plan();
-            assertThat(plan.isSettled() && plan.underReplicated().isEmpty()).as("%s", plan).isTrue();
+            assertThat(plan.isSettled() && plan.underReplicated().isEmpty())
+                    .as("%s", plan)
+                    .isTrue();
             var shardCount = cluster.node("n1").member().layout().current().shardCount();
             for (var shard = 1; shard < shardCount; shard++) {
                 var name = "shard-" + shard;
                 assertThat(cluster.runningNodes().stream()
-                                .filter(node -> Files.exists(cluster.home(node).data().resolve(name))))
+                                .filter(node ->
+                                        Files.exists(cluster.home(node).data().resolve(name))))
                         .as("nodes with %s", name)
                         .hasSize(3)
                         .containsExactlyElementsOf(holders(plan, shard));
@@ -168,9 +176,14 @@ final class ElasticClusterTest {
             assertThat(restored.commandOn("n1", "restore", backup).exitCode()).isZero();
             restored.start("n1");
             assertThat(ShardSplitTest.queuesOn(restored, 1)).contains("acme.relayed");
-            await().atMost(PATIENCE).untilAsserted(() -> assertThat(
-                            restored.node("n1").member().layout().current().dataShard(1).holders())
-                    .containsExactly("n1"));
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(restored.node("n1")
+                                    .member()
+                                    .layout()
+                                    .current()
+                                    .dataShard(1)
+                                    .holders())
+                            .containsExactly("n1"));
         }
     }
 
@@ -184,7 +197,8 @@ final class ElasticClusterTest {
 
         cluster.start(dead);
         await().atMost(PATIENCE)
-                .until(() -> awaitThreeCopies().nodes().stream().noneMatch(node -> node.shards().isEmpty()));
+                .until(() -> awaitThreeCopies().nodes().stream()
+                        .noneMatch(node -> node.shards().isEmpty()));
     }
 
     private void lostDirectoryIsRebuilt() throws IOException {

@@ -249,13 +249,16 @@ public final class ClusterMember implements AutoCloseable {
     private void registerClusterCommands(ShardCommands commands) {
         var backups = new BackupHandler(cluster.clusterId(), shards, layout, node.peers(), node.wall(), node.threads());
         backups.register();
-        var splitCommands = new SplitCommandHandler(shards, layout, level, newShardCheck, placement.founders(), propagation, node.peers());
+        var splitCommands = new SplitCommandHandler(
+                shards, layout, level, newShardCheck, placement.founders(), propagation, node.peers());
         splitCommands.register();
         splits.register(dataReplicas::update, backups::isRunning);
         reports.register(commands, splitCommands::lastSplit);
-        new ClusterCommandHandler(cluster.self(), shards.metadata(), joinCoordinator, placement.nodeChanges(), node.peers())
+        new ClusterCommandHandler(
+                        cluster.self(), shards.metadata(), joinCoordinator, placement.nodeChanges(), node.peers())
                 .register(commands);
-        new ShardCommandHandler(shards, layout, level, newShardCheck, placement.founders(), propagation, balancer).register(commands);
+        new ShardCommandHandler(shards, layout, level, newShardCheck, placement.founders(), propagation, balancer)
+                .register(commands);
         new CredentialCommandHandler(credentials, level, node.configuration().hasPermissions())
                 .register(commands, propagation::awaitAllNodes);
         var certificates = new CertificateRenewalHandler(
@@ -283,11 +286,15 @@ public final class ClusterMember implements AutoCloseable {
             throw new ConfigurationException(String.join("; ", tlsMonitor.loadFailures()));
         }
         if (new IdentityFiles(home.data()).identity().isEmpty()) {
-            var replicas = 1 + PlacementPolicy.EVERY_NODE.withCopies(PlacementPolicy.COPIES_MIN).evenShare(node.settings().initialShards() - 1, cluster.nodes().size());
-            NewShardCheck.heapShortage(node.budget(), replicas)
-                    .ifPresent(shortage -> {
-                        throw new ConfigurationException(ReplicationPlugin.INITIAL_SHARDS + ": " + shortage);
-                    });
+            var replicas = 1
+                    + PlacementPolicy.EVERY_NODE
+                            .withCopies(PlacementPolicy.COPIES_MIN)
+                            .evenShare(
+                                    node.settings().initialShards() - 1,
+                                    cluster.nodes().size());
+            NewShardCheck.heapShortage(node.budget(), replicas).ifPresent(shortage -> {
+                throw new ConfigurationException(ReplicationPlugin.INITIAL_SHARDS + ": " + shortage);
+            });
         }
         try {
             identity.determine();
@@ -395,7 +402,10 @@ public final class ClusterMember implements AutoCloseable {
         return List.of(
                 new PeriodicTask("check for removed credentials", credentials::poll),
                 new PeriodicTask("check acceptors", acceptors::check),
-                new PeriodicTask("close connections of vanished nodes", () -> router.closeConnectionsOfVanishedMembers(placement.leaders().unreachableNodes())),
+                new PeriodicTask(
+                        "close connections of vanished nodes",
+                        () -> router.closeConnectionsOfVanishedMembers(
+                                placement.leaders().unreachableNodes())),
                 new PeriodicTask("check certificate expiration", certificateWatch::check),
                 new PeriodicTask("reload TLS files", tlsMonitor::check),
                 new PeriodicTask("check clock skew", clockWatch::check),

@@ -72,7 +72,8 @@ final class ReplicaLifecycle {
         if (marker.state() == ReplicaMarker.State.STARTED
                 && !Files.exists(directory)
                 && !node.cluster().others().isEmpty()) {
-            LOG.error("{} is missing. The replica of shard {} will be rebuilt from the others", directory, shard.name());
+            LOG.error(
+                    "{} is missing. The replica of shard {} will be rebuilt from the others", directory, shard.name());
             return false;
         }
         return true;
@@ -109,12 +110,15 @@ final class ReplicaLifecycle {
 
     /** Returns whether {@link #advance} may have work. May be called on any thread. */
     boolean needsAttention() {
-        return shard.hasReplica() ? shard.member().isEmpty() || isSuspended || mayHaveLeft() : arriving().isPresent();
+        return shard.hasReplica()
+                ? shard.member().isEmpty() || isSuspended || mayHaveLeft()
+                : arriving().isPresent();
     }
 
     private boolean mayHaveLeft() {
         return !arriving().equals(Optional.of(id()))
-                && (!shard.isListed() || shard.voterView().filter(GroupView::hasLeader).isEmpty());
+                && (!shard.isListed()
+                        || shard.voterView().filter(GroupView::hasLeader).isEmpty());
     }
 
     /** Takes the next step, and returns the founders of the shard if this node has just founded it. */
@@ -155,8 +159,7 @@ final class ReplicaLifecycle {
             return List.of();
         }
         // The founders in a restored layout are the members of the cluster that was backed up.
-        var founders =
-                state == ReplicaMarker.State.RESTORED ? shared.identity().initialMembers() : listed().founders();
+        var founders = state == ReplicaMarker.State.RESTORED ? shared.identity().initialMembers() : listed().founders();
         var founds = state != ReplicaMarker.State.JOINING
                 && includesSelf(founders)
                 && (state == ReplicaMarker.State.RESTORED || shared.splits().provideInitialFiles(shard));

@@ -86,7 +86,13 @@ final class ShardReplica {
         var cluster = node.cluster();
         heap = new LeaderHeapCheck(node.budget());
         shard = new Shard(
-                new ReplicaSpec(number, cluster.clusterId(), node.home().data(), node.address(), port, node.settings().raft().electionTimeoutMax()),
+                new ReplicaSpec(
+                        number,
+                        cluster.clusterId(),
+                        node.home().data(),
+                        node.address(),
+                        port,
+                        node.settings().raft().electionTimeoutMax()),
                 node.wall(),
                 this::broker,
                 () -> isHolder(number, cluster.self()),
@@ -121,14 +127,16 @@ final class ShardReplica {
     }
 
     private boolean isHolder(int number, String label) {
-        return number == 0 || shared.layout().current().dataShard(number).holders().contains(label);
+        return number == 0
+                || shared.layout().current().dataShard(number).holders().contains(label);
     }
 
     /** Returns the number of replicas that share this node, or that will once it has its share of them. */
     private int replicaCount() {
         var layout = shared.layout().current();
         var cluster = node.cluster();
-        var share = layout.policy().evenShare(layout.shardCount() - 1, cluster.nodes().size());
+        var share = layout.policy()
+                .evenShare(layout.shardCount() - 1, cluster.nodes().size());
         return Math.max(shared.replicaCount().getAsInt(), 1 + Math.max(share, layout.replicaCountOn(cluster.self())));
     }
 
@@ -155,7 +163,11 @@ final class ShardReplica {
                 System::nanoTime,
                 shared.disk().halt());
         try {
-            shard.open(context, founders.stream().map(shard::replicaOn).toList(), mode, node.settings().copyBytesPerSecond());
+            shard.open(
+                    context,
+                    founders.stream().map(shard::replicaOn).toList(),
+                    mode,
+                    node.settings().copyBytesPerSecond());
             openFailure = Optional.empty();
         } catch (IOException e) {
             openFailure = Optional.of("cannot be opened: " + e.getMessage());
@@ -193,7 +205,10 @@ final class ShardReplica {
         if (LeaderInitializer.isNewCluster(files)) {
             var founders = shared.identity().initialMembers();
             shared.layout()
-                    .update(files, layout -> layout.withPolicy(policy -> policy.withCopies(PlacementPolicy.COPIES_MIN)).withShardCount(initialShards, founders))
+                    .update(
+                            files,
+                            layout -> layout.withPolicy(policy -> policy.withCopies(PlacementPolicy.COPIES_MIN))
+                                    .withShardCount(initialShards, founders))
                     .get();
         }
         shared.initializer().prepare(files);

@@ -25,9 +25,14 @@ import java.util.stream.IntStream;
  * @param lastSplit the split that is running, or else the one that ended last
  */
 public record Layout(
-        long revision, List<DataShard> dataShards, Map<TenantName, Integer> tenants, Optional<ShardSplit> lastSplit, PlacementPolicy policy) {
+        long revision,
+        List<DataShard> dataShards,
+        Map<TenantName, Integer> tenants,
+        Optional<ShardSplit> lastSplit,
+        PlacementPolicy policy) {
     /** The layout of a cluster that has not stored one. */
-    public static final Layout SINGLE_SHARD = new Layout(0, List.of(), Map.of(), Optional.empty(), PlacementPolicy.EVERY_NODE);
+    public static final Layout SINGLE_SHARD =
+            new Layout(0, List.of(), Map.of(), Optional.empty(), PlacementPolicy.EVERY_NODE);
 
     /**
      * A shard other than shard 0.
@@ -86,7 +91,10 @@ public record Layout(
     public int replicaCountOn(String node) {
         return (int) dataShards.stream()
                 .filter(shard -> shard.holders().contains(node)
-                        || shard.move().flatMap(ReplicaMove::to).map(Member::label).equals(Optional.of(node)))
+                        || shard.move()
+                                .flatMap(ReplicaMove::to)
+                                .map(Member::label)
+                                .equals(Optional.of(node)))
                 .count();
     }
 

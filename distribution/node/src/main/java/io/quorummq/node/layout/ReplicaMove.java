@@ -36,7 +36,9 @@ public record ReplicaMove(int shard, Optional<Member> from, Optional<Member> to,
     }
 
     private static Optional<Member> member(String word) {
-        return word.equals(NONE) ? Optional.empty() : Optional.of(MemberListFormat.parse(word).get(0));
+        return word.equals(NONE)
+                ? Optional.empty()
+                : Optional.of(MemberListFormat.parse(word).get(0));
     }
 
     /** Returns the stored form, which is one line with the components in order. */
@@ -69,7 +71,9 @@ public record ReplicaMove(int shard, Optional<Member> from, Optional<Member> to,
         if (from.isPresent() && !next.remove(from.get())) {
             return Optional.empty();
         }
-        if (to.isPresent() && next.stream().anyMatch(member -> member.label().equals(to.get().label()))) {
+        if (to.isPresent()
+                && next.stream()
+                        .anyMatch(member -> member.label().equals(to.get().label()))) {
             return Optional.empty();
         }
         newcomer().ifPresent(next::add);

@@ -149,7 +149,8 @@ public final class ReplicationMeters {
                 .description("Corrupt blocks found by the last scrub of all files")
                 .tag("shard", shard.name())
                 .register(registry));
-        registered.add(Gauge.builder("quorummq.clock.ahead.seconds", () -> shard.clock().wallAheadMillis() / 1000.0)
+        registered.add(Gauge.builder(
+                        "quorummq.clock.ahead.seconds", () -> shard.clock().wallAheadMillis() / 1000.0)
                 .description("How far this machine's clock is ahead of the cluster time")
                 .tag("shard", shard.name())
                 .register(registry));
@@ -164,20 +165,21 @@ public final class ReplicationMeters {
             bindTo(meters);
         }
         lags.register(
-                    now().map(ReplicationMetricsSnapshot::lags).stream()
-                            .flatMap(List::stream)
-                            .map(lag -> MultiGauge.Row.of(
-                                    Tags.of("shard", shard.name(), "node", lag.label()), (Number) lag.entries()))
-                            .toList(),
-                    true);
+                now().map(ReplicationMetricsSnapshot::lags).stream()
+                        .flatMap(List::stream)
+                        .map(lag -> MultiGauge.Row.of(
+                                Tags.of("shard", shard.name(), "node", lag.label()), (Number) lag.entries()))
+                        .toList(),
+                true);
     }
 
     private void gauge(
             MeterRegistry registry, String name, String what, ToDoubleFunction<ReplicationMetricsSnapshot> figure) {
-        registered.add(Gauge.builder(name, () -> now().map(figure::applyAsDouble).orElse(Double.NaN))
-                .description(what)
-                .tag("shard", shard.name())
-                .register(registry));
+        registered.add(
+                Gauge.builder(name, () -> now().map(figure::applyAsDouble).orElse(Double.NaN))
+                        .description(what)
+                        .tag("shard", shard.name())
+                        .register(registry));
     }
 
     private void counter(

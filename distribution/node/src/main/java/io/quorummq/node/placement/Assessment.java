@@ -79,7 +79,12 @@ record Assessment(String self, ClusterSurvey survey, ClusterState state, long cl
 
     private PlacementStatus.MoveEntry entry(Step.Move move) {
         return new PlacementStatus.MoveEntry(
-                move.shard(), move.from().orElse(null), move.to().orElse(null), move.reason(), 0, bytesOf(move.shard()));
+                move.shard(),
+                move.from().orElse(null),
+                move.to().orElse(null),
+                move.reason(),
+                0,
+                bytesOf(move.shard()));
     }
 
     private long bytesOf(int shard) {

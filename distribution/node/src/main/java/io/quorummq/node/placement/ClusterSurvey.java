@@ -38,8 +38,9 @@ record ClusterSurvey(Layout layout, List<Member> nodes, Map<String, NodeReport> 
 
     /** Asks all nodes for their reports. */
     static CompletableFuture<ClusterSurvey> take(Layout layout, List<Member> nodes, PeerClient peers) {
-        return Futures.allOf(
-                        nodes.stream().map(node -> NodeReporter.ask(peers, node)).toList())
+        return Futures.allOf(nodes.stream()
+                        .map(node -> NodeReporter.ask(peers, node))
+                        .toList())
                 .thenApply(responses -> {
                     var reports = new HashMap<String, NodeReport>();
                     for (var i = 0; i < nodes.size(); i++) {
@@ -67,7 +68,8 @@ record ClusterSurvey(Layout layout, List<Member> nodes, Map<String, NodeReport> 
         var candidates = reports.keySet().stream()
                 .flatMap(node -> entry(node, shard).map(entry -> new Leader(node, entry)).stream())
                 .toList();
-        var term = candidates.stream().mapToLong(one -> one.entry().term()).max().orElse(0);
+        var term =
+                candidates.stream().mapToLong(one -> one.entry().term()).max().orElse(0);
         return candidates.stream()
                 .filter(one -> one.entry().term() == term && !one.members().isEmpty())
                 .findAny();

@@ -65,8 +65,11 @@ public final class MoveExecutor {
     private CompletableFuture<byte[]> committedMove(ClusterRequest request, LeaderContext serving) {
         var shard = Integer.parseInt(request.argument(ClusterRequest.SHARD));
         return layout.update(serving.files(), same -> same)
-                .thenApply(now ->
-                        now.dataShard(shard).move().map(ReplicaMove::text).orElse("").getBytes(UTF_8));
+                .thenApply(now -> now.dataShard(shard)
+                        .move()
+                        .map(ReplicaMove::text)
+                        .orElse("")
+                        .getBytes(UTF_8));
     }
 
     private CompletableFuture<Optional<ReplicaMove>> committedMove(Shard shard) {
@@ -100,8 +103,9 @@ public final class MoveExecutor {
         }
         var members = shard.members();
         var attempt = isTargetOpen(move)
-                .thenCompose(isOpen ->
-                        isOpen ? committedMove(shard) : CompletableFuture.completedFuture(Optional.<ReplicaMove>empty()))
+                .thenCompose(isOpen -> isOpen
+                        ? committedMove(shard)
+                        : CompletableFuture.completedFuture(Optional.<ReplicaMove>empty()))
                 .thenCompose(committed -> {
                     var next = move.applyTo(members);
                     if (!committed.equals(Optional.of(move))
@@ -155,13 +159,15 @@ public final class MoveExecutor {
                             .anyMatch(move -> move.replica().equals(replica));
                     var membership = shard.raft().membership();
                     var members = membership.members();
-                    if (isArriving || members.stream().anyMatch(member -> member.id().equals(replica))) {
+                    if (isArriving
+                            || members.stream().anyMatch(member -> member.id().equals(replica))) {
                         return CompletableFuture.completedFuture(false);
                     }
                     var wasChanging = membership.changing();
                     return serving.files()
                             .barrier()
-                            .thenApply(done -> !wasChanging && membership.members().equals(members));
+                            .thenApply(
+                                    done -> !wasChanging && membership.members().equals(members));
                 })
                 .handle((hasLeft, failure) -> {
                     if (failure != null) {

@@ -66,8 +66,8 @@ public record NodeChanges(ReplicatedLayout layout, FeatureLevel level, Placement
     private static Optional<String> obstacle(String node, Assessment assessed) {
         var nodes = assessed.survey().nodes().size();
         if (assessed.survey().layout().policy().copiesOn(nodes) < nodes) {
-            return Optional.of("node " + node + " still has replicas: move them first with 'quorummq cluster drain "
-                    + node + "'");
+            return Optional.of(
+                    "node " + node + " still has replicas: move them first with 'quorummq cluster drain " + node + "'");
         }
         if (assessed.state().isPaused()) {
             return Optional.of("node " + node + " cannot leave its shards during maintenance: end that first with"

@@ -142,7 +142,8 @@ public record PlacementCommandHandler(
         var text = request.argument(ClusterRequest.SECONDS);
         var seconds = text.matches("[0-9]{1,9}") ? Long.parseLong(text) : -1;
         if (seconds < 0 || seconds > MAINTENANCE_MAX.toSeconds()) {
-            throw invalid("the duration of the maintenance", text + " s", "at most " + MAINTENANCE_MAX.toDays() + " days");
+            throw invalid(
+                    "the duration of the maintenance", text + " s", "at most " + MAINTENANCE_MAX.toDays() + " days");
         }
         var end = seconds == 0 ? 0 : metadata.clock().millis() + TimeUnit.SECONDS.toMillis(seconds);
         return policy -> policy.withMaintenanceEnd(end);

@@ -171,9 +171,15 @@ public final class PlacementCoordinator implements FounderProvider {
         }
         var move = survey.pendingMove(shard).orElseThrow();
         return record(
-                current, survey, before -> before.withDataShard(shard, known -> known.withMove(Optional.empty())), () -> {
+                current,
+                survey,
+                before -> before.withDataShard(shard, known -> known.withMove(Optional.empty())),
+                () -> {
                     current.memory().aborted(move);
-                    LOG.warn("Aborted the move in which {}, because {}", move.description(), step.get().reason());
+                    LOG.warn(
+                            "Aborted the move in which {}, because {}",
+                            move.description(),
+                            step.get().reason());
                 });
     }
 

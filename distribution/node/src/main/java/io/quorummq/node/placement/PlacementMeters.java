@@ -21,7 +21,11 @@ public final class PlacementMeters {
                 "quorummq.placement.under.replicated.shards",
                 "Data shards that have fewer working replicas than they should",
                 status -> status.underReplicated().size());
-        add(registry, "quorummq.placement.moves", "Replicas that are being moved", status -> status.running().size());
+        add(
+                registry,
+                "quorummq.placement.moves",
+                "Replicas that are being moved",
+                status -> status.running().size());
         add(
                 registry,
                 "quorummq.placement.planned.moves",

@@ -61,7 +61,8 @@ final class PlannerMemory {
         var report = survey.reports().get(label);
         if (report == null) {
             var silence = Duration.ofNanos(Math.max(1, now - heardAt.computeIfAbsent(node, first -> now)));
-            return new ClusterState.Node(label, zone, silence, policy.stopped().containsKey(label), isDraining, 0, 0, 0);
+            return new ClusterState.Node(
+                    label, zone, silence, policy.stopped().containsKey(label), isDraining, 0, 0, 0);
         }
         heardAt.put(node, now);
         return new ClusterState.Node(
@@ -89,7 +90,8 @@ final class PlannerMemory {
                                 move.to().map(Member::label),
                                 Duration.ofNanos(now - begunAt.computeIfAbsent(move, first -> now)))),
                 abortedAt.keySet().stream()
-                        .filter(target -> target.shard() == shard && survey.nodes().contains(target.node()))
+                        .filter(target ->
+                                target.shard() == shard && survey.nodes().contains(target.node()))
                         .map(target -> target.node().label())
                         .collect(Collectors.toSet()));
     }

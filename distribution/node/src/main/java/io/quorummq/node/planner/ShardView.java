@@ -55,8 +55,12 @@ final class ShardView {
         return shard.leader().isPresent();
     }
 
+    /** A replica on a node that was removed from the cluster is lost, but votes for as long as that node runs. */
     boolean hasWorkingMajority() {
-        return workingCopies() * 2 > replicas.size();
+        var lostButVoting = shard.replicas().stream()
+                .filter(replica -> replica.isLost() && replica.isUpToDate())
+                .count();
+        return (workingCopies() + lostButVoting) * 2 > replicas.size();
     }
 
     boolean isFullyUpToDate() {

@@ -57,7 +57,9 @@ final class ShardRoute {
                 shard.serving().isPresent(),
                 isExpectedToVote
                         && (shard.voterView().isEmpty()
-                                || shard.member().filter(RaftMember::isReceivingSnapshot).isPresent()));
+                                || shard.member()
+                                        .filter(RaftMember::isReceivingSnapshot)
+                                        .isPresent()));
         var next = policy.update(group.filter(view -> readiness.isInContact()));
         gateway.route(shard.number(), next);
         if (wasInContact && !readiness.isInContact()) {

@@ -37,7 +37,11 @@ public final class LeaderBrokerLifecycle implements LeadershipHandler {
     }
 
     LeaderBrokerLifecycle(
-            int shard, Supplier<StoreState> state, BrokerPreparer activation, ChangeNotifier change, LongSupplier nanoTicker) {
+            int shard,
+            Supplier<StoreState> state,
+            BrokerPreparer activation,
+            ChangeNotifier change,
+            LongSupplier nanoTicker) {
         this.shard = shard;
         this.state = state;
         this.activation = activation;

@@ -45,7 +45,8 @@ final class LocalReplica {
                 wall,
                 System::nanoTime,
                 state.damage()::report);
-        repair = new ReplicaRepair(() -> member().filter(RaftMember::isOpen), state.damage(), threads, System::nanoTime);
+        repair =
+                new ReplicaRepair(() -> member().filter(RaftMember::isOpen), state.damage(), threads, System::nanoTime);
     }
 
     private static LocalDisk disk(ShardId id, Path data) {

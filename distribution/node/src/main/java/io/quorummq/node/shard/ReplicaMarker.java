@@ -42,7 +42,8 @@ public record ReplicaMarker(State state, Optional<UUID> replica) {
             if (state == State.NEW) {
                 throw new IllegalArgumentException("a new replica has no marker");
             }
-            return new ReplicaMarker(state, words.stream().skip(1).map(UUID::fromString).findFirst());
+            return new ReplicaMarker(
+                    state, words.stream().skip(1).map(UUID::fromString).findFirst());
         } catch (IllegalArgumentException e) {
             throw new ConfigurationException(file + " is damaged or was written by a newer version of QuorumMQ", e);
         }

@@ -15,7 +15,8 @@ import java.util.UUID;
  * @param node the peer endpoint of the node, from which the replica's own endpoint is derived
  * @param electionTimeout the longest time for which a follower normally waits before it starts an election
  */
-public record ReplicaSpec(int number, UUID cluster, Path data, NodeAddress node, PeerPort port, Duration electionTimeout) {
+public record ReplicaSpec(
+        int number, UUID cluster, Path data, NodeAddress node, PeerPort port, Duration electionTimeout) {
     ShardId id() {
         return ShardId.of(cluster, Integer.toString(number));
     }

@@ -134,7 +134,8 @@ public final class Shard implements AutoCloseable {
 
     /** Returns whether this node's replica has learned that it was removed from the group. */
     public boolean isRemoved() {
-        return member().filter(one -> one.part() == RaftMember.Participation.REMOVED).isPresent();
+        return member().filter(one -> one.part() == RaftMember.Participation.REMOVED)
+                .isPresent();
     }
 
     public String name() {
@@ -263,7 +264,8 @@ public final class Shard implements AutoCloseable {
 
     /** Returns the current leader if it is another node. */
     public Optional<Member> otherLeader() {
-        return otherLeaderOfReplica().or(() -> number() == 0 ? Optional.empty() : view().flatMap(GroupView::otherLeader));
+        return otherLeaderOfReplica()
+                .or(() -> number() == 0 ? Optional.empty() : view().flatMap(GroupView::otherLeader));
     }
 
     /**

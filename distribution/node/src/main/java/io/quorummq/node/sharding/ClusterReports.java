@@ -82,7 +82,8 @@ public final class ClusterReports {
     private CompletableFuture<ClusterStatus.ShardStatus> statusOf(int shard) {
         return statusFromLeader(shard)
                 .exceptionallyCompose(notAsked -> execute(shard, ClusterRequest.STATUS))
-                .thenApply(response -> withoutAbsentReplica(shard, ClusterStatus.parse(response).shards().get(0)))
+                .thenApply(response -> withoutAbsentReplica(
+                        shard, ClusterStatus.parse(response).shards().get(0)))
                 .exceptionally(failure -> new ClusterStatus.ShardStatus(Integer.toString(shard), null, 0, List.of()));
     }
 
@@ -100,7 +101,9 @@ public final class ClusterReports {
     }
 
     private ClusterStatus.ShardStatus withoutAbsentReplica(int number, ClusterStatus.ShardStatus status) {
-        var isAbsent = shards.find(number).filter(shard -> shard.hasReplica() || shard.isListed()).isEmpty();
+        var isAbsent = shards.find(number)
+                .filter(shard -> shard.hasReplica() || shard.isListed())
+                .isEmpty();
         var replicas = status.replicas().stream()
                 .filter(replica -> !isAbsent || !replica.id().equals(self))
                 .toList();

@@ -125,7 +125,8 @@ public final class LeaderDirectory {
                                 Long.parseLong(words[1]),
                                 Optional.of(words[2])
                                         .filter(word -> !word.equals(NO_LEADER))
-                                        .map(word -> MemberListFormat.parse(word).get(0)))));
+                                        .map(word ->
+                                                MemberListFormat.parse(word).get(0)))));
     }
 
     /** Calls the nodes that are new or did not respond. Must be called periodically. */

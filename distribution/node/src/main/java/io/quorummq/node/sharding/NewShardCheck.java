@@ -70,7 +70,9 @@ public final class NewShardCheck implements AutoCloseable {
         this.peers = peers;
         port.services().add(new IdentityService(() -> metadata.member().map(RaftMember::id)));
         metadata.commands().onReplica(LISTEN, request -> listen(shardIn(request)));
-        metadata.commands().onReplica(CONNECT, request -> connect(shardIn(request), MemberListFormat.parse(request.argument(NODES))));
+        metadata.commands()
+                .onReplica(
+                        CONNECT, request -> connect(shardIn(request), MemberListFormat.parse(request.argument(NODES))));
     }
 
     /** Returns the number of replicas, including that of shard 0, for which a node has the heap. */
@@ -97,7 +99,9 @@ public final class NewShardCheck implements AutoCloseable {
     }
 
     private CompletableFuture<Void> callAll(List<Member> nodes, String command, int shard) {
-        var request = ClusterRequest.of(command).with(ClusterRequest.SHARD, Integer.toString(shard)).with(NODES, MemberListFormat.text(nodes));
+        var request = ClusterRequest.of(command)
+                .with(ClusterRequest.SHARD, Integer.toString(shard))
+                .with(NODES, MemberListFormat.text(nodes));
         return forAll(
                 nodes,
                 node -> peers.call(node.peerAddress(), ClusterRequest.SERVICE, request.bytes(), RESPONSE_MAX),

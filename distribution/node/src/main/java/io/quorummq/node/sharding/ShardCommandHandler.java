@@ -52,7 +52,8 @@ public final class ShardCommandHandler {
         var planned = layout.current();
         NewShardRules.requireAllowed(level, planned);
         var number = planned.shardCount();
-        return founderProvider.foundersFor(0)
+        return founderProvider
+                .foundersFor(0)
                 .thenCompose(founders -> newShardCheck.check(number, founders).thenApply(checked -> founders))
                 .thenCompose(founders -> layout.update(files, before -> {
                     NewShardRules.requireUnchanged(planned, before, shards.metadata(), founders);

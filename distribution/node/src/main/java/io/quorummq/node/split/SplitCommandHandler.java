@@ -73,11 +73,13 @@ public record SplitCommandHandler(
         var tenant = tenantIn(request);
         var planned = layout.current();
         NewShardRules.requireAllowed(level, planned);
-        return founderProvider.foundersFor(planned.shardOf(tenant))
+        return founderProvider
+                .foundersFor(planned.shardOf(tenant))
                 .thenCompose(founders -> start(plan(tenant, planned, founders), planned, request, files));
     }
 
-    private CompletableFuture<byte[]> start(ShardSplit split, Layout planned, ClusterRequest request, LeaderFiles files) {
+    private CompletableFuture<byte[]> start(
+            ShardSplit split, Layout planned, ClusterRequest request, LeaderFiles files) {
         requireNoMove(split, planned);
         var checked = shards.execute(split.source(), ClusterRequest.of(CHECK).with(PLAN, split.text()))
                 .thenCompose(possible -> estimate(split))

@@ -53,7 +53,8 @@ final class LayoutFormatTest {
         var move = new ReplicaMove(1, Optional.empty(), Optional.of(FOUNDERS.get(1)), id, "a copy is missing");
         var layout = Layout.SINGLE_SHARD
                 .withShard(FOUNDERS)
-                .withDataShard(1, shard -> shard.withHolders(List.of("n3", "n1")).withMove(Optional.of(move)))
+                .withDataShard(
+                        1, shard -> shard.withHolders(List.of("n3", "n1")).withMove(Optional.of(move)))
                 .withPolicy(policy -> policy.withCopies(3)
                         .withMaintenanceEnd(17)
                         .withZone("n1", Optional.of("a"))
@@ -73,7 +74,8 @@ final class LayoutFormatTest {
                 .mapToObj(n -> new Member(new UUID(0, n), "n" + n, "10.0.0." + n, 7400))
                 .toList();
 
-        var layout = Layout.SINGLE_SHARD.withPolicy(policy -> policy.withCopies(3)).withShardCount(7, nodes);
+        var layout =
+                Layout.SINGLE_SHARD.withPolicy(policy -> policy.withCopies(3)).withShardCount(7, nodes);
 
         assertThat(layout.dataShards()).allMatch(shard -> shard.holders().size() == 3);
         assertThat(nodes).allMatch(node -> layout.replicaCountOn(node.label()) == 3);

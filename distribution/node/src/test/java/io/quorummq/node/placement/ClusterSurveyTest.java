@@ -113,7 +113,11 @@ final class ClusterSurveyTest {
         nanos.addAndGet(Duration.ofMinutes(11).toNanos());
 
         assertThat(first.observe(survey(LAYOUT), 0).nodes().get(0).silence()).hasMinutes(11);
-        assertThat(new PlannerMemory(LIMITS, nanos::get).observe(survey(LAYOUT), 0).nodes().get(0).silence())
+        assertThat(new PlannerMemory(LIMITS, nanos::get)
+                        .observe(survey(LAYOUT), 0)
+                        .nodes()
+                        .get(0)
+                        .silence())
                 .isPositive()
                 .isLessThan(Duration.ofSeconds(1));
     }

@@ -49,7 +49,8 @@ final class LeaderBalancePolicyTest {
         var holders = Map.of(1, List.of("n1", "n2"), 2, List.of("n2", "n3"));
         var shards = new ArrayList<>(List.of(led(0, "n1", 1), led(1, "n1", 1), led(2, "n2", 1)));
 
-        for (var expected : List.of(new LeaderBalancePolicy.Transfer(2, "n3"), new LeaderBalancePolicy.Transfer(1, "n2"))) {
+        for (var expected :
+                List.of(new LeaderBalancePolicy.Transfer(2, "n3"), new LeaderBalancePolicy.Transfer(1, "n2"))) {
             assertThat(LeaderBalancePolicy.transfers(shards, shard -> holders.get(shard.shard())))
                     .containsExactly(expected);
             shards.set(expected.shard(), led(expected.shard(), expected.node(), 1));

@@ -89,10 +89,11 @@ final class ElasticClusterTest {
 
     private void newNodesTakeTheirShareAfterMaintenance() {
         cluster.command("cluster", "maintenance", "1h");
-        for (var node : List.of("n4", "n5")) {
-            cluster.command("cluster", "add", node + "=" + cluster.createJoining(node), "--zone=zone-" + node);
-            cluster.start(node);
-        }
+        Stream.of("n4", "n5")
+                .parallel()
+                .forEach(node -> cluster.command(
+                        "cluster", "add", node + "=" + cluster.createJoining(node), "--zone=zone-" + node));
+        cluster.start("n4", "n5");
         await().atMost(PATIENCE)
                 .untilAsserted(() -> assertThat(cluster.plan().planned())
                         .extracting(PlacementStatus.MoveEntry::to)

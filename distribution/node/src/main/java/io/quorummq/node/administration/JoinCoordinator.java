@@ -9,6 +9,7 @@ import io.quorummq.node.shard.LeaderBrokerLifecycle.LeaderContext;
 import io.quorummq.node.shard.Shard;
 import io.quorummq.replication.identity.AdmissionList;
 import io.quorummq.replication.identity.AdmissionLookup;
+import io.quorummq.replication.identity.AdmissionLookup.AdmissionResult;
 import io.quorummq.replication.identity.AdmissionRecord;
 import io.quorummq.replication.identity.AdmissionRecord.State;
 import io.quorummq.replication.identity.Member;
@@ -16,7 +17,6 @@ import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.PeerClient;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +40,7 @@ public final class JoinCoordinator implements AdmissionLookup {
 
     private final Shard shard;
     private final PeerClient peers;
+    private final Object updates = new Object();
     private boolean busy;
     private @Nullable String lastTrouble;
 
@@ -57,15 +59,10 @@ public final class JoinCoordinator implements AdmissionLookup {
         if (serving.isEmpty()) {
             return CompletableFuture.completedFuture(new AdmissionResult.Unknown());
         }
-        try {
-            var files = serving.get().files();
-            return write(files, read(files))
-                    .thenApply(list -> list.open(label)
-                            .<AdmissionResult>map(AdmissionResult.Open::new)
-                            .orElseGet(AdmissionResult.None::new));
-        } catch (IOException e) {
-            return CompletableFuture.failedFuture(e);
-        }
+        return update(serving.get().files(), same -> same)
+                .thenApply(list -> list.open(label)
+                        .<AdmissionResult>map(AdmissionResult.Open::new)
+                        .orElseGet(AdmissionResult.None::new));
     }
 
     /**
@@ -83,7 +80,7 @@ public final class JoinCoordinator implements AdmissionLookup {
         }
         var admitted = new AdmissionRecord(label, UUID.randomUUID(), address, replaced, State.OPEN);
         LOG.info("Admitted node {} at {} as member {}", label, address, admitted.member());
-        return write(files, list.with(admitted)).thenApply(written -> admitted);
+        return update(files, latest -> latest.with(admitted)).thenApply(written -> admitted);
     }
 
     /** Advances the next unfinished admission if this node is the leader. Must be called periodically on every node. */
@@ -112,8 +109,8 @@ public final class JoinCoordinator implements AdmissionLookup {
             for (var record : list.records()) {
                 if (record.state() != State.DONE) {
                     return record.state() == State.OPEN
-                            ? confirmIdentity(serving.files(), list, record)
-                            : addToMembership(serving.files(), list, record);
+                            ? confirmIdentity(serving.files(), record)
+                            : addToMembership(serving.files(), record);
                 }
             }
             return CompletableFuture.completedFuture(null);
@@ -126,21 +123,23 @@ public final class JoinCoordinator implements AdmissionLookup {
      * Marks the UUID as taken once the node has stored it on its disk, so that it is never handed out again. Only then
      * may the node become a voting member.
      */
-    private CompletableFuture<Void> confirmIdentity(LeaderFiles files, AdmissionList list, AdmissionRecord record) {
+    private CompletableFuture<Void> confirmIdentity(LeaderFiles files, AdmissionRecord record) {
         return peers.call(record.address(), IdentityService.NAME, new byte[0], QUESTION_MAX)
                 .thenCompose(answer -> {
                     if (!new String(answer, UTF_8).equals(record.member().toString())) {
                         return CompletableFuture.completedFuture(null);
                     }
-                    return write(files, list.with(record.member(), State.TAKEN)).thenApply(written -> null);
+                    return update(files, latest -> latest.with(record.member(), State.TAKEN))
+                            .thenApply(written -> null);
                 });
     }
 
-    private CompletableFuture<Void> addToMembership(LeaderFiles files, AdmissionList list, AdmissionRecord record) {
+    private CompletableFuture<Void> addToMembership(LeaderFiles files, AdmissionRecord record) {
         var group = shard.raft().membership();
         var now = group.members();
         if (now.stream().anyMatch(member -> member.id().equals(record.member()))) {
-            return write(files, list.with(record.member(), State.DONE)).thenApply(written -> null);
+            return update(files, latest -> latest.with(record.member(), State.DONE))
+                    .thenApply(written -> null);
         }
         var next = new ArrayList<>(
                 now.stream().filter(member -> !isReplaced(member, record)).toList());
@@ -169,12 +168,16 @@ public final class JoinCoordinator implements AdmissionLookup {
         return bytes;
     }
 
-    private static CompletableFuture<AdmissionList> write(LeaderFiles files, AdmissionList list) {
+    /** Changes the latest list, so that concurrent admissions do not overwrite each other. */
+    private CompletableFuture<AdmissionList> update(LeaderFiles files, UnaryOperator<AdmissionList> change) {
         try {
-            return files.replace(ClusterFiles.ADMISSIONS, ByteBuffer.wrap(list.bytes()))
-                    .thenApply(written -> list);
+            synchronized (updates) {
+                var list = change.apply(read(files));
+                return files.replace(ClusterFiles.ADMISSIONS, ByteBuffer.wrap(list.bytes()))
+                        .thenApply(written -> list);
+            }
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            return CompletableFuture.failedFuture(e);
         }
     }
 
@@ -211,7 +214,7 @@ public final class JoinCoordinator implements AdmissionLookup {
         var list = read(files);
         return list.of(label).isEmpty()
                 ? CompletableFuture.completedFuture(null)
-                : write(files, list.without(label)).thenApply(written -> null);
+                : update(files, latest -> latest.without(label)).thenApply(written -> null);
     }
 
     /** Returns the admission record for a label, if there is one. */

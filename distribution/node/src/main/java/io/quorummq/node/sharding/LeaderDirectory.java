@@ -47,7 +47,7 @@ public final class LeaderDirectory {
     private final BooleanSupplier isActive;
     private final PeerClient peers;
     private final LongSupplier nanoTicker;
-    private final Set<CompletableFuture<Boolean>> waiting = ConcurrentHashMap.newKeySet();
+    private final Set<Runnable> waiting = ConcurrentHashMap.newKeySet();
     private final Map<Member, Source> sources = new HashMap<>();
 
     /** Another node and its last response. */
@@ -83,14 +83,15 @@ public final class LeaderDirectory {
     private void wakeAtNextChange(Shard shard) {
         BackgroundTasks.whenDone(shard.nextChange(), (changed, failure) -> {
             wakeAtNextChange(shard);
-            waiting.forEach(call -> call.complete(true));
+            waiting.forEach(Runnable::run);
         });
     }
 
     private CompletableFuture<byte[]> respond(String known) {
         var changed = new CompletableFuture<Boolean>();
-        waiting.add(changed);
-        BackgroundTasks.whenDone(changed, (isChanged, failure) -> waiting.remove(changed));
+        Runnable wake = () -> changed.complete(true);
+        waiting.add(wake);
+        BackgroundTasks.whenDone(changed, (isChanged, failure) -> waiting.remove(wake));
         if (!ownLeaders().equals(known)) {
             changed.complete(true);
         }

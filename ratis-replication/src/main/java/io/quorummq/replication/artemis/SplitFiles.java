@@ -22,8 +22,8 @@ public final class SplitFiles {
     private SplitFiles() {}
 
     /**
-     * Returns a filter that rejects the pages of the other side's addresses. It is meant for one pass over the files,
-     * and is exact only while they do not change.
+     * Returns a filter that rejects the pages of addresses that are known to be the other side's without reading the
+     * journals. It is meant for one pass over the files, and is exact only while they do not change.
      */
     public static Predicate<FileName> withoutForeignPages(Store store, SplitSide side) {
         var kept = new HashMap<String, Boolean>();
@@ -31,7 +31,7 @@ public final class SplitFiles {
                 .map(directory -> kept.computeIfAbsent(
                         directory,
                         same -> addressOf(store, directory)
-                                .filter(side::keepsAddress)
+                                .filter(side::mayKeepAddress)
                                 .isPresent()))
                 .orElse(true);
     }
@@ -67,15 +67,16 @@ public final class SplitFiles {
                 "activemq-bindings",
                 "bindings");
         var messages = journal(errors, ReplicatedStorageManager.MESSAGES, journalFileBytes, "activemq-data", "amq");
+        Predicate<String> keptAddresses;
         try {
             bindings.start();
             messages.start();
-            pruner.prune(bindings, messages);
+            keptAddresses = pruner.prune(bindings, messages);
         } finally {
             messages.stop();
             bindings.stop();
         }
-        deleteForeignPages(files, pruner.side());
+        deleteForeignPages(files, keptAddresses);
     }
 
     /** Creates a journal that neither compacts nor reclaims files, which is left to the engine. */
@@ -87,11 +88,11 @@ public final class SplitFiles {
         return journal;
     }
 
-    private static void deleteForeignPages(LeaderFiles files, SplitSide side) throws IOException {
+    private static void deleteForeignPages(LeaderFiles files, Predicate<String> keptAddresses) throws IOException {
         for (var directory : ReplicatedPagingStoreFactory.directories(files)) {
             var addressFile = ReplicatedPagingStoreFactory.addressFile(directory);
             var address = files.readAll(addressFile).flatMap(ReplicatedPagingStoreFactory::addressIn);
-            if (address.isPresent() && !side.keepsAddress(address.get())) {
+            if (address.isPresent() && !keptAddresses.test(address.get())) {
                 for (var name : files.list(directory + "/")) {
                     if (!name.equals(addressFile)) {
                         files.find(name).orElseThrow().delete();

@@ -28,7 +28,7 @@ import org.apache.activemq.artemis.core.journal.impl.JournalImpl;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the deletion of the other side's data after a split, on the files that a real engine has left. */
 final class SplitFilesTest {
@@ -59,7 +59,7 @@ final class SplitFilesTest {
                 try (var connection = fixture.core()) {
                     var session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
                     for (var number = 0; number < 8; number++) {
-                        var queue = number % 2 == 0 ? "acme.moves" : "stays";
+                        var queue = number % 2 == 0 ? "acme.moves" : "eu.stays";
                         var message = session.createTextMessage("body of " + queue);
                         message.setStringProperty("_AMQ_DUPL_ID", "id" + number);
                         session.createProducer(session.createQueue(queue)).send(message);
@@ -71,9 +71,11 @@ final class SplitFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void successorReachesTheSameResultAfterAnInterruptionAtAnyOperation(boolean isNewShard) throws Exception {
-        var pruner = new JournalPruner(new SplitSide(ACME, isNewShard), 1, Set.of());
+    @CsvSource({"acme, false", "acme, true", "default, false", "default, true"})
+    void successorReachesTheSameResultAfterAnInterruptionAtAnyOperation(String tenant, boolean isNewShard)
+            throws Exception {
+        var pruner = new JournalPruner(new SplitSide(new TenantName(tenant), isNewShard), 1, Set.of());
+        var keepsAcme = tenant.equals(ACME.value()) == isNewShard;
         var pruning = new CopyOnWriteArrayList<FileOperation>();
         Map<String, String> expected;
         try (var log = replayed(List.of())) {
@@ -93,9 +95,9 @@ final class SplitFilesTest {
         }
 
         assertThat(expected.values())
-                .anyMatch(text -> text.contains("body of " + (isNewShard ? "acme.moves" : "stays")))
+                .anyMatch(text -> text.contains("body of " + (keepsAcme ? "acme.moves" : "eu.stays")))
                 .anyMatch(text -> text.contains("shard=1"))
-                .noneMatch(text -> text.contains(isNewShard ? "stays" : "moves"));
+                .noneMatch(text -> text.contains(keepsAcme ? "stays" : "moves"));
         for (var done = 1; done <= pruning.size(); done++) {
             try (var log = replayed(pruning.subList(0, done))) {
                 var files = log.files();

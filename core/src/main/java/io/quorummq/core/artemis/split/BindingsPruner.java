@@ -7,16 +7,19 @@ import io.quorummq.core.artemis.queue.catalog.QueueRecords;
 import io.quorummq.core.tenant.TenantName;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.core.journal.EncodingSupport;
 import org.apache.activemq.artemis.core.journal.LoaderCallback;
 import org.apache.activemq.artemis.core.journal.PreparedTransactionInfo;
 import org.apache.activemq.artemis.core.journal.RecordInfo;
+import org.apache.activemq.artemis.core.journal.impl.JournalImpl;
 import org.apache.activemq.artemis.core.persistence.config.PersistedBridgeConfiguration;
 import org.apache.activemq.artemis.core.persistence.config.PersistedDivertConfiguration;
 import org.apache.activemq.artemis.core.persistence.config.PersistedKeyValuePair;
@@ -33,9 +36,22 @@ final class BindingsPruner implements LoaderCallback {
     private final SplitSide side;
     private final Map<Long, RecordInfo> records = new TreeMap<>();
     private final Map<Long, QueueConfiguration> queues = new HashMap<>();
+    private final Set<TenantName> tenants = new HashSet<>();
+    private final Predicate<String> keptAddresses;
 
-    BindingsPruner(SplitSide side) {
+    private BindingsPruner(SplitSide side) {
         this.side = side;
+        this.keptAddresses = side.keptAddresses(tenants);
+    }
+
+    /** Loads a started journal. */
+    static BindingsPruner load(SplitSide side, JournalImpl journal) throws Exception {
+        var pruner = new BindingsPruner(side);
+        journal.load(pruner);
+        pruner.tenantRecords().values().stream()
+                .filter(pair -> !TenantRecords.isTombstone(pair.getValue()))
+                .forEach(pair -> pruner.tenants.add(new TenantName(pair.getKey())));
+        return pruner;
     }
 
     @Override
@@ -72,6 +88,10 @@ final class BindingsPruner implements LoaderCallback {
         // It had no effect.
     }
 
+    Predicate<String> keptAddresses() {
+        return keptAddresses;
+    }
+
     Set<Long> droppedQueues() {
         return queues.entrySet().stream()
                 .filter(queue -> !keeps(queue.getValue()))
@@ -80,7 +100,7 @@ final class BindingsPruner implements LoaderCallback {
     }
 
     private boolean keeps(QueueConfiguration queue) {
-        return side.keepsAddress(queue.getAddress().toString());
+        return keptAddresses.test(queue.getAddress().toString());
     }
 
     /**
@@ -102,11 +122,11 @@ final class BindingsPruner implements LoaderCallback {
     private boolean keeps(RecordInfo record, Set<String> keptBranches) {
         return switch (record.getUserRecordType()) {
             case JournalRecordIds.ADDRESS_BINDING_RECORD ->
-                side.keepsAddress(decode(record, new PersistentAddressBindingEncoding())
+                keptAddresses.test(decode(record, new PersistentAddressBindingEncoding())
                         .getName()
                         .toString());
             case JournalRecordIds.DIVERT_RECORD ->
-                side.keepsAddress(decode(record, new PersistedDivertConfiguration())
+                keptAddresses.test(decode(record, new PersistedDivertConfiguration())
                         .getDivertConfiguration()
                         .getAddress());
             case JournalRecordIds.BRIDGE_RECORD ->
@@ -124,18 +144,18 @@ final class BindingsPruner implements LoaderCallback {
                 .filter(queue -> queue.getName().toString().equals(name))
                 .findAny()
                 .map(this::keeps)
-                .orElse(!side.isNewShard());
+                .orElse(side.keeps(TenantName.DEFAULT));
     }
 
     private boolean keeps(PersistedKeyValuePair pair, Set<String> keptBranches) {
         var key = pair.getKey();
         return switch (pair.getMapId()) {
-            case TenantRecords.KIND -> key.equals(side.tenant().value()) || side.keeps(new TenantName(key));
+            case TenantRecords.KIND -> side.keepsRecordOf(new TenantName(key));
             case "quorummq.queue" -> side.keeps(QueueRecords.tenantOfKey(key));
-            case "quorummq.topic", "quorummq.spelling" -> side.keepsAddress(key);
+            case "quorummq.topic", "quorummq.spelling" -> keptAddresses.test(key);
             case "quorummq.subscription" ->
                 TopicEngine.topicOfStoredSubscription(pair.getValue())
-                        .map(side::keepsAddress)
+                        .map(keptAddresses::test)
                         .orElse(true);
             case "quorummq.created", "quorummq.cleared", "quorummq.case-conflict" -> {
                 var queue = queues.get(Long.valueOf(key));
@@ -149,17 +169,26 @@ final class BindingsPruner implements LoaderCallback {
     /** Returns the new contents of the moving tenant's record, keyed by the id of the journal record. */
     Map<Long, PersistedKeyValuePair> reassignedTenant(int owner) {
         var changed = new HashMap<Long, PersistedKeyValuePair>();
-        records.forEach((id, record) -> {
-            if (record.getUserRecordType() == JournalRecordIds.KEY_VALUE_PAIR_RECORD) {
-                var pair = decode(record, new PersistedKeyValuePair());
-                if (pair.getMapId().equals(TenantRecords.KIND)
-                        && pair.getKey().equals(side.tenant().value())) {
-                    var value = TenantRecords.withOwner(pair.getValue(), owner);
-                    changed.put(id, new PersistedKeyValuePair(pair.getMapId(), pair.getKey(), value));
-                }
+        tenantRecords().forEach((id, pair) -> {
+            if (pair.getKey().equals(side.tenant().value())) {
+                var value = TenantRecords.withOwner(pair.getValue(), owner);
+                changed.put(id, new PersistedKeyValuePair(pair.getMapId(), pair.getKey(), value));
             }
         });
         return changed;
+    }
+
+    private Map<Long, PersistedKeyValuePair> tenantRecords() {
+        var found = new HashMap<Long, PersistedKeyValuePair>();
+        records.forEach((id, record) -> {
+            if (record.getUserRecordType() == JournalRecordIds.KEY_VALUE_PAIR_RECORD) {
+                var pair = decode(record, new PersistedKeyValuePair());
+                if (pair.getMapId().equals(TenantRecords.KIND)) {
+                    found.put(id, pair);
+                }
+            }
+        });
+        return found;
     }
 
     private static <E extends EncodingSupport> E decode(RecordInfo record, E into) {

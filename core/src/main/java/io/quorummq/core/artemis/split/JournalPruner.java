@@ -1,9 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.split;
 
+import io.quorummq.core.artemis.feature.tenant.TenantRecords;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.apache.activemq.artemis.core.journal.impl.JournalImpl;
+import org.apache.activemq.artemis.core.persistence.config.PersistedKeyValuePair;
 import org.apache.activemq.artemis.core.persistence.impl.journal.JournalRecordIds;
 
 /**
@@ -15,15 +19,24 @@ import org.apache.activemq.artemis.core.persistence.impl.journal.JournalRecordId
  * @param movingTransactions the journal ids of the moving tenant's prepared transactions
  */
 public record JournalPruner(SplitSide side, int newShard, Set<Long> movingTransactions) {
+    /**
+     * The journal id of the record that is added for a default tenant without one. The engine's id generator, which is
+     * not running, counts up from 0 and never gets this far.
+     */
+    private static final long DEFAULT_TENANT_RECORD_ID = 1L << 62;
+
     public JournalPruner {
         movingTransactions = Set.copyOf(movingTransactions);
     }
 
-    /** Loads and prunes two started journals. When this method returns, all changes have been passed to their files. */
-    public void prune(JournalImpl bindingsJournal, JournalImpl messageJournal) throws Exception {
-        var bindings = new BindingsPruner(side);
-        bindingsJournal.load(bindings);
-        var messages = new MessagePruner(side, bindings.droppedQueues(), movingTransactions);
+    /**
+     * Loads and prunes two started journals. When this method returns, all changes have been passed to their files.
+     *
+     * @return the test of whether this side keeps an address
+     */
+    public Predicate<String> prune(JournalImpl bindingsJournal, JournalImpl messageJournal) throws Exception {
+        var bindings = BindingsPruner.load(side, bindingsJournal);
+        var messages = new MessagePruner(side, bindings, movingTransactions);
         messageJournal.load(messages);
 
         for (var transaction : messages.droppedTransactions()) {
@@ -31,9 +44,19 @@ public record JournalPruner(SplitSide side, int newShard, Set<Long> movingTransa
         }
         delete(messageJournal, messages.droppedRecords());
         delete(bindingsJournal, bindings.droppedRecords(messages.keptBranches()));
-        for (var tenant : bindings.reassignedTenant(newShard).entrySet()) {
-            bindingsJournal.appendUpdateRecord(
-                    tenant.getKey(), JournalRecordIds.KEY_VALUE_PAIR_RECORD, tenant.getValue(), true);
+        reassignTenant(bindingsJournal, bindings.reassignedTenant(newShard));
+        return bindings.keptAddresses();
+    }
+
+    private void reassignTenant(JournalImpl journal, Map<Long, PersistedKeyValuePair> records) throws Exception {
+        for (var record : records.entrySet()) {
+            journal.appendUpdateRecord(
+                    record.getKey(), JournalRecordIds.KEY_VALUE_PAIR_RECORD, record.getValue(), true);
+        }
+        if (records.isEmpty() && side.tenant().isDefault()) {
+            var first = new PersistedKeyValuePair(
+                    TenantRecords.KIND, side.tenant().value(), TenantRecords.ofDefaultTenant(newShard));
+            journal.appendAddRecord(DEFAULT_TENANT_RECORD_ID, JournalRecordIds.KEY_VALUE_PAIR_RECORD, first, true);
         }
     }
 

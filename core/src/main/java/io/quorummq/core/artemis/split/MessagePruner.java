@@ -3,10 +3,12 @@ package io.quorummq.core.artemis.split;
 
 import io.quorummq.core.artemis.protocol.mqtt.MqttEngine;
 import io.quorummq.core.artemis.storage.commit.XaOwnerRegistry;
+import io.quorummq.core.tenant.TenantName;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.apache.activemq.artemis.core.journal.LoaderCallback;
 import org.apache.activemq.artemis.core.journal.PreparedTransactionInfo;
 import org.apache.activemq.artemis.core.journal.RecordInfo;
@@ -22,6 +24,7 @@ import org.apache.activemq.artemis.utils.collections.LongHashSet;
  */
 final class MessagePruner implements LoaderCallback {
     private final SplitSide side;
+    private final Predicate<String> keptAddresses;
     private final Set<Long> droppedQueues;
     private final Set<Long> movingTransactions;
     private final LongHashSet dropped = new LongHashSet();
@@ -32,9 +35,10 @@ final class MessagePruner implements LoaderCallback {
     private final List<Long> droppedTransactions = new ArrayList<>();
     private final Set<String> keptBranches = new HashSet<>();
 
-    MessagePruner(SplitSide side, Set<Long> droppedQueues, Set<Long> movingTransactions) {
+    MessagePruner(SplitSide side, BindingsPruner bindings, Set<Long> movingTransactions) {
         this.side = side;
-        this.droppedQueues = droppedQueues;
+        this.keptAddresses = bindings.keptAddresses();
+        this.droppedQueues = bindings.droppedQueues();
         this.movingTransactions = movingTransactions;
     }
 
@@ -52,9 +56,9 @@ final class MessagePruner implements LoaderCallback {
                     JournalRecordIds.PAGE_CURSOR_COUNTER_VALUE,
                     JournalRecordIds.PAGE_CURSOR_COUNTER_INC,
                     JournalRecordIds.PAGE_CURSOR_PENDING_COUNTER -> isOfDroppedQueue(record);
-            case JournalRecordIds.DUPLICATE_ID -> !side.keepsAddress(addressOfDuplicateId(record));
-            case JournalRecordIds.HEURISTIC_COMPLETION -> side.isNewShard(); // Only operators can see these.
-            default -> side.isNewShard() && MqttEngine.ownsRecordType(record.getUserRecordType());
+            case JournalRecordIds.DUPLICATE_ID -> !keptAddresses.test(addressOfDuplicateId(record));
+            case JournalRecordIds.HEURISTIC_COMPLETION -> !side.keeps(TenantName.DEFAULT); // Only operators see these.
+            default -> !side.keeps(TenantName.DEFAULT) && MqttEngine.ownsRecordType(record.getUserRecordType());
         };
     }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.split;
 
+import io.quorummq.core.artemis.configuration.DataShardSettings;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.feature.tenant.TenantResolver;
@@ -19,9 +20,13 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Divert;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
 import org.apache.activemq.artemis.core.transaction.impl.XidImpl;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Finds the reasons why a tenant cannot be separated from the other tenants of an engine. */
 public final class SplitCheck implements EnginePart {
+    private static final Logger LOG = LoggerFactory.getLogger(SplitCheck.class);
+
     private final ActiveMQServer server;
     private final TenantResolver tenants;
     private final PreparedBranchTenants branches;
@@ -35,6 +40,18 @@ public final class SplitCheck implements EnginePart {
     @Override
     public List<ActiveMQServerBasePlugin> plugins() {
         return List.of(branches);
+    }
+
+    /** Warns about a feature that would have prevented the default tenant's split, but was configured after it. */
+    @Override
+    public void start() {
+        if (tenants.isForeign(TenantName.DEFAULT)) {
+            DataShardSettings.featureOfShardZero(server.getConfiguration())
+                    .ifPresent(feature -> LOG.warn(
+                            "broker.xml configures {}, which exists only on shard 0. It does not reach the default"
+                                    + " tenant, which is on another shard",
+                            feature));
+        }
     }
 
     /**
@@ -81,6 +98,11 @@ public final class SplitCheck implements EnginePart {
     public Optional<String> obstacle(TenantName tenant) {
         if (!owns(tenant, tenant.addressOf("")) || tenants.isForeign(tenant)) {
             return Optional.of("tenant " + tenant + " does not exist on shard " + tenants.shard());
+        }
+        var feature = DataShardSettings.featureOfShardZero(server.getConfiguration());
+        if (tenant.isDefault() && feature.isPresent()) {
+            return Optional.of("broker.xml configures " + feature.get()
+                    + ", which exists only on shard 0 and would no longer reach the default tenant; remove it first");
         }
         return branches.spanning(tenant)
                 .map(xid -> "the prepared XA transaction " + XidImpl.toBase64String(xid) + " may involve both tenant "

@@ -8,6 +8,7 @@ import io.quorummq.core.tenant.TenantName;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.StringJoiner;
 import java.util.function.Supplier;
@@ -37,7 +38,7 @@ public final class TenantRecords {
 
     List<Tenant> all() {
         return records.all().entrySet().stream()
-                .filter(stored -> !stored.getValue().startsWith(ENDED))
+                .filter(stored -> !isTombstone(stored.getValue()))
                 .map(stored -> read(
                         new TenantName(stored.getKey()),
                         List.of(stored.getValue().split(" ", -1))))
@@ -64,9 +65,19 @@ public final class TenantRecords {
                 .findFirst();
     }
 
+    /** Returns whether the text of a stored record stands for a tenant that was deleted. */
+    public static boolean isTombstone(String stored) {
+        return stored.startsWith(ENDED);
+    }
+
+    /** Returns the text of the default tenant's first record, which is not stored until it has limits or moves. */
+    public static String ofDefaultTenant(int shard) {
+        return format(new Tenant(TenantName.DEFAULT, Map.of()).onShard(shard));
+    }
+
     /** Returns the text of a stored record with another owner, for changing a journal that no engine is using. */
     public static String withOwner(String stored, int shard) {
-        return stored.startsWith(ENDED)
+        return isTombstone(stored)
                 ? stored
                 : format(
                         read(TenantName.DEFAULT, List.of(stored.split(" ", -1))).onShard(shard));
@@ -95,7 +106,7 @@ public final class TenantRecords {
     void drop(Tenant tenant) throws Exception {
         records.store(tenant.name().value(), ENDED + " " + CREATED + "=" + tenant.createdMillis());
         var surplus = records.all().entrySet().stream()
-                .filter(stored -> stored.getValue().startsWith(ENDED))
+                .filter(stored -> isTombstone(stored.getValue()))
                 .filter(stored -> !stored.getKey().equals(tenant.name().value()))
                 .sorted(Comparator.comparingLong(stored -> -createdMillis(stored.getValue())))
                 .skip(DROPPED_MAX - 1)
@@ -108,7 +119,7 @@ public final class TenantRecords {
     /** Returns whether this tenant, or a later one of the same name, was dropped. */
     boolean wasDropped(Tenant tenant) {
         return records.find(tenant.name().value())
-                .filter(stored -> stored.startsWith(ENDED) && createdMillis(stored) >= tenant.createdMillis())
+                .filter(stored -> isTombstone(stored) && createdMillis(stored) >= tenant.createdMillis())
                 .isPresent();
     }
 

@@ -12,29 +12,33 @@ public enum ShardChoice {
     /** The shard of the tenant that the caller acts for. */
     ACTING_TENANT {
         @Override
-        Optional<String> named(RequestParams params) {
-            return params.text("tenant");
+        public Optional<TenantName> tenant(RequestParams params) {
+            return named(params, "tenant");
         }
     },
     /** The shard of the tenant that the action changes. */
     NAMED_TENANT {
         @Override
-        Optional<String> named(RequestParams params) {
-            return params.text("tenantName");
+        public Optional<TenantName> tenant(RequestParams params) {
+            return named(params, "tenantName");
         }
     },
     /** Shard 0, which has a record of every tenant. */
     METADATA {
         @Override
-        Optional<String> named(RequestParams params) {
+        public Optional<TenantName> tenant(RequestParams params) {
             return Optional.empty();
         }
     };
 
-    abstract Optional<String> named(RequestParams params);
+    /** Returns the tenant whose shard executes the request, or empty for shard 0. */
+    public abstract Optional<TenantName> tenant(RequestParams params);
 
-    /** Returns the tenant whose shard executes the request. An invalid name is left for shard 0 to reject. */
-    public TenantName tenant(RequestParams params) {
-        return named(params).filter(TenantName::isValid).map(TenantName::new).orElse(TenantName.DEFAULT);
+    /** An invalid name is left for the default tenant's shard to reject. */
+    private static Optional<TenantName> named(RequestParams params, String parameter) {
+        return params.text(parameter)
+                .filter(TenantName::isValid)
+                .map(TenantName::new)
+                .or(() -> Optional.of(TenantName.DEFAULT));
     }
 }

@@ -8,6 +8,7 @@ import io.quorummq.core.tenant.TenantName;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.RequestParams;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.ToIntFunction;
 
@@ -41,17 +42,20 @@ final class ShardTable {
      */
     Entry of(Action action, AuthenticatedRequest request) {
         var count = count();
-        var number = count == 1 ? 0 : layout.applyAsInt(tenantOf(action, request));
+        var number = count == 1
+                ? 0
+                : tenantOf(action, request).map(layout::applyAsInt).orElse(0);
         return get(number < count ? number : 0);
     }
 
-    private TenantName tenantOf(Action action, AuthenticatedRequest request) {
+    /** Returns empty for a request that shard 0 executes, including one whose credential this node does not know. */
+    private Optional<TenantName> tenantOf(Action action, AuthenticatedRequest request) {
         return credentials
                 .find(request.account())
                 .map(Credential::tenant)
-                .map(own ->
-                        own.isDefault() ? action.shardChoice().tenant(new RequestParams(request.parameters())) : own)
-                .orElse(TenantName.DEFAULT);
+                .flatMap(own -> own.isDefault()
+                        ? action.shardChoice().tenant(new RequestParams(request.parameters()))
+                        : Optional.of(own));
     }
 
     int waitingForLeader() {

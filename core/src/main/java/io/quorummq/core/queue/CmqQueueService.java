@@ -132,10 +132,15 @@ public final class CmqQueueService {
     /** Returns the statistics of all tenants for an operator, and otherwise those of the caller's own tenant. */
     public CompletionStage<List<Tenants.TenantStatistics>> tenantStatistics() {
         return broker().tenants()
-                .map(tenants -> isOperator(tenants)
-                        ? directory.apply(tenants).statistics()
-                        : CompletableFuture.completedStage(tenants.statistics(tenant::equals)))
+                .map(tenants -> isOperator(tenants) ? directory.apply(tenants).statistics() : ownStatistics(tenants))
                 .orElseGet(() -> CompletableFuture.completedStage(List.of()));
+    }
+
+    /** Shard 0 executes this request for all credentials of the default tenant, even if it does not own that tenant. */
+    private CompletionStage<List<Tenants.TenantStatistics>> ownStatistics(Tenants tenants) {
+        return tenant.isDefault()
+                ? directory.apply(tenants).statistics(tenant)
+                : CompletableFuture.completedStage(tenants.statistics(tenant::equals));
     }
 
     /** Returns whether the cluster has several shards and the caller is an operator, who alone may know about them. */

@@ -16,7 +16,7 @@ public interface TenantDirectory {
     /**
      * Creates a tenant. Fails as {@link Tenants#create} does.
      *
-     * @param shard the owner, which must exist; by default the shard with the fewest tenants
+     * @param shard the owner, which must exist; by default a shard with the fewest tenants
      */
     CompletionStage<Void> create(Tenant tenant, OptionalInt shard);
 
@@ -25,6 +25,9 @@ public interface TenantDirectory {
 
     /** Returns the statistics of all tenants, ordered by name. Fails with 6000/10050 if a shard is unavailable. */
     CompletionStage<List<Tenants.TenantStatistics>> statistics();
+
+    /** Works like {@link #statistics()}, but returns at most the given tenant and needs only its shard. */
+    CompletionStage<List<Tenants.TenantStatistics>> statistics(TenantName name);
 
     /** Returns the directory of a cluster that has only the shard with these tenants. */
     static TenantDirectory ofSingleShard(Tenants tenants) {
@@ -47,6 +50,11 @@ public interface TenantDirectory {
             @Override
             public CompletionStage<List<Tenants.TenantStatistics>> statistics() {
                 return CompletableFuture.completedStage(tenants.statistics(any -> true));
+            }
+
+            @Override
+            public CompletionStage<List<Tenants.TenantStatistics>> statistics(TenantName name) {
+                return CompletableFuture.completedStage(tenants.statistics(name::equals));
             }
         };
     }

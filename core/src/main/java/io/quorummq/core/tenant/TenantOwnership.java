@@ -7,9 +7,10 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * One shard's records of which shard owns a tenant. A shard serves a tenant only if its own record names it as the
- * owner. Shard 0 has a record of every tenant. Two tenants that had the same name at different times are told apart by
- * {@link Tenant#createdMillis()}. No method blocks, and a stage that completes normally means that the effect is
- * durable.
+ * owner. Shard 0 has a record of every tenant. So has the shard that owns the default tenant, because that tenant owns
+ * every address that does not begin with the name of another one. Two tenants that had the same name at different times are
+ * told apart by {@link Tenant#createdMillis()}. No method blocks, and a stage that completes normally means that the
+ * effect is durable.
  */
 public interface TenantOwnership {
     /** Returns all records, including those of the default tenant and of tenants that other shards own. */
@@ -34,6 +35,22 @@ public interface TenantOwnership {
      * moved.
      */
     CompletionStage<Void> drop(Tenant tenant);
+
+    /**
+     * Takes the addresses that begin with a new tenant's name away from the default tenant on this data shard. The call
+     * may be repeated, and may arrive late. Fails as {@link Tenants#create} does if such an address is in use, and with
+     * {@link MisroutedException} if this shard does not own the default tenant.
+     */
+    CompletionStage<Void> reserveName(Tenant tenant);
+
+    /**
+     * Reverses {@link #reserveName} for a tenant that was deleted or never created. The call may be repeated, and may
+     * arrive late. It has no effect on a tenant that this shard owns, or on a later tenant of the same name.
+     */
+    CompletionStage<Void> releaseName(Tenant tenant);
+
+    /** Completes normally only if no other leader of this shard can have changed its records before this call. */
+    CompletionStage<Void> confirmCurrent();
 
     /** Changes the owner in a tenant's record. The tenant's queues are left as they are. */
     CompletionStage<Void> assign(TenantName name, int shard);

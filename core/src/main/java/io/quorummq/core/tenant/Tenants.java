@@ -33,6 +33,9 @@ public interface Tenants {
     /** Returns the statistics of the matching tenants that this shard owns, including the default tenant, ordered by name. */
     List<TenantStatistics> statistics(Predicate<TenantName> wanted);
 
+    /** Fails as {@link #create} would, without creating anything. Returns the tenant with its creation time. */
+    Tenant prepare(Tenant tenant);
+
     /**
      * Creates a tenant on shard 0. Fails if the name is taken or is the first word of an existing address. If another
      * shard is to own the tenant, only the record is stored. A creation time of 0 stands for now.

@@ -16,10 +16,10 @@ import java.time.Duration;
 record GatewayLimits(int heldMax, long bufferedBytesMax, Duration readPauseMax) {
     static final Duration HOLD_TIME_MAX = Duration.ofSeconds(30);
 
-    /** The time after which a connection without a login goes to shard 0, unless its protocol lets it be idle. */
+    /** The time after which a connection without a login counts as anonymous, unless its protocol lets it be idle. */
     static final Duration LOGIN_TIME_MAX = Duration.ofSeconds(10);
 
-    /** The time after which an idle connection goes to shard 0 if it sends no heartbeat. */
+    /** The time after which an idle connection counts as anonymous if it sends no heartbeat. */
     static final Duration IDLE_SILENCE_MAX = Duration.ofSeconds(60);
 
     /** The time in which a connection to the relay port must prove that it comes from a member. */

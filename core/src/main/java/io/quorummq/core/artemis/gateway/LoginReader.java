@@ -9,7 +9,8 @@ import io.quorummq.core.artemis.gateway.login.LoginScanner;
 
 /**
  * Reads a connection up to its login, tells the {@link PendingConnection} behind it the shard, and removes itself. A
- * connection without a recognizable login goes to shard 0. All state is confined to the channel's event loop.
+ * connection without a recognizable login goes to the default tenant's shard. All state is confined to the channel's
+ * event loop.
  */
 final class LoginReader extends ChannelInboundHandlerAdapter {
     /** The limit for responses that the socket has not accepted because the client does not read them. */
@@ -78,7 +79,7 @@ final class LoginReader extends ChannelInboundHandlerAdapter {
         });
     }
 
-    /** Leaves the connection to shard 0. May be called from any thread. */
+    /** Leaves the connection to the default tenant's shard. May be called from any thread. */
     void giveUp() {
         Network.execute(connection.channel(), () -> routeTo(ANONYMOUS));
     }
@@ -89,7 +90,8 @@ final class LoginReader extends ChannelInboundHandlerAdapter {
             if (isIdle && !connection.isSettled()) {
                 router.held().add(connection);
             }
-            connection.routeTo(() -> router.shard(user.isEmpty() ? 0 : routing.shardOf(user)));
+            connection.routeTo(
+                    () -> router.shard(user.isEmpty() ? routing.defaultTenantShard() : routing.shardOf(user)));
         }
     }
 

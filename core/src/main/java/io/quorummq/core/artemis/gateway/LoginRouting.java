@@ -12,6 +12,9 @@ public interface LoginRouting {
     /** Returns the shard of the user's tenant, or 0 if the user is unknown. */
     int shardOf(String user);
 
+    /** Returns the shard of the default tenant, which gets MQTT and all other connections whose user is not read. */
+    int defaultTenantShard();
+
     /** Returns the Artemis node id of shard 0, which core clients see as the node id of the cluster. */
     String nodeId();
 

@@ -77,15 +77,11 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
         }
         var credential = credentials.find(user).orElse(null);
         if (credential == null) {
-            // A data shard gets only logins that the client's node knows, so this node has yet to receive the
-            // credential.
-            return owners().isForeign(TenantName.DEFAULT)
+            return isMisrouted(user, connection)
                     ? rejectMisrouted(user, connection)
                     : rejectLogin(user, connection, "there is no such credential");
         }
-        if (!credential.tenant().isDefault()
-                && connection != null
-                && connection.getProtocolName().startsWith("MQTT")) {
+        if (!credential.tenant().isDefault() && isMqtt(connection)) {
             // MQTT client IDs, and the queues named after them, share one namespace.
             return rejectLogin(user, connection, "MQTT is available only to the default tenant");
         }
@@ -271,7 +267,7 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
 
     /** Closes the connection unless this shard is responsible for the user. */
     void closeIfMisrouted(String user, RemotingConnection connection) {
-        if (!owners().isForeign(tenantOf(user))) {
+        if (!isMisrouted(user, connection)) {
             return;
         }
         LOG.debug(
@@ -280,6 +276,21 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
                 connection.getRemoteAddress(),
                 owners().shard());
         MisroutedConnectionCloser.close(connection);
+    }
+
+    /**
+     * Returns whether another shard must decide on the login. A data shard gets only users that the client's node knows,
+     * so this node has yet to receive a missing credential. The exception is MQTT, whose user the gateway does not read.
+     */
+    private boolean isMisrouted(String user, @Nullable RemotingConnection connection) {
+        return credentials
+                .find(user)
+                .map(credential -> owners().isForeign(credential.tenant()))
+                .orElseGet(() -> owners().shard() != 0 && !isMqtt(connection));
+    }
+
+    private static boolean isMqtt(@Nullable RemotingConnection connection) {
+        return connection != null && connection.getProtocolName().startsWith("MQTT");
     }
 
     private @Nullable Subject rejectLogin(

@@ -107,6 +107,11 @@ final class TwoShardGateways implements LoginRouting, AutoCloseable {
     }
 
     @Override
+    public int defaultTenantShard() {
+        return 0;
+    }
+
+    @Override
     public String nodeId() {
         return nodeId;
     }

@@ -4,6 +4,7 @@ package io.quorummq.node.layout;
 import io.quorummq.core.artemis.gateway.LoginRouting;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.tenant.TenantName;
 import java.util.UUID;
 
 /** Tells the gateway which shard serves a login: the one to which the layout assigns the credential's tenant. */
@@ -35,6 +36,11 @@ public final class LayoutLoginRouting implements LoginRouting {
                 .map(Credential::tenant)
                 .map(layout.current()::shardOf)
                 .orElse(0);
+    }
+
+    @Override
+    public int defaultTenantShard() {
+        return layout.current().shardOf(TenantName.DEFAULT);
     }
 
     @Override

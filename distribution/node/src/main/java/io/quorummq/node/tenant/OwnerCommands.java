@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 
 /**
  * The commands with which shard 0's leader reaches the {@link TenantOwnership} of a data shard. All of them are
@@ -29,6 +30,8 @@ import java.util.concurrent.TimeUnit;
 final class OwnerCommands {
     private static final String ADOPT = "tenant-adopt";
     private static final String DROP = "tenant-drop";
+    private static final String RESERVE_NAME = "tenant-reserve-name";
+    private static final String RELEASE_NAME = "tenant-release-name";
     private static final String RECORDS = "tenant-records";
     private static final String STATISTICS = "tenant-statistics";
     private static final String RECORD = "record";
@@ -53,12 +56,9 @@ final class OwnerCommands {
                         .ownership()
                         .adopt(recordIn(request))
                         .thenApply(known -> TenantListing.of(known.stream().toList()))));
-        commands.onLeader(
-                DROP,
-                (request, leader) -> respond(tenants(leader)
-                        .ownership()
-                        .drop(recordIn(request))
-                        .thenApply(done -> TenantListing.of(List.of()))));
+        register(commands, DROP, TenantOwnership::drop);
+        register(commands, RESERVE_NAME, TenantOwnership::reserveName);
+        register(commands, RELEASE_NAME, TenantOwnership::releaseName);
         commands.onLeader(
                 RECORDS,
                 (request, leader) -> CompletableFuture.completedFuture(
@@ -67,6 +67,14 @@ final class OwnerCommands {
                 STATISTICS,
                 (request, leader) -> CompletableFuture.completedFuture(
                         statisticsOf(tenants(leader)).bytes()));
+    }
+
+    private static void register(
+            ShardCommands commands, String command, BiFunction<TenantOwnership, Tenant, CompletionStage<Void>> change) {
+        commands.onLeader(
+                command,
+                (request, leader) -> respond(change.apply(tenants(leader).ownership(), recordIn(request))
+                        .thenApply(done -> TenantListing.of(List.of()))));
     }
 
     static Tenants tenants(LeaderContext leader) {
@@ -96,18 +104,28 @@ final class OwnerCommands {
 
     /** Calls {@link TenantOwnership#adopt} on the shard that the record names. */
     CompletableFuture<Optional<Tenant>> adopt(Tenant tenant) {
-        return change(ADOPT, tenant)
+        return change(tenant.shard(), ADOPT, tenant)
                 .thenApply(listing -> listing.records().stream().findFirst());
     }
 
     /** Calls {@link TenantOwnership#drop} on the shard that the record names. */
     CompletableFuture<?> drop(Tenant tenant) {
-        return change(DROP, tenant);
+        return change(tenant.shard(), DROP, tenant);
     }
 
-    private CompletableFuture<TenantListing> change(String command, Tenant tenant) {
+    /** Calls {@link TenantOwnership#reserveName} on the default tenant's shard. */
+    CompletableFuture<?> reserveName(int shard, Tenant tenant) {
+        return change(shard, RESERVE_NAME, tenant);
+    }
+
+    /** Calls {@link TenantOwnership#releaseName} on the default tenant's shard. */
+    CompletableFuture<?> releaseName(int shard, Tenant tenant) {
+        return change(shard, RELEASE_NAME, tenant);
+    }
+
+    private CompletableFuture<TenantListing> change(int shard, String command, Tenant tenant) {
         var record = new String(TenantListing.of(List.of(tenant)).bytes(), UTF_8);
-        return call(tenant.shard(), ClusterRequest.of(command).with(RECORD, record));
+        return call(shard, ClusterRequest.of(command).with(RECORD, record));
     }
 
     CompletableFuture<List<Tenant>> records(int shard) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node.tenant;
 
+import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.tenant.Tenant;
@@ -21,6 +22,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +33,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A creation is decided when shard 0 stores its record, and a deletion or a move when the owner changes its own. All
  * later steps can be derived from those records, so {@link #settle} finishes whatever was interrupted.
+ *
+ * <p>If the default tenant is on a data shard, that shard reserves a tenant's name before the creation and releases it
+ * after the deletion. A reservation without a tenant is released during the next reconciliation.
  */
 final class PlacementSteps {
     private static final Logger LOG = LoggerFactory.getLogger(PlacementSteps.class);
@@ -51,17 +56,37 @@ final class PlacementSteps {
     }
 
     void create(Tenant tenant, OptionalInt shard) {
-        await(tenants.create(tenant.onShard(shard.orElseGet(this::emptiestShard))));
+        var placed = tenant.onShard(shard.orElseGet(this::emptiestShard));
+        await(tenants.create(defaultTenantShard() == 0 ? placed : withReservedName(placed)));
         if (settle(tenant.name()).isEmpty()) {
             throw new IllegalStateException("the owner of the new tenant " + tenant.name()
                     + " remembers the deletion of a later tenant with that name; check the clocks of the nodes");
         }
     }
 
-    /** Returns the first of the shards with the fewest tenants. */
+    private int defaultTenantShard() {
+        return tenants.get(TenantName.DEFAULT).shard();
+    }
+
+    /** Reserves the name of a new tenant on the default tenant's shard, and returns it with its creation time. */
+    private Tenant withReservedName(Tenant tenant) {
+        var prepared = tenants.prepare(tenant);
+        try {
+            settle(TenantName.DEFAULT);
+            await(owners.reserveName(defaultTenantShard(), prepared));
+            return prepared;
+        } catch (ShardUnavailableException e) {
+            throw CmqError.INTERNAL_ERROR.explained("tenant " + tenant.name()
+                    + " was not created, because its name must be checked on the default tenant's shard; "
+                    + e.getMessage());
+        }
+    }
+
+    /** Returns the first of the shards with the fewest tenants. Shard 0 gets none after the default tenant has left it. */
     private int emptiestShard() {
         var records = tenants.ownership().records();
-        return IntStream.range(0, layout.current().shardCount())
+        return IntStream.range(
+                        defaultTenantShard() == 0 ? 0 : 1, layout.current().shardCount())
                 .boxed()
                 .min(Comparator.comparingLong(shard -> records.stream()
                         .filter(tenant -> tenant.shard() == shard)
@@ -76,7 +101,7 @@ final class PlacementSteps {
             return; // An interrupted deletion has just been finished.
         }
         if (tenant.get().shard() == 0) {
-            await(tenants.delete(name));
+            deleteRecord(name);
             return;
         }
         await(owners.drop(tenant.get()));
@@ -133,7 +158,22 @@ final class PlacementSteps {
             await(tenants.ownership().renew(name));
         } else {
             changeLayout(now -> now.withoutTenant(name));
-            await(tenants.delete(name));
+            deleteRecord(name);
+        }
+    }
+
+    private void deleteRecord(TenantName name) {
+        var deleted = tenants.get(name);
+        await(tenants.delete(name));
+        if (defaultTenantShard() != 0) {
+            try {
+                await(owners.releaseName(defaultTenantShard(), deleted));
+            } catch (ShardUnavailableException e) {
+                LOG.warn(
+                        "Failed to release the name of the deleted tenant {}: {}. Will retry in the background",
+                        name,
+                        e.getMessage());
+            }
         }
     }
 
@@ -184,6 +224,33 @@ final class PlacementSteps {
                     owned.shard());
             await(tenants.create(owned));
             settle(owned.name());
+        }
+    }
+
+    /**
+     * Returns the tenants whose names a data shard has yet to reserve, given its records. A restored backup lacks a
+     * reservation if the tenant was created while the backup was being written.
+     */
+    List<Tenant> unreserved(int shard, List<Tenant> theirs) {
+        var known = theirs.stream().map(Tenant::name).collect(Collectors.toSet());
+        return tenants.ownership().records().stream()
+                .filter(tenant -> shard == defaultTenantShard() && !known.contains(tenant.name()))
+                .toList();
+    }
+
+    void reserveName(Tenant tenant) {
+        await(owners.reserveName(defaultTenantShard(), tenant));
+    }
+
+    /** Releases the names that the default tenant's shard has reserved for tenants that do not exist. */
+    void releaseUnusedNames(int shard, List<Tenant> theirs) {
+        var obsolete = theirs.stream()
+                .filter(tenant -> tenant.shard() != shard && !tenants.exists(tenant.name()))
+                .toList();
+        if (shard == defaultTenantShard() && !obsolete.isEmpty()) {
+            // A deposed leader would not know the tenants that its successor has created.
+            await(tenants.ownership().confirmCurrent());
+            obsolete.forEach(tenant -> await(owners.releaseName(shard, tenant)));
         }
     }
 

@@ -134,6 +134,28 @@ public final class TenantPlacement implements TenantDirectory, AutoCloseable {
         return explainUnavailability(all.thenApply(TenantPlacement::merge), "the tenants cannot be listed completely");
     }
 
+    @Override
+    public CompletionStage<List<TenantStatistics>> statistics(TenantName name) {
+        var tenants = OwnerCommands.tenants(leader());
+        var shard = tenants.get(name).shard();
+        if (shard == 0) {
+            return CompletableFuture.completedStage(tenants.statistics(name::equals));
+        }
+        return explainUnavailability(statisticsOn(shard, name), "the usage of tenant " + name + " cannot be read");
+    }
+
+    /** Follows a tenant that has moved to a newer shard since shard 0 recorded its owner. */
+    private CompletableFuture<List<TenantStatistics>> statisticsOn(int shard, TenantName name) {
+        return owners.statistics(shard)
+                .thenCompose(listing -> listing.records().stream()
+                        .filter(tenant -> tenant.name().equals(name) && tenant.shard() > shard)
+                        .findAny()
+                        .map(moved -> statisticsOn(moved.shard(), name))
+                        .orElseGet(() -> CompletableFuture.completedFuture(listing.statistics().stream()
+                                .filter(one -> one.tenant().name().equals(name))
+                                .toList())));
+    }
+
     /** Merges the listings of shards 0 to n. A tenant that has moved meanwhile may be in two of them. */
     private static List<TenantStatistics> merge(List<TenantListing> listings) {
         var byName = new TreeMap<String, TenantStatistics>();
@@ -194,6 +216,8 @@ public final class TenantPlacement implements TenantDirectory, AutoCloseable {
             theirs.stream()
                     .filter(tenant -> tenant.shard() == shard)
                     .forEach(tenant -> attempt(() -> steps.restoreIfUnrecorded(tenant)));
+            steps.unreserved(shard, theirs).forEach(tenant -> attempt(() -> steps.reserveName(tenant)));
+            steps.releaseUnusedNames(shard, theirs);
         });
     }
 

@@ -41,18 +41,38 @@ record ArtemisTenantOwnership(ArtemisTenants tenants, TenantEngine engine, Futur
                 return Optional.empty();
             }
             var known = find(tenant.name());
-            if (known.isPresent() && known.get().createdMillis() == tenant.createdMillis()) {
+            // Only a split changes the owner of the default tenant.
+            if (tenant.name().isDefault()
+                    || known.filter(stored -> stored.createdMillis() == tenant.createdMillis())
+                            .filter(stored -> !isReservation(stored))
+                            .isPresent()) {
                 return known;
             }
             requireNoPredecessor(tenant);
             // A split leaves records of other shards' tenants behind, which may have been deleted since.
             tenants.removeAddresses(tenant.name());
-            engine.store(tenant.onShard(engine.owners().shard()));
+            store(tenant.onShard(engine.owners().shard()));
             var queues = new TenantDeadLetterQueues(tenants.server(), tenant.name());
             queues.configureFor(queues.match());
             queues.create();
             return find(tenant.name());
         });
+    }
+
+    /** A tenant only ever moves to a new shard, so a record that names an older one does not report a move. */
+    private boolean isReservation(Tenant stored) {
+        return stored.shard() < engine.owners().shard();
+    }
+
+    /** Stores a record, unless its tenant would take over addresses that the default tenant uses on this shard. */
+    private void store(Tenant tenant) throws Exception {
+        // Artemis creates queues under this lock.
+        synchronized (tenants.server().getPostOffice()) {
+            if (find(tenant.name()).isEmpty() && !engine.owners().isForeign(TenantName.DEFAULT)) {
+                tenants.requireNoConflict(tenant.name());
+            }
+            engine.store(tenant);
+        }
     }
 
     /** Returns whether the tenant was dropped, or its name has since been given to another tenant. */
@@ -85,6 +105,48 @@ record ArtemisTenantOwnership(ArtemisTenants tenants, TenantEngine engine, Futur
                 tenants.removeAddresses(tenant.name());
             }
             engine.drop(tenant);
+            return null;
+        });
+    }
+
+    @Override
+    public CompletionStage<Void> reserveName(Tenant tenant) {
+        return control.call(() -> {
+            requireRoutedCorrectly(TenantName.DEFAULT);
+            var isNeeded = find(tenant.name())
+                    .map(known -> isForeign(known) && known.createdMillis() < tenant.createdMillis())
+                    // The reservation must not replace the tombstone that keeps this shard from adopting the tenant.
+                    .orElseGet(() -> tenant.shard() != engine.owners().shard() || !engine.wasDropped(tenant));
+            if (isNeeded) {
+                store(tenant.withoutLimits().onShard(0));
+            }
+            return null;
+        });
+    }
+
+    private boolean isForeign(Tenant stored) {
+        return stored.shard() != engine.owners().shard();
+    }
+
+    @Override
+    public CompletionStage<Void> releaseName(Tenant tenant) {
+        return control.call(() -> {
+            var isReserved = find(tenant.name())
+                    .filter(known -> isForeign(known) && known.createdMillis() <= tenant.createdMillis())
+                    .isPresent();
+            if (isReserved && !tenant.name().isDefault()) {
+                tenants.removeAddresses(tenant.name());
+                engine.drop(tenant);
+            }
+            return null;
+        });
+    }
+
+    /** Stores a record again without changing it, which a deposed leader cannot do. */
+    @Override
+    public CompletionStage<Void> confirmCurrent() {
+        return control.call(() -> {
+            engine.store(engine.of(TenantName.DEFAULT).tenant());
             return null;
         });
     }

@@ -74,7 +74,10 @@ public record ArtemisTenants(
 
     @Override
     public void admit(TenantName tenant, TrafficClass traffic) {
-        engine.of(tenant).rate().admit(traffic, Duration.ZERO);
+        // Only the owner has the current limits. Another shard sees just the requests that manage tenants.
+        if (!engine.owners().isForeign(tenant)) {
+            engine.of(tenant).rate().admit(traffic, Duration.ZERO);
+        }
     }
 
     @Override
@@ -109,15 +112,21 @@ public record ArtemisTenants(
     }
 
     @Override
+    public Tenant prepare(Tenant tenant) {
+        requireUpgrade(tenant.name());
+        requireAllowed(tenant.name());
+        requireNoConflict(tenant.name());
+        return tenant.createdMillis() == 0 ? tenant.createdAt(clock.millis()) : tenant;
+    }
+
+    @Override
     public CompletionStage<Void> create(Tenant tenant) {
         return control.call(() -> {
-            requireUpgrade(tenant.name());
             var queues = new TenantDeadLetterQueues(server, tenant.name());
             // Artemis creates queues under this lock, so no queue can appear between the check and the change of
             // ownership.
             synchronized (server.getPostOffice()) {
-                requireFree(tenant.name());
-                engine.store(tenant.createdMillis() == 0 ? tenant.createdAt(clock.millis()) : tenant);
+                engine.store(prepare(tenant));
                 queues.configureFor(queues.match());
             }
             if (!engine.owners().isForeign(tenant.name())) {
@@ -127,7 +136,7 @@ public record ArtemisTenants(
         });
     }
 
-    private void requireFree(TenantName name) {
+    private void requireAllowed(TenantName name) {
         var wildcards = server.getConfiguration().getWildcardConfiguration();
         require(!exists(name), name, "a different name, because this tenant already exists");
         require(!RESERVED.contains(name.value()), name, "any name except " + RESERVED);
@@ -137,6 +146,11 @@ public record ArtemisTenants(
                 name,
                 "tenants only if the delimiter in <wildcard-addresses> is a dot");
         require(server.getConfiguration().isSecurityEnabled(), name, "tenants only if <security-enabled> is true");
+    }
+
+    /** Rejects a new tenant that would take over addresses of the default tenant, or expose its messages to it. */
+    void requireNoConflict(TenantName name) {
+        var wildcards = server.getConfiguration().getWildcardConfiguration();
         Stream.concat(
                         server.getPostOffice().getAddresses().stream(),
                         server.getPostOffice().getAllBindings().map(Binding::getUniqueName))

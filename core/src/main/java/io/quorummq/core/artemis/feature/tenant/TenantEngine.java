@@ -127,9 +127,6 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
 
     /** Changes the owner in a tenant's record, and returns when the change is durable. */
     void assign(TenantName name, int shard) throws Exception {
-        if (name.isDefault()) {
-            throw new IllegalArgumentException("the default tenant cannot be assigned to shard " + shard);
-        }
         var tenant = of(name).tenant();
         if (tenant.shard() != shard) {
             store(tenant.onShard(shard));

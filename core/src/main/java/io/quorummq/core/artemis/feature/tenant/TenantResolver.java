@@ -32,6 +32,7 @@ public final class TenantResolver {
     /** Creates the resolver of the given shard's engine. */
     public TenantResolver(int shard) {
         this.shard = shard;
+        add(new Tenant(TenantName.DEFAULT, Map.of()));
     }
 
     public int shard() {
@@ -47,11 +48,11 @@ public final class TenantResolver {
     }
 
     /**
-     * Returns whether another shard is responsible for the tenant. Shard 0 is responsible for the default tenant, and
-     * for reporting that a tenant does not exist.
+     * Returns whether another shard is responsible for the tenant. Shard 0 is responsible for the default tenant unless
+     * a record names another owner, and for reporting that a tenant does not exist.
      */
     public boolean isForeign(TenantName tenant) {
-        return elsewhere.contains(tenant) || (shard != 0 && !tenants.contains(tenant));
+        return elsewhere.contains(tenant) || (shard != 0 && !tenant.isDefault() && !tenants.contains(tenant));
     }
 
     /** Returns whether the address belongs to a tenant of another shard. Every shard has the broker's own addresses. */

@@ -14,6 +14,7 @@ import io.quorummq.cluster.ShardAddedResponse;
 import io.quorummq.cluster.ShardListing;
 import io.quorummq.cluster.SplitStatus;
 import io.quorummq.cluster.SplitStep;
+import io.quorummq.core.tenant.TenantName;
 import io.quorummq.replication.identity.RetrySleeper;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -69,7 +70,7 @@ public final class ShardCommand implements Runnable {
             } else {
                 var rows = new ArrayList<List<String>>();
                 rows.add(List.of("SHARD", "LEADER", "UP TO DATE", "TENANTS"));
-                listing.shards().forEach(shard -> rows.add(row(shard)));
+                listing.shards().forEach(shard -> rows.add(row(shard, listing)));
                 new TextTable(rows).lines(column -> false).forEach(out::println);
                 var split = listing.split();
                 if (split != null && !split.step().hasEnded()) {
@@ -85,12 +86,18 @@ public final class ShardCommand implements Runnable {
         return client.call(ClusterRequest.of(ClusterRequest.SHARD_LIST), RESPONSE_MAX, ShardListing::parse);
     }
 
-    private static List<String> row(ShardListing.Entry shard) {
+    private static List<String> row(ShardListing.Entry shard, ShardListing all) {
         return List.of(
                 Integer.toString(shard.shard()),
                 Objects.requireNonNullElse(shard.leader(), "none"),
                 shard.upToDate() + " of " + shard.replicas(),
-                shard.shard() == 0 ? "default, and all not listed below" : abbreviate(shard.tenants()));
+                shard.shard() == 0 ? unlisted(all) : abbreviate(shard.tenants()));
+    }
+
+    private static String unlisted(ShardListing all) {
+        var isDefaultListed =
+                all.shards().stream().anyMatch(shard -> shard.tenants().contains(TenantName.DEFAULT.value()));
+        return isDefaultListed ? "all not listed below" : "default, and all not listed below";
     }
 
     private static String abbreviate(List<String> tenants) {

@@ -96,9 +96,9 @@ public record SplitCommandHandler(
 
     private static TenantName tenantIn(ClusterRequest request) throws PeerRejectedException {
         var name = request.argument(ClusterRequest.TENANT);
-        if (!TenantName.isValid(name) || new TenantName(name).isDefault()) {
+        if (!TenantName.isValid(name)) {
             throw new PeerRejectedException("tenant is '" + LineSanitizer.of(name, SHOWN_CHARACTERS_MAX)
-                    + "'; allowed: a tenant that 'quorummq tenant list' shows, except the default tenant");
+                    + "'; allowed: a tenant that 'quorummq tenant list' shows");
         }
         return new TenantName(name);
     }

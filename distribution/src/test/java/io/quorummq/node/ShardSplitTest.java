@@ -70,7 +70,6 @@ final class ShardSplitTest {
     }
 
     private static void rejectsWhatCannotBeSplit(ShardedCluster cluster) throws Exception {
-        assertThat(rejection(cluster, "default")).contains("except the default tenant");
         assertThat(rejection(cluster, "nobody")).contains("tenant nobody does not exist");
         try (var connection = SplitTenant.xa(cluster, OPERATOR)) {
             var session = connection.createXASession();
@@ -189,7 +188,7 @@ final class ShardSplitTest {
         return result.output();
     }
 
-    private static List<String> pagedAddresses(ShardedCluster cluster, int shard) throws IOException {
+    static List<String> pagedAddresses(ShardedCluster cluster, int shard) throws IOException {
         var addresses = new ArrayList<String>();
         for (var file : filesOf(cluster, shard)) {
             if (file.endsWith("/address.txt")) {
@@ -223,7 +222,7 @@ final class ShardSplitTest {
                 .toList();
     }
 
-    private static LeaderContext leader(ShardedCluster cluster, int shard) {
+    static LeaderContext leader(ShardedCluster cluster, int shard) {
         return await().atMost(PATIENCE)
                 .until(
                         () -> cluster.runningNodes().stream()

@@ -16,10 +16,10 @@ import java.time.Duration;
 record GatewayLimits(int heldMax, long bufferedBytesMax, Duration readPauseMax) {
     static final Duration HOLD_TIME_MAX = Duration.ofSeconds(30);
 
-    /** The time after which a connection without a login goes to shard 0, unless its protocol lets it be idle. */
+    /** The time after which a connection without a login counts as anonymous, unless its protocol lets it be idle. */
     static final Duration LOGIN_TIME_MAX = Duration.ofSeconds(10);
 
-    /** The time after which an idle connection goes to shard 0 if it sends no heartbeat. */
+    /** The time after which an idle connection counts as anonymous if it sends no heartbeat. */
     static final Duration IDLE_SILENCE_MAX = Duration.ofSeconds(60);
 
     /** The time in which a connection to the relay port must prove that it comes from a member. */
@@ -28,7 +28,7 @@ record GatewayLimits(int heldMax, long bufferedBytesMax, Duration readPauseMax) 
     /** The number of concurrent handshakes with the relay port of one node. */
     static final int RELAY_HANDSHAKES_MAX = 32;
 
-    /** How many connections without a login go to shard 0 each second, so that a flood of them delays no other client. */
+    /** How many connections without a login are routed each second, so that a flood of them delays no other client. */
     static final int OVERDUE_LOGINS_PER_SECOND = 20;
 
     /** The most that is read from a socket at once. */

@@ -9,7 +9,7 @@ import io.quorummq.core.artemis.gateway.login.LoginScanner;
 
 /**
  * Reads a connection up to its login, tells the {@link PendingConnection} behind it the shard, and removes itself. A
- * connection without a recognizable login goes to shard 0. All state is confined to the channel's event loop.
+ * connection without a recognizable login counts as anonymous. All state is confined to the channel's event loop.
  */
 final class LoginReader extends ChannelInboundHandlerAdapter {
     /** The limit for responses that the socket has not accepted because the client does not read them. */
@@ -88,7 +88,7 @@ final class LoginReader extends ChannelInboundHandlerAdapter {
         if (isFinished) {
             return;
         }
-        if (router.takeTurnForShard0()) {
+        if (router.takeAnonymousTurn()) {
             routeTo(ANONYMOUS);
         } else {
             holdAgain();
@@ -104,7 +104,7 @@ final class LoginReader extends ChannelInboundHandlerAdapter {
     }
 
     /** Routes the connection without a login. May be called from any thread. */
-    void leaveToShard0() {
+    void routeAsAnonymous() {
         Network.execute(connection.channel(), () -> routeTo(ANONYMOUS));
     }
 
@@ -112,7 +112,8 @@ final class LoginReader extends ChannelInboundHandlerAdapter {
         if (!isFinished) {
             finish();
             holdAgain();
-            connection.routeTo(() -> router.shard(user.isEmpty() ? 0 : routing.shardOf(user)));
+            connection.routeTo(
+                    () -> router.shard(user.isEmpty() ? routing.defaultTenantShard() : routing.shardOf(user)));
         }
     }
 

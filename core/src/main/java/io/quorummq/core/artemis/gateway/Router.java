@@ -17,7 +17,7 @@ final class Router {
     private final WaitingConnections<LoginReader> awaitingLogin;
     private final WaitingConnections<LoginReader> idle;
     private final WaitingConnections<LoginReader> overdue;
-    private final AtomicInteger turnsForShard0 = new AtomicInteger();
+    private final AtomicInteger anonymousTurns = new AtomicInteger();
     private final RelayBuffers buffers;
     private final List<ShardRouter> shards = IntStream.range(0, LoginRouting.SHARDS_MAX)
             .mapToObj(number -> new ShardRouter(number, this::dispatchHeld))
@@ -38,7 +38,11 @@ final class Router {
                 LoginReader::loginIsLate,
                 LoginReader::loginIsLate);
         this.overdue = new WaitingConnections<>(
-                Integer.MAX_VALUE, Duration.ZERO, nanoTicker, LoginReader::leaveToShard0, LoginReader::leaveToShard0);
+                Integer.MAX_VALUE,
+                Duration.ZERO,
+                nanoTicker,
+                LoginReader::routeAsAnonymous,
+                LoginReader::routeAsAnonymous);
         this.idle = new WaitingConnections<>(
                 limits.idleMax(), GatewayLimits.IDLE_SILENCE_MAX, nanoTicker, LoginReader::giveUp, LoginReader::giveUp);
         this.held = new WaitingConnections<>(
@@ -128,20 +132,20 @@ final class Router {
         return idle;
     }
 
-    /** Returns the held connections that have not logged in in time, and wait for their turn to go to shard 0. */
+    /** Returns the held connections that have not logged in in time, and wait for their turn to be routed as anonymous. */
     WaitingConnections<LoginReader> overdue() {
         return overdue;
     }
 
-    /** Returns whether another overdue connection may go to shard 0 in this second. */
-    boolean takeTurnForShard0() {
-        return turnsForShard0.getAndUpdate(left -> Math.max(0, left - 1)) > 0;
+    /** Returns whether another overdue connection may be routed in this second. */
+    boolean takeAnonymousTurn() {
+        return anonymousTurns.getAndUpdate(left -> Math.max(0, left - 1)) > 0;
     }
 
     /** Passes on the overdue connections whose turn has come. Must be called once per second. */
     void passOnOverdue() {
         var max = GatewayLimits.OVERDUE_LOGINS_PER_SECOND;
-        turnsForShard0.set(Math.max(0, max - overdue.size()));
+        anonymousTurns.set(Math.max(0, max - overdue.size()));
         overdue.closeExpired(max);
     }
 

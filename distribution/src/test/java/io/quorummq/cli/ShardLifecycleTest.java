@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorummq.cluster.ClusterStatus;
 import io.quorummq.config.Port;
 import io.quorummq.replication.ReplicationSettings;
+import io.quorummq.replication.identity.ClusterConfiguration;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -105,7 +106,7 @@ final class ShardLifecycleTest {
     }
 
     @Test
-    void clusterOfTwoNodesShrinksToOne(@TempDir Path directory) throws Exception {
+    void clusterOfTwoNodesShrinksToOneThatRestarts(@TempDir Path directory) throws Exception {
         try (var cluster = ShardedCluster.started(directory, 2, 2)) {
             var kept = cluster.leaderOf(0);
             var removed = kept.equals("n1") ? "n2" : "n1";
@@ -115,6 +116,12 @@ final class ShardLifecycleTest {
                                     .exitCode())
                             .isZero());
             cluster.stop(removed);
+            await().atMost(PATIENCE)
+                    .until(() -> ClusterConfiguration.read(cluster.home(kept).cluster())
+                            .others()
+                            .isEmpty());
+            cluster.stop(kept);
+            cluster.start(kept);
 
             assertThat(cluster.leaderOf(1)).isEqualTo(kept);
             assertThat(cluster.status().shards().get(1).replicas()).hasSize(1);

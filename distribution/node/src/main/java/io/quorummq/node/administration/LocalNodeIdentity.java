@@ -97,9 +97,14 @@ public final class LocalNodeIdentity {
         return member(label(), requireIdentity().member());
     }
 
-    /** Returns the members with which the cluster was formed, or an empty list if this node was admitted later. */
+    /**
+     * Returns the members with which the cluster was formed, except those that have since been removed, or an empty list
+     * if this node was admitted later.
+     */
     public List<Member> initialMembers() {
         return requireIdentity().initialMembers().entrySet().stream()
+                .filter(member ->
+                        cluster.nodes().containsKey(member.getKey()) || formation() == StartupMode.FIRST_START)
                 .map(member -> member(member.getKey(), member.getValue()))
                 .toList();
     }

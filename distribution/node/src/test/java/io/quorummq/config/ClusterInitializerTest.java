@@ -166,9 +166,9 @@ final class ClusterInitializerTest {
     @Test
     void rejectsOutOfRangeNumbersBeforeCreatingFiles() {
         assertThatThrownBy(() -> ClusterPlan.onThisMachine(0, PortSettings.withOffset(0), false))
-                .hasMessageContaining("--nodes 0; allowed: 1 to 9");
-        assertThatThrownBy(() -> ClusterPlan.onThisMachine(10, PortSettings.withOffset(0), false))
-                .hasMessageContaining("--nodes 10");
+                .hasMessageContaining("--nodes 0; allowed: 1 to 15");
+        assertThatThrownBy(() -> ClusterPlan.onThisMachine(16, PortSettings.withOffset(0), false))
+                .hasMessageContaining("--nodes 16; allowed: 1 to 15");
         assertThatThrownBy(() -> ClusterPlan.onThisMachine(2, new PortSettings(0, Map.of(Port.RAFT, 65535)), false))
                 .hasMessageContaining("65536; allowed: 1 to 65535");
         assertThatThrownBy(() -> clusterMaker(Map.of())

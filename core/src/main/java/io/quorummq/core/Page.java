@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -28,12 +29,32 @@ public record Page<T>(int total, List<T> items) {
     }
 
     /**
+     * A selection of up to {@code limit} items of a list: the last one of every {@code stride} items after the offset.
+     * Shards ask each other for windows in order to merge their lists.
+     */
+    public record Window(int offset, int limit, int stride) {
+        /** Creates the window of consecutive items. */
+        public Window(int offset, int limit) {
+            this(offset, limit, 1);
+        }
+
+        public <T> List<T> of(List<T> all) {
+            var items = new ArrayList<T>();
+            for (var i = (long) offset + stride - 1; i < all.size() && items.size() < limit; i += stride) {
+                items.add(all.get((int) i));
+            }
+            return items;
+        }
+    }
+
+    /**
      * The filter and range that a caller requests from a list action.
      *
      * @param searchWord a case-insensitive substring of the name, or empty to match all items
      * @param after if present, only the names that follow this one match, in the order of {@link String#compareTo}
+     * @param window if present, selects the items instead of the offset and the limit
      */
-    public record Query(String searchWord, int offset, int limit, Optional<String> after) {
+    public record Query(String searchWord, int offset, int limit, Optional<String> after, Optional<Window> window) {
         private static final int LIMIT_DEFAULT = 20;
         private static final int LIMIT_MAX = 50;
 
@@ -45,6 +66,10 @@ public record Page<T>(int total, List<T> items) {
             if (limit < 1 || limit > LIMIT_MAX) {
                 throw CmqError.OUT_OF_RANGE.because("limit", limit, "1 to " + LIMIT_MAX);
             }
+        }
+
+        public Query(String searchWord, int offset, int limit, Optional<String> after) {
+            this(searchWord, offset, limit, after, Optional.empty());
         }
 
         /** Creates a query that keeps the order of the list. */
@@ -63,9 +88,8 @@ public record Page<T>(int total, List<T> items) {
             var matches = after.map(key -> following(key, all, name)).orElse(all).stream()
                     .filter(one -> name.apply(one).toLowerCase(Locale.ROOT).contains(word))
                     .toList();
-            var from = Math.min(offset, matches.size());
-            var to = Math.min((long) offset + limit, matches.size());
-            return new Page<>(matches.size(), matches.subList(from, (int) Math.max(from, to)));
+            return new Page<>(
+                    matches.size(), window.orElse(new Window(offset, limit)).of(matches));
         }
     }
 }

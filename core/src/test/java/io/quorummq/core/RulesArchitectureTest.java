@@ -19,6 +19,7 @@ final class RulesArchitectureTest {
                 "io.quorummq.core.topic",
                 "io.quorummq.core.trace",
                 "io.quorummq.core.management",
+                "io.quorummq.core.remote",
                 "io.quorummq.core.limit");
     }
 

@@ -55,6 +55,6 @@ export function Shards({ cluster }) {
     ${status.placement && html`<${Placement} placement=${status.placement} />`}
     <${Card} title="Replicas"><${Table} columns=${REPLICA_COLUMNS} rows=${replicasOf(status)} /><//>`;
   return html`
-    <${Heading} title="Shards" about="Each shard is a Raft group with its own leader. A tenant lives on one shard." />
+    <${Heading} title="Shards" about="Each shard is a Raft group with its own leader. A tenant lives on one shard unless it is spread." />
     <${Answered} query=${cluster}>${tables}<//>`;
 }

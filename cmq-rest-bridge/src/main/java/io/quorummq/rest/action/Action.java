@@ -33,9 +33,20 @@ public interface Action {
         return Optional.empty();
     }
 
-    /** Returns what decides the shard that executes this action. */
+    /** Returns what decides the tenant whose shards execute this action. */
     default ShardChoice shardChoice() {
         return ShardChoice.ACTING_TENANT;
+    }
+
+    /**
+     * Returns which of the shards of a spread tenant execute the request. Every action on queues or topics must
+     * override this method, which must accept any parameters and leave their validation to {@link #perform}.
+     */
+    default Route route(RequestParams params) {
+        if (shardChoice() == ShardChoice.ACTING_TENANT) {
+            throw new IllegalStateException("action " + name() + " does not say how it is routed");
+        }
+        return Route.home();
     }
 
     /** Returns the tenant rate limit that this action counts against. */

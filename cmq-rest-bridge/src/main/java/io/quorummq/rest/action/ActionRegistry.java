@@ -44,6 +44,10 @@ import io.quorummq.rest.action.queue.QueryQueueRoute;
 import io.quorummq.rest.action.queue.RewindQueue;
 import io.quorummq.rest.action.queue.SetQueueAttributes;
 import io.quorummq.rest.action.queue.UnbindDeadLetterQueue;
+import io.quorummq.rest.action.shard.FindQueue;
+import io.quorummq.rest.action.shard.ListReferences;
+import io.quorummq.rest.action.shard.Locate;
+import io.quorummq.rest.action.shard.UnsubscribeQueue;
 import io.quorummq.rest.action.subscription.ClearSubscriptionFilterTags;
 import io.quorummq.rest.action.subscription.GetSubscriptionAttributes;
 import io.quorummq.rest.action.subscription.ListSubscriptionByTopic;
@@ -71,6 +75,9 @@ import java.util.stream.Stream;
 
 /** The registry of all CMQ actions that this server supports. */
 public final class ActionRegistry {
+    private static final List<Action> BETWEEN_SHARDS =
+            List.of(new FindQueue(), new Locate(), new ListReferences(), new UnsubscribeQueue());
+
     private final Map<String, Action> byName;
 
     /**
@@ -153,7 +160,15 @@ public final class ActionRegistry {
         return action;
     }
 
-    /** Returns the names of all actions. */
+    /** Works like {@link #named}, but also finds the actions that only the shards of a spread tenant may call. */
+    public Action namedByShard(String name) {
+        return BETWEEN_SHARDS.stream()
+                .filter(action -> action.name().equals(name))
+                .findAny()
+                .orElseGet(() -> named(name));
+    }
+
+    /** Returns the names of all actions that clients may call. */
     public List<String> names() {
         return byName.values().stream().map(Action::name).sorted().toList();
     }

@@ -30,7 +30,16 @@ public final class Pagination {
             throw CmqError.MISSING_PARAMETER.naming("limit");
         }
         var query = Page.Query.of(params.text("searchWord").orElse(""), offset, limit);
-        return new Page.Query(query.searchWord(), query.offset(), query.limit(), after(params));
+        return new Page.Query(query.searchWord(), query.offset(), query.limit(), after(params), params.window());
+    }
+
+    /** Returns the route of a list that covers all shards of the tenant and is ordered by the given member. */
+    public static Route merged(RequestParams params, String list, String name) {
+        return new Route.Merged((shards, queues, caller) -> {
+            var query = query(params);
+            var order = query.after().isPresent() ? ListMerger.byKey(name) : ListMerger.byName(name);
+            return new ListMerger(list, "totalCount", order, query.offset(), query.limit()).merge(shards);
+        });
     }
 
     /** Returns the value of {@link #AFTER}, even if it is empty. */

@@ -16,4 +16,9 @@ public interface QueueAction extends Action {
         var name = params.queueName("queueName");
         return perform(traffic() == TrafficClass.SEND ? queues.getToSend(name) : queues.get(name), params, caller);
     }
+
+    @Override
+    default Route route(RequestParams params) {
+        return Route.toQueue(params);
+    }
 }

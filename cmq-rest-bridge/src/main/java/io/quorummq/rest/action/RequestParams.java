@@ -2,6 +2,7 @@
 package io.quorummq.rest.action;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.Page;
 import io.quorummq.core.message.NameRules;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.topic.SubscriptionName;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
  */
 public final class RequestParams {
     private final Map<String, String> values;
+    private final Optional<Page.Window> window;
 
     /**
      * Wraps the given parameters.
@@ -30,7 +32,21 @@ public final class RequestParams {
      * @param values the decoded parameters; not copied, and must not be modified afterwards
      */
     public RequestParams(Map<String, String> values) {
+        this(values, Optional.empty());
+    }
+
+    /** Wraps the parameters of a request that may have a {@linkplain #window() window}. */
+    public RequestParams(Map<String, String> values, Optional<Page.Window> window) {
         this.values = values;
+        this.window = window;
+    }
+
+    /**
+     * Returns the items of its list that this shard contributes to a {@linkplain Route.Merged merged} reply, which
+     * replace the requested page. Empty unless another shard asks; a client cannot set it.
+     */
+    public Optional<Page.Window> window() {
+        return window;
     }
 
     /** Returns all parameters as received, for verifying the signature. */

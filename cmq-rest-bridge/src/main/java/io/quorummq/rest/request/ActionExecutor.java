@@ -9,6 +9,8 @@ import io.quorummq.core.queue.BrokerClosedException;
 import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.queue.NotForwardedException;
 import io.quorummq.core.queue.ShardLeader;
+import io.quorummq.core.remote.RemoteQueues;
+import io.quorummq.core.remote.TenantPart;
 import io.quorummq.core.tenant.MisroutedException;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.thread.FutureFailure;
@@ -17,8 +19,10 @@ import io.quorummq.rest.action.ActionRegistry;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import io.quorummq.rest.action.ShardChoice;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -37,17 +41,19 @@ final class ActionExecutor {
     private final ShardLeader leader;
     private final ActionRegistry actions;
     private final CmqQueueService queues;
+    private final ShardClient shardClient;
 
-    ActionExecutor(ShardLeader leader, ActionRegistry actions, CmqQueueService queues) {
+    ActionExecutor(ShardLeader leader, ActionRegistry actions, CmqQueueService queues, ShardClient shardClient) {
         this.leader = leader;
         this.actions = actions;
         this.queues = queues;
+        this.shardClient = shardClient;
     }
 
     /**
      * Executes a request and completes with its reply, which may be an error reply. Fails with
-     * {@link NotForwardedException} if the request had no effect because its tenant is on another shard or no broker is
-     * active on this node, and with {@link CancellationException} if a receive was canceled.
+     * {@link NotForwardedException} if the request had no effect because its tenant or name is on another shard or no
+     * broker is active on this node, and with {@link CancellationException} if a receive was canceled.
      *
      * @param waits see {@link Caller#registerWait}
      */
@@ -79,6 +85,9 @@ final class ActionExecutor {
         private final CompletableFuture<Reply> reply = new CompletableFuture<>();
         private @Nullable Action action;
 
+        /** Whether the request's queue or move is on another shard, which executes and audits the request. */
+        private volatile boolean isForAnotherShard;
+
         Execution(AuthenticatedRequest request, Broker broker, BiConsumer<CompletableFuture<?>, Duration> waits) {
             this.request = request;
             this.broker = broker;
@@ -87,23 +96,73 @@ final class ActionExecutor {
 
         CompletableFuture<Reply> begin() {
             try {
-                var named = actions.named(request.action());
+                var named = request.isFromShard()
+                        ? actions.namedByShard(request.action())
+                        : actions.named(request.action());
                 action = named;
-                var params = new RequestParams(request.parameters());
+                var params = request.params();
                 var asked = params.text("tenant").map(TenantName::new);
-                var own = named.shardChoice() == ShardChoice.ACTING_TENANT
-                        ? queues.as(account(), asked)
-                        : queues.asTenantManager(account(), asked);
-                own.admit(named.traffic());
+                var isOfActingTenant = named.shardChoice() == ShardChoice.ACTING_TENANT;
+                var own = isOfActingTenant ? queues.as(account(), asked) : queues.asTenantManager(account(), asked);
+                var part = isOfActingTenant ? own.part() : Optional.<TenantPart>empty();
+                CompletionStage<Reply> performed;
+                if (part.isPresent()) {
+                    performed = performSpread(named, own, params, part.get());
+                } else {
+                    own.admit(named.traffic());
+                    performed = perform(named, own, params);
+                }
                 // The broker completes its stages on a pool thread that may write the response, which saves a thread
                 // handoff.
-                CompletionStage<Reply> performed =
-                        broker.traces().onBehalfOf(account(), () -> named.perform(own, params, this));
                 performed.whenComplete(this::end);
             } catch (RuntimeException | Error failure) {
                 end(null, failure);
             }
             return reply;
+        }
+
+        private CompletionStage<Reply> perform(Action named, CmqQueueService own, RequestParams params) {
+            return broker.traces().onBehalfOf(account(), () -> named.perform(own, params, this));
+        }
+
+        /** Executes a request of a tenant that is on several shards. Only its first shard counts it toward the limit. */
+        private CompletionStage<Reply> performSpread(
+                Action named, CmqQueueService ofShard, RequestParams params, TenantPart part) {
+            var route = named.route(params);
+            if (!request.isFromShard() || route instanceof Route.Owner) {
+                route.firstStop().ifPresent(part::requireOwner);
+            }
+            var shards = new TenantShards(shardClient::send, shardClient.threads(), part, request);
+            var own = ofShard.with(new RemoteQueues(part, shards));
+            var missing = route instanceof Route.Holder holder && !holder.isIn(own) ? holder : null;
+            if (request.isFromShard()) {
+                isForAnotherShard = missing != null;
+                return isForAnotherShard
+                        ? CompletableFuture.completedStage(TenantShards.gone())
+                        : performWithAnswers(named, own, params).thenApply(shards::withKnownShards);
+            }
+            own.admit(named.traffic());
+            if (route instanceof Route.Merged merged) {
+                return merged.merger().merge(shards, own, this);
+            }
+            if (missing == null) {
+                return performWithAnswers(named, own, params);
+            }
+            return shards.relayTo(missing).thenCompose(relayed -> {
+                isForAnotherShard = relayed.isPresent();
+                return relayed.map(CompletableFuture::completedStage)
+                        .orElseGet(() -> performWithAnswers(named, own, params));
+            });
+        }
+
+        private CompletionStage<Reply> performWithAnswers(Action named, CmqQueueService own, RequestParams params) {
+            return own.remote().retrying(() -> {
+                // A broker that has started while the request waited may no longer own the name.
+                if (!isStillLeader()) {
+                    throw new BrokerClosedException();
+                }
+                return perform(named, own, params);
+            });
         }
 
         private void end(@Nullable Reply performed, @Nullable Throwable failure) {
@@ -112,7 +171,7 @@ final class ActionExecutor {
                 reply.completeExceptionally(new NotForwardedException(String.valueOf(misrouted.getMessage())));
                 return;
             }
-            if (action != null && action.isAudited() && mayHaveEffect(action, cause)) {
+            if (action != null && action.isAudited() && !isForAnotherShard && mayHaveEffect(action, cause)) {
                 Audit.log(
                         account(),
                         action.name()

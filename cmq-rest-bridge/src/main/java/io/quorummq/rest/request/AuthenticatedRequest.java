@@ -3,6 +3,9 @@ package io.quorummq.rest.request;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorummq.core.Page;
+import io.quorummq.rest.action.Action;
+import io.quorummq.rest.action.RequestParams;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -13,8 +16,10 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A request whose signature was verified by the node that received it, with everything needed to execute it and
@@ -23,9 +28,19 @@ import java.util.stream.Collectors;
  * @param parameters all parameters, including those used for authentication
  * @param host the host that the caller connected to, as stated by the caller
  * @param waited how long the request has waited for a leader
+ * @param isFromShard whether a shard of a spread tenant sent the request on the caller's behalf
  */
 public record AuthenticatedRequest(
-        long id, long clientRequestId, String action, Map<String, String> parameters, String host, Duration waited) {
+        long id,
+        long clientRequestId,
+        String action,
+        Map<String, String> parameters,
+        String host,
+        Duration waited,
+        boolean isFromShard) {
+    /** The parameter with the offset, limit and stride of a {@link Page.Window}, in a request from a shard. */
+    private static final String WINDOW = "Window";
+
     /** The authentication parameters, which are not forwarded because other nodes do not need them. */
     private static final Set<String> PROOF = Set.of("Signature", "SignatureMethod", "Timestamp", "Nonce");
 
@@ -33,6 +48,50 @@ public record AuthenticatedRequest(
     public AuthenticatedRequest(
             long id, long clientRequestId, String action, Map<String, String> parameters, String host) {
         this(id, clientRequestId, action, parameters, host, Duration.ZERO);
+    }
+
+    /** Creates a client's request. */
+    public AuthenticatedRequest(
+            long id,
+            long clientRequestId,
+            String action,
+            Map<String, String> parameters,
+            String host,
+            Duration waited) {
+        this(id, clientRequestId, action, parameters, host, waited, false);
+    }
+
+    /** Returns the parameters as actions read them. */
+    RequestParams params() {
+        var window = isFromShard ? parameters.get(WINDOW) : null;
+        if (window == null) {
+            return new RequestParams(parameters);
+        }
+        var numbers =
+                Stream.of(window.split(",", -1)).mapToInt(Integer::parseInt).toArray();
+        return new RequestParams(parameters, Optional.of(new Page.Window(numbers[0], numbers[1], numbers[2])));
+    }
+
+    /** Returns this request as a shard passes it on to the shard that has its queue or move. */
+    AuthenticatedRequest relayed() {
+        var same = new HashMap<>(parameters);
+        same.remove(WINDOW);
+        return new AuthenticatedRequest(id, clientRequestId, action, same, host, waited, true);
+    }
+
+    /** Returns the request for one shard's contribution to the merged reply to this request. */
+    AuthenticatedRequest forWindow(Page.Window window) {
+        var more = new HashMap<>(parameters);
+        more.put(WINDOW, window.offset() + "," + window.limit() + "," + window.stride());
+        return new AuthenticatedRequest(id, clientRequestId, action, more, host, Duration.ZERO, true);
+    }
+
+    /** Returns a request with which a shard asks another one something for the same caller and tenant. */
+    AuthenticatedRequest asking(Action question, Map<String, String> own) {
+        var all = new HashMap<>(own);
+        all.put("SecretId", account());
+        all.put("tenant", parameters.getOrDefault("tenant", ""));
+        return new AuthenticatedRequest(id, clientRequestId, question.name(), all, host, Duration.ZERO, true);
     }
 
     /** Returns the ID of the credential that authenticated the request. */
@@ -56,7 +115,7 @@ public record AuthenticatedRequest(
     }
 
     AuthenticatedRequest afterWaiting(Duration time) {
-        return new AuthenticatedRequest(id, clientRequestId, action, parameters, host, time);
+        return new AuthenticatedRequest(id, clientRequestId, action, parameters, host, time, isFromShard);
     }
 
     /**
@@ -66,7 +125,7 @@ public record AuthenticatedRequest(
     public byte[] encode() {
         var bytes = new ByteArrayOutputStream(256);
         try (var out = new DataOutputStream(bytes)) {
-            out.writeByte(RequestVersion.of(action, parameters));
+            out.writeByte(isFromShard ? RequestVersion.FROM_SHARD : RequestVersion.of(action, parameters));
             out.writeLong(id);
             out.writeLong(clientRequestId);
             out.writeLong(waited.toMillis());
@@ -100,9 +159,9 @@ public record AuthenticatedRequest(
         var in = ByteBuffer.wrap(bytes);
         try {
             var version = in.get();
-            if (version < RequestVersion.FIRST || version > RequestVersion.LATEST) {
+            if (version < RequestVersion.FIRST || version > RequestVersion.FROM_SHARD) {
                 throw new IllegalArgumentException("unsupported request version " + version
-                        + "; this node supports versions up to " + RequestVersion.LATEST);
+                        + "; this node supports versions up to " + RequestVersion.FROM_SHARD);
             }
             var id = in.getLong();
             var clientRequestId = in.getLong();
@@ -113,7 +172,8 @@ public record AuthenticatedRequest(
             while (in.hasRemaining()) {
                 parameters.put(text(in), text(in));
             }
-            return new AuthenticatedRequest(id, clientRequestId, action, parameters, host, waited);
+            return new AuthenticatedRequest(
+                    id, clientRequestId, action, parameters, host, waited, version == RequestVersion.FROM_SHARD);
         } catch (BufferUnderflowException tooShort) {
             throw new IllegalArgumentException(
                     "the forwarded request is truncated after " + bytes.length + " bytes", tooShort);

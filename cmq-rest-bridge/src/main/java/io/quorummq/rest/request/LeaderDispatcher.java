@@ -9,6 +9,7 @@ import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
 import io.quorummq.rest.request.RequestMeters.Outcome;
 import java.time.Duration;
+import java.util.OptionalInt;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -60,7 +61,13 @@ final class LeaderDispatcher {
      * receive has disconnected.
      */
     CompletableFuture<ApiResponse> dispatch(Action action, AuthenticatedRequest request, ClientConnection connection) {
-        var pending = new PendingRequest(action, request, connection);
+        return dispatch(action, request, OptionalInt.empty(), connection);
+    }
+
+    /** Works like {@link #dispatch(Action, AuthenticatedRequest, ClientConnection)}, on the given shard if there is one. */
+    CompletableFuture<ApiResponse> dispatch(
+            Action action, AuthenticatedRequest request, OptionalInt shard, ClientConnection connection) {
+        var pending = new PendingRequest(action, request, shard, connection);
         pending.attempt();
         return pending.answer;
     }
@@ -69,6 +76,7 @@ final class LeaderDispatcher {
         private final long begun = System.nanoTime();
         private final CompletableFuture<ApiResponse> answer = new CompletableFuture<>();
         private final Action action;
+        private final OptionalInt givenShard;
         private final boolean isReceive;
         private final ClientConnection connection;
         private AuthenticatedRequest request;
@@ -76,9 +84,11 @@ final class LeaderDispatcher {
         private Duration patience;
         private int timesNotTaken;
 
-        PendingRequest(Action action, AuthenticatedRequest request, ClientConnection connection) {
+        PendingRequest(
+                Action action, AuthenticatedRequest request, OptionalInt givenShard, ClientConnection connection) {
             var polling = action.pollingTime(new RequestParams(request.parameters()));
             this.action = action;
+            this.givenShard = givenShard;
             this.isReceive = polling.isPresent();
             this.patience = polling.orElse(leaderWait);
             this.request = request;
@@ -87,7 +97,11 @@ final class LeaderDispatcher {
 
         void attempt() {
             try {
-                shard = shards.of(action, request);
+                if (givenShard.orElse(0) >= shards.count()) {
+                    pause(); // A split has created the shard, and this node has not heard of it yet.
+                    return;
+                }
+                shard = givenShard.isPresent() ? shards.get(givenShard.getAsInt()) : shards.of(action, request);
                 var leader = shard.leader();
                 if (leader.broker().isPresent()) {
                     executeLocally();

@@ -7,6 +7,7 @@ import io.quorummq.core.CmqException;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.queue.ShardLeader;
+import io.quorummq.core.tenant.NameRanges;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.DaemonThreadFactory;
@@ -22,6 +23,7 @@ import java.util.concurrent.ThreadPoolExecutor.DiscardPolicy;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
@@ -49,6 +51,7 @@ public final class RequestRouter implements AutoCloseable {
     private final ShardTable shards;
     private final RequestMeters meters;
     private final LeaderDispatcher dispatcher;
+    private final ShardClient shardClient;
 
     /** Creates a router for a cluster that always has one shard; see {@link #addShard}. */
     public RequestRouter(
@@ -62,10 +65,22 @@ public final class RequestRouter implements AutoCloseable {
         addShard(queues, leader);
     }
 
+    /** Creates a router without shards for a cluster in which each tenant is on the one shard that the layout names. */
+    public RequestRouter(
+            RequestSettings settings,
+            Credentials credentials,
+            ToIntFunction<TenantName> layout,
+            PeerResponseCodec peerAnswers,
+            RandomGenerator random,
+            MeterRegistry registry) {
+        this(settings, credentials, layout, tenant -> NameRanges.NONE, peerAnswers, random, registry);
+    }
+
     /**
      * Creates a router without shards. Shard 0 must be {@linkplain #addShard added} before the first request.
      *
-     * @param layout returns the shard of a tenant as far as this node knows; called again for each attempt
+     * @param homes returns the home shard of a tenant as far as this node knows; called again for each attempt
+     * @param ranges works like {@code homes}, but returns the names that have left the tenant's home
      * @param peerAnswers the format of responses between nodes
      * @param random chooses the first request id
      * @param registry receives the meters, whose names begin with {@code quorummq.cmq}
@@ -73,7 +88,8 @@ public final class RequestRouter implements AutoCloseable {
     public RequestRouter(
             RequestSettings settings,
             Credentials credentials,
-            ToIntFunction<TenantName> layout,
+            ToIntFunction<TenantName> homes,
+            Function<TenantName, NameRanges> ranges,
             PeerResponseCodec peerAnswers,
             RandomGenerator random,
             MeterRegistry registry) {
@@ -85,9 +101,10 @@ public final class RequestRouter implements AutoCloseable {
                 new ScheduledThreadPoolExecutor(THREADS, new DaemonThreadFactory("cmq-requests"), new DiscardPolicy());
         threads.setRemoveOnCancelPolicy(true);
         this.longPolls = new LongPolls(settings::maxLongPolls, "receives");
-        this.shards = new ShardTable(credentials, layout);
+        this.shards = new ShardTable(credentials, homes, ranges);
         this.meters = new RequestMeters(registry, actions, longPolls::waiting, shards::waitingForLeader);
         this.dispatcher = new LeaderDispatcher(shards, longPolls, peerAnswers, meters, threads, settings.leaderWait());
+        this.shardClient = new ShardClient(actions, dispatcher, peerAnswers, threads);
     }
 
     /**
@@ -97,7 +114,7 @@ public final class RequestRouter implements AutoCloseable {
      * @param leader determines which node executes the shard's requests
      */
     public void addShard(CmqQueueService queues, ShardLeader leader) {
-        var executor = new ActionExecutor(leader, actions, queues);
+        var executor = new ActionExecutor(leader, actions, queues, shardClient);
         shards.add(new ShardTable.Entry(
                 leader,
                 executor,

@@ -20,6 +20,9 @@ final class RequestVersion {
     /** The version for requests with message fields and the other parameters that were added with them. */
     static final byte LATEST = 3;
 
+    /** The version of every request that one shard of a spread tenant sends to another, and of no other request. */
+    static final byte FROM_SHARD = 4;
+
     private static final Set<String> OFF = Set.of("", "0", "false");
     private static final Set<String> LATEST_FLAGS = Set.of("orderedGroups", "allNames", "includeMetadata");
 

@@ -4,23 +4,27 @@ package io.quorummq.rest.request;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.queue.ShardLeader;
+import io.quorummq.core.tenant.NameRanges;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.RequestParams;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
 
 /** The shards that this node can route requests to. It chooses the shard of a request by this node's layout. */
 final class ShardTable {
     private final Credentials credentials;
-    private final ToIntFunction<TenantName> layout;
+    private final ToIntFunction<TenantName> homes;
+    private final Function<TenantName, NameRanges> ranges;
     private final List<Entry> shards = new CopyOnWriteArrayList<>();
 
-    ShardTable(Credentials credentials, ToIntFunction<TenantName> layout) {
+    ShardTable(Credentials credentials, ToIntFunction<TenantName> homes, Function<TenantName, NameRanges> ranges) {
         this.credentials = credentials;
-        this.layout = layout;
+        this.homes = homes;
+        this.ranges = ranges;
     }
 
     /** Adds the shard with the next number. */
@@ -37,15 +41,28 @@ final class ShardTable {
     }
 
     /**
-     * Returns the shard that is expected to own the request's tenant. While this node has no replica of that shard, the
-     * result is shard 0, which rejects the request as misrouted.
+     * Returns the shard that is expected to own the request's name or tenant. While this node does not know that shard,
+     * the result is shard 0, which rejects the request as misrouted.
      */
     Entry of(Action action, AuthenticatedRequest request) {
         var count = count();
         var number = count == 1
                 ? 0
-                : tenantOf(action, request).map(layout::applyAsInt).orElse(0);
+                : tenantOf(action, request)
+                        .map(tenant -> shardOf(tenant, action, request))
+                        .orElse(0);
         return get(number < count ? number : 0);
+    }
+
+    private int shardOf(TenantName tenant, Action action, AuthenticatedRequest request) {
+        var home = homes.applyAsInt(tenant);
+        var moved = ranges.apply(tenant);
+        return moved.isEmpty()
+                ? home
+                : action.route(request.params())
+                        .firstStop()
+                        .map(name -> moved.shardOf(name, home))
+                        .orElse(home);
     }
 
     /** Returns empty for a request that shard 0 executes, including one whose credential this node does not know. */

@@ -4,7 +4,9 @@ package io.quorummq.core.management;
 import io.quorummq.core.message.DeadLetter;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
+import io.quorummq.core.remote.RemoteQueues;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -13,6 +15,16 @@ import java.util.concurrent.CompletionStage;
  * lacks the permission. No method blocks, and a stage that completes normally means that the effect is durable.
  */
 public interface QueueManagement {
+    /**
+     * Returns the destination that reaches only this queue, if this shard has a queue of any kind or a push queue with
+     * this name. The destination is the queue's address, followed by {@code ::} and its full name if that differs. The
+     * caller needs no permission.
+     */
+    Optional<String> destinationOf(String queue);
+
+    /** Returns whether this shard knows a move of the tenant with this ID. The caller needs no permission. */
+    boolean hasMove(String moveId);
+
     /** Returns messages of a queue without changing it. The search takes less than a second. */
     CompletionStage<BrowseResult> browse(String queue, BrowseRequest what);
 
@@ -20,7 +32,12 @@ public interface QueueManagement {
     CompletionStage<DeadLetterGroups> deadLetters();
 
     /** Starts a move, which runs in the background for as long as this node is the leader. */
-    MessageMove move(MessageMove.Request request);
+    default MessageMove move(MessageMove.Request request) {
+        return move(request, RemoteQueues.NONE);
+    }
+
+    /** Starts a move whose target queues may be among the given queues of other shards. */
+    MessageMove move(MessageMove.Request request, RemoteQueues remote);
 
     /** Returns the running moves and the most recently finished ones, newest first. */
     List<MessageMove> moves();
@@ -42,6 +59,9 @@ public interface QueueManagement {
 
     /** Creates a topic, or completes with false if it already exists. */
     CompletionStage<Boolean> declareTopic(String name);
+
+    /** Fails with 4000/10750 if the broker's configuration depends on the queue. */
+    void requireRemovable(String queue);
 
     /** Deletes a queue that is not visible to CMQ actions. */
     CompletionStage<Void> remove(String queue);

@@ -8,8 +8,10 @@ import io.quorummq.core.management.QueueManagement.DeadLetterGroups;
 import io.quorummq.core.message.DeadLetterEvent;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
+import io.quorummq.core.remote.RemoteQueues;
 import io.quorummq.core.tenant.TenantName;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
@@ -17,6 +19,16 @@ import java.util.function.UnaryOperator;
 public record TenantManagement(QueueManagement byAddress, TenantName tenant) implements QueueManagement {
     /** The prefix of the broker's internal queues, which are the source of dead letters from push subscriptions. */
     private static final String OF_THE_BROKER = "quorummq.";
+
+    @Override
+    public Optional<String> destinationOf(String queue) {
+        return byAddress.destinationOf(addressOf(queue));
+    }
+
+    @Override
+    public boolean hasMove(String moveId) {
+        return byAddress.hasMove(moveId);
+    }
 
     @Override
     public CompletionStage<BrowseResult> browse(String queue, BrowseRequest what) {
@@ -41,8 +53,8 @@ public record TenantManagement(QueueManagement byAddress, TenantName tenant) imp
     }
 
     @Override
-    public MessageMove move(MessageMove.Request request) {
-        return withTenantNames(byAddress.move(renamed(request, this::addressOf)));
+    public MessageMove move(MessageMove.Request request, RemoteQueues remote) {
+        return withTenantNames(byAddress.move(renamed(request, this::addressOf), remote));
     }
 
     @Override
@@ -73,6 +85,11 @@ public record TenantManagement(QueueManagement byAddress, TenantName tenant) imp
     @Override
     public CompletionStage<Boolean> declareTopic(String name) {
         return byAddress.declareTopic(tenant.addressOf(name));
+    }
+
+    @Override
+    public void requireRemovable(String queue) {
+        byAddress.requireRemovable(addressOf(queue));
     }
 
     @Override

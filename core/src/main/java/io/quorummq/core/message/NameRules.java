@@ -3,6 +3,7 @@ package io.quorummq.core.message;
 
 import io.quorummq.core.CmqError;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * The rules for the names of queues and topics. A <em>CMQ name</em> follows CMQ's own grammar and is matched ignoring
@@ -13,11 +14,25 @@ public final class NameRules {
     public static final int LENGTH_MAX = 1000;
 
     private static final int CMQ_LENGTH_MAX = 64;
+    private static final int UUID_LENGTH = 36;
 
     /** The character that a decoder substitutes for bytes that are invalid in its charset. */
     private static final int REPLACEMENT_CHARACTER = 0xFFFD;
 
+    /**
+     * Matches a UUID or an OpenWire temporary name. Artemis allows any prefix in the latter, but it is restricted here
+     * because the name is used as an address-settings match, which is a pattern.
+     */
+    private static final Pattern GENERATED =
+            Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}|ID:[\\w.-]{1,300}:\\d+:\\d+");
+
     private NameRules() {}
+
+    /** Returns whether the name has a form that clients generate for temporary queues and topics. */
+    public static boolean isGenerated(String name) {
+        return (name.length() == UUID_LENGTH || name.startsWith("ID:"))
+                && GENERATED.matcher(name).matches();
+    }
 
     /** Returns whether the name is a letter followed by up to 63 letters, digits, hyphens and underscores, in ASCII. */
     public static boolean isCmqName(String name) {

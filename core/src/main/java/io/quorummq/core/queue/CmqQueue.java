@@ -254,6 +254,8 @@ public final class CmqQueue {
     }
 
     private CompletionStage<CmqQueue> update(QueueRecord now, QueueAttributes after) {
+        // The response has the ID of the dead-letter queue, which cannot be requested from another shard afterwards.
+        after.deadLetterPolicy().ifPresent(policy -> queues.remote().idsOf(List.of(policy.target())));
         return broker.update(now, after).thenApply(updated -> new CmqQueue(broker, updated, queues));
     }
 

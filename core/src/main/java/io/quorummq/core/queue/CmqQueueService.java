@@ -6,20 +6,21 @@ import io.quorummq.core.Limits;
 import io.quorummq.core.Page;
 import io.quorummq.core.Permission;
 import io.quorummq.core.management.Inventory;
+import io.quorummq.core.management.MessageMove;
 import io.quorummq.core.management.QueueManagement;
 import io.quorummq.core.management.StrictNamesInventory;
 import io.quorummq.core.management.TenantInventory;
 import io.quorummq.core.management.TenantManagement;
 import io.quorummq.core.message.NameRules;
 import io.quorummq.core.message.QueueName;
+import io.quorummq.core.remote.QueueReference;
+import io.quorummq.core.remote.RemoteQueues;
+import io.quorummq.core.remote.TenantPart;
 import io.quorummq.core.tenant.TenantDirectory;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.tenant.Tenants;
 import io.quorummq.core.tenant.TrafficClass;
 import io.quorummq.core.topic.CmqTopicService;
-import io.quorummq.core.topic.Subscription;
-import io.quorummq.core.topic.SubscriptionTarget;
-import io.quorummq.core.topic.TopicBroker;
 import io.quorummq.core.topic.TopicCaller;
 import io.quorummq.core.topic.TopicName;
 import io.quorummq.core.trace.TraceDestination;
@@ -28,6 +29,7 @@ import io.quorummq.core.trace.TraceQuery;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -39,6 +41,9 @@ import java.util.function.Supplier;
  * <p>A call is rejected by throwing {@link io.quorummq.core.CmqException} or by returning a stage that fails with one.
  * The error is 6000/10050 while no broker is active on this node. No method blocks. Changes to queues run sequentially
  * in call order, so that two callers cannot both pass a check that allows only one of them.
+ *
+ * <p>If the tenant is spread over several shards, this class serves one shard's {@linkplain #part() part}, and checks
+ * that involve another shard go through {@link RemoteQueues}.
  */
 public final class CmqQueueService {
     private final Supplier<Optional<Broker>> active;
@@ -47,6 +52,7 @@ public final class CmqQueueService {
     private final ChangeSequencer changes;
     private final Optional<String> account;
     private final TenantName tenant;
+    private final RemoteQueues remote;
 
     /**
      * Creates the unrestricted view that this process itself uses.
@@ -64,7 +70,7 @@ public final class CmqQueueService {
      */
     public CmqQueueService(
             Supplier<Optional<Broker>> active, Limits limits, Function<Tenants, TenantDirectory> directory) {
-        this(active, limits, directory, new ChangeSequencer(), Optional.empty(), TenantName.DEFAULT);
+        this(active, limits, directory, new ChangeSequencer(), Optional.empty(), TenantName.DEFAULT, RemoteQueues.NONE);
     }
 
     private CmqQueueService(
@@ -73,8 +79,10 @@ public final class CmqQueueService {
             Function<Tenants, TenantDirectory> directory,
             ChangeSequencer changes,
             Optional<String> account,
-            TenantName tenant) {
+            TenantName tenant,
+            RemoteQueues remote) {
         this.tenant = tenant;
+        this.remote = remote;
         this.active = active;
         this.limits = limits;
         this.directory = directory;
@@ -97,7 +105,32 @@ public final class CmqQueueService {
         var tenants = active.get().flatMap(Broker::tenants);
         var acting = tenants.map(all -> all.actingFor(secretId, asked)).orElse(TenantName.DEFAULT);
         tenants.ifPresent(all -> all.ownership().requireRoutedCorrectly(acting));
-        return new CmqQueueService(active, limits, directory, changes, Optional.of(secretId), acting);
+        return viewOf(secretId, acting);
+    }
+
+    private CmqQueueService viewOf(String secretId, TenantName acting) {
+        return new CmqQueueService(
+                active, limits, directory, changes, Optional.of(secretId), acting, RemoteQueues.NONE);
+    }
+
+    /** Returns this shard's part of the tenant, or an empty result unless the tenant is on several shards. */
+    public Optional<TenantPart> part() {
+        return broker().tenants()
+                .map(Tenants::ownership)
+                .flatMap(ownership -> ownership
+                        .find(tenant)
+                        .filter(known -> !known.ranges().isEmpty())
+                        .map(known -> new TenantPart(known, ownership.shard())));
+    }
+
+    /** Returns the same caller's view for one request, in which checks also cover the given queues of other shards. */
+    public CmqQueueService with(RemoteQueues others) {
+        return new CmqQueueService(active, limits, directory, changes, account, tenant, others);
+    }
+
+    /** Returns the queues of the tenant's other shards, as far as this view covers them. */
+    public RemoteQueues remote() {
+        return remote;
     }
 
     /**
@@ -108,8 +141,7 @@ public final class CmqQueueService {
         return active.get()
                 .flatMap(Broker::tenants)
                 .filter(all -> all.actingFor(secretId, Optional.empty()).isDefault())
-                .map(all -> new CmqQueueService(
-                        active, limits, directory, changes, Optional.of(secretId), all.actingFor(secretId, asked)))
+                .map(all -> viewOf(secretId, all.actingFor(secretId, asked)))
                 .orElseGet(() -> as(secretId, asked));
     }
 
@@ -138,7 +170,7 @@ public final class CmqQueueService {
 
     /** Shard 0 executes this request for all credentials of the default tenant, even if it does not own that tenant. */
     private CompletionStage<List<Tenants.TenantStatistics>> ownStatistics(Tenants tenants) {
-        return tenant.isDefault()
+        return tenant.isDefault() || part().isPresent()
                 ? directory.apply(tenants).statistics(tenant)
                 : CompletableFuture.completedStage(tenants.statistics(tenant::equals));
     }
@@ -193,8 +225,10 @@ public final class CmqQueueService {
 
             @Override
             public QueueName target(QueueName name) {
-                var queue = QueueNameResolver.resolve(broker, name.withTenant(tenant))
-                        .name();
+                var own = name.withTenant(tenant);
+                var queue = remote.isRemote(own)
+                        ? remote.get(own).name()
+                        : QueueNameResolver.resolve(broker, own).name();
                 require(broker, Permission.SEND, queue);
                 return queue;
             }
@@ -246,6 +280,16 @@ public final class CmqQueueService {
     public QueueManagement management() {
         var own = broker().management(account.orElse(""), tenant);
         return tenant.isDefault() ? own : new TenantManagement(own, tenant);
+    }
+
+    /** Starts a move, whose target queues may be on other shards. */
+    public MessageMove move(MessageMove.Request request) {
+        return management().move(request, remote);
+    }
+
+    /** Returns the dead-letter policies and subscriptions that deliver to the tenant's queues. */
+    public QueueReferences references() {
+        return new QueueReferences(broker(), this);
     }
 
     /** Deletes a queue of any kind by its exact name. The rules of {@link #delete} apply to a regular queue. */
@@ -328,6 +372,16 @@ public final class CmqQueueService {
         return new CmqQueue(broker, queue, this);
     }
 
+    /** Works like {@link #getToShow}, but returns only the exact name, and also finds a queue on another shard. */
+    public QueueName nameToShow(QueueName name) {
+        if (!remote.isRemote(own(name))) {
+            return getToShow(name).queue().name();
+        }
+        var exact = remote.get(own(name)).name();
+        require(broker(), Permission.SEE, exact);
+        return exact;
+    }
+
     /**
      * The queue of this name, to change or clear it. Fails as {@link #get} does, and with 4460/10210 for another letter case, unless
      * the queue {@linkplain Broker#isCaseInsensitive is case-insensitive}.
@@ -350,39 +404,16 @@ public final class CmqQueueService {
         var broker = broker();
         return change(broker, name, (queue, all) -> {
             require(broker, Permission.DELETE, queue.name());
-            var sources = DeadLetterRules.sourcesOf(queue.name(), all);
-            if (!sources.isEmpty()) {
-                throw CmqError.DEAD_LETTER_TARGET_IN_USE.because(
-                        "queueName",
-                        queue.name(),
-                        "a queue that is not a dead-letter queue; this one receives the dead letters" + " of "
-                                + sources.get(0).name());
-            }
-            subscriptionDeadLetteringTo(broker.topics(), queue.name()).ifPresent(subscription -> {
-                throw CmqError.DEAD_LETTER_TARGET_IN_USE.because(
-                        "queueName",
-                        queue.name(),
-                        "a queue that is not a dead-letter queue; this one receives the dead letters"
-                                + " of subscription " + subscription.name() + " to topic " + subscription.topic());
-            });
+            new QueueReferences(broker, this).prepareDeletion(queue.name(), all);
             return broker.delete(queue);
         });
-    }
-
-    /** Returns a subscription that uses this queue as its dead-letter queue, if there is one. */
-    private static Optional<Subscription> subscriptionDeadLetteringTo(TopicBroker topics, QueueName queue) {
-        return topics.topics().stream()
-                .flatMap(topic -> topics.subscriptions(topic).stream())
-                .filter(subscription -> subscription.target() instanceof SubscriptionTarget.HttpTarget http
-                        && http.deadLetterQueue().filter(queue::equals).isPresent())
-                .findFirst();
     }
 
     /**
      * Returns one page of the {@linkplain #visibleQueues(boolean) visible queues} whose names contain the search word.
      */
     public Page<QueueRecord> list(Page.Query query, boolean allNames) {
-        return page(query, visibleQueues(allNames));
+        return query.of(visibleQueues(allNames), queue -> queue.name().value());
     }
 
     /**
@@ -392,36 +423,27 @@ public final class CmqQueueService {
     public List<QueueRecord> visibleQueues(boolean allNames) {
         var broker = broker();
         var withExtended = allNames && !limits.strictNames();
-        return visibleQueues(
-                broker,
-                all(broker).stream()
-                        .filter(queue -> withExtended || queue.name().isCmqName())
-                        .toList());
+        return all(broker).stream()
+                .filter(queue -> (withExtended || queue.name().isCmqName()) && maySee(broker, queue.name()))
+                .toList();
     }
 
     /**
      * Returns the queues that use the given queue as their dead-letter queue. Fails with 4440/10100 if it does not
      * exist.
      */
-    public Page<QueueRecord> deadLetterSources(QueueName target, Page.Query query) {
+    public Page<QueueReference> deadLetterSources(QueueName target, Page.Query query) {
         var broker = broker();
         requireAllowed(target, CmqError.QUEUE_NAME_FORMAT, "deadLetterQueueName");
         var queue = QueueNameResolver.ignoringCase(broker, target.withTenant(tenant));
         require(broker, Permission.SEE, queue.name());
-        return page(query, visibleQueues(broker, DeadLetterRules.sourcesOf(queue.name(), all(broker))));
+        var sources = new QueueReferences(broker, this).visibleDeadLetterSources(Set.of(queue.name()));
+        return query.of(sources, QueueReference::referrer);
     }
 
-    private static Page<QueueRecord> page(Page.Query query, List<QueueRecord> all) {
-        return query.of(all, queue -> queue.name().value());
-    }
-
-    private List<QueueRecord> visibleQueues(Broker broker, List<QueueRecord> all) {
-        return account.isEmpty()
-                ? all
-                : all.stream()
-                        .filter(queue -> broker.missingPermission(account.get(), Permission.SEE, queue.name())
-                                .isEmpty())
-                        .toList();
+    boolean maySee(Broker broker, QueueName queue) {
+        return account.flatMap(secretId -> broker.missingPermission(secretId, Permission.SEE, queue))
+                .isEmpty();
     }
 
     /** Fails with 4000/10461 if the caller lacks the permission on the queue. */
@@ -442,13 +464,17 @@ public final class CmqQueueService {
                 .deadLetterPolicy()
                 .ifPresent(policy ->
                         requireAllowed(policy.target(), CmqError.DEAD_LETTER_QUEUE_NOT_FOUND, "deadLetterQueue"));
-        var checked = DeadLetterRules.checked(source, attributes, all, limits);
+        var references = new QueueReferences(broker, this);
+        var checked = DeadLetterRules.checked(source, attributes, all, references, remote, limits);
         checked.deadLetterPolicy().ifPresent(policy -> require(broker, Permission.SEND, policy.target()));
         return checked;
     }
 
     /** Returns the ID of a queue, or its name if the queue does not exist. */
     public String idOf(QueueName name) {
+        if (remote.isRemote(name)) {
+            return remote.idsOf(List.of(name)).getOrDefault(name, name.value());
+        }
         return broker().find(name)
                 .filter(queue -> queue.name().equals(name))
                 .map(QueueRecord::id)
@@ -460,6 +486,10 @@ public final class CmqQueueService {
         return changes.run(
                 broker,
                 () -> change.apply(QueueNameResolver.unambiguous(broker, name.withTenant(tenant)), all(broker)));
+    }
+
+    <T> CompletionStage<T> runSequentially(Broker broker, Supplier<CompletionStage<T>> change) {
+        return changes.run(broker, change);
     }
 
     private Broker broker() {

@@ -33,6 +33,7 @@ final class CmqRouting implements AutoCloseable {
                 settings.requests(),
                 credentials,
                 tenant -> layout.current().shardOf(tenant),
+                tenant -> layout.current().rangesOf(tenant),
                 new JsonResponseCodec(settings.gatewayErrors()),
                 random,
                 registry);

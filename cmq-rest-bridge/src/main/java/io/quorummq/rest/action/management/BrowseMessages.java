@@ -12,6 +12,7 @@ import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.MetadataMembers;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -43,6 +44,11 @@ public final class BrowseMessages implements Action {
                                         .toList())
                         .flag("more", found.hasMore())
                         .reply());
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return Route.toAnyQueue(params);
     }
 
     private static Map<String, Object> members(BrowsedMessage message, TenantName tenant) {

@@ -6,6 +6,7 @@ import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -19,6 +20,11 @@ public final class CancelMove implements Action {
         return queues.management()
                 .cancel(params.required("moveId"))
                 .thenApply(move -> MoveParams.members(move).reply());
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return params.text("moveId").<Route>map(Route.MoveHolder::new).orElse(Route.home());
     }
 
     @Override

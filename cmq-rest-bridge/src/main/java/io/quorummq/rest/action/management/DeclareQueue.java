@@ -7,6 +7,7 @@ import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -31,5 +32,10 @@ public final class DeclareQueue implements Action {
         return queues.management()
                 .declare(queue)
                 .thenApply(isNew -> new ResponseBuilder().flag("created", isNew).reply());
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return Route.toOwner(params.text("address").or(() -> params.text("queueName")));
     }
 }

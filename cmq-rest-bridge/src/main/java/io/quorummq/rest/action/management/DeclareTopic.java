@@ -6,6 +6,7 @@ import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.util.concurrent.CompletionStage;
 
 /** The management API action that creates a topic unless it already exists. CMQ's naming rules do not apply. */
@@ -16,5 +17,10 @@ public final class DeclareTopic implements Action {
         return queues.management()
                 .declareTopic(params.required("topicName"))
                 .thenApply(isNew -> new ResponseBuilder().flag("created", isNew).reply());
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return Route.toTopic(params);
     }
 }

@@ -5,8 +5,10 @@ import io.quorummq.core.management.Inventory.ConnectionSummary;
 import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
+import io.quorummq.rest.action.ListMerger;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.util.concurrent.CompletionStage;
 
 /** Lists the client connections of all protocols except CMQ's. */
@@ -22,6 +24,11 @@ public final class DescribeConnections implements Action {
                         one -> one.peer().words(),
                         DescribeConnections::members)
                 .completedReply();
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return ListRequest.merged(params, "connectionList", () -> ListMerger.byNumber("sinceMillis"));
     }
 
     private static ResponseBuilder members(ConnectionSummary connection) {

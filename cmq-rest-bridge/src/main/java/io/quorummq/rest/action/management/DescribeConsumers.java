@@ -7,6 +7,7 @@ import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.util.concurrent.CompletionStage;
 
 /** Lists the consumers of a queue. */
@@ -19,6 +20,11 @@ public final class DescribeConsumers implements Action {
         return ListRequest.of(params, inventory)
                 .page("consumerList", all, consumer -> consumer.peer().words(), DescribeConsumers::members)
                 .completedReply();
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return Route.toAnyQueue(params);
     }
 
     private static ResponseBuilder members(ConsumerSummary consumer) {

@@ -6,9 +6,11 @@ import io.quorummq.core.management.QueueManagement.DeadLetterGroup;
 import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
+import io.quorummq.rest.action.ListMerger;
 import io.quorummq.rest.action.Pagination;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -34,6 +36,16 @@ public final class DescribeDeadLetters implements Action {
                                         .sum())
                         .flag("counting", all.isCounting())
                         .reply());
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return ListRequest.merged(
+                params,
+                "groupList",
+                () -> Pagination.after(params).isPresent()
+                        ? ListMerger.byKey("queueName", "sourceQueue", "reason")
+                        : ListMerger.byNumber("count").reversed().thenComparing(ListMerger.byKey("sourceQueue")));
     }
 
     private static String key(DeadLetterGroup group) {

@@ -4,8 +4,10 @@ package io.quorummq.rest.action.management;
 import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
+import io.quorummq.rest.action.ListMerger;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.util.concurrent.CompletionStage;
 
 /** Lists the jobs that move messages between queues, and their progress. */
@@ -20,6 +22,16 @@ public final class DescribeMoves implements Action {
         return ListRequest.of(params, queues.inventory())
                 .page("moveList", moves, move -> move.request().queue(), MoveParams::members)
                 .completedReply();
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return params.text("moveId")
+                .<Route>map(Route.MoveHolder::new)
+                .orElseGet(() -> ListRequest.merged(
+                        params,
+                        "moveList",
+                        () -> ListMerger.byNumber("startedMillis").reversed()));
     }
 
     @Override

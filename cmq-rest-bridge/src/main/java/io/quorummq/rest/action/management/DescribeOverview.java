@@ -1,21 +1,29 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.action.management;
 
+import io.quorummq.core.Page;
 import io.quorummq.core.management.Inventory.QueueSummary;
 import io.quorummq.core.management.QueueStatistics;
 import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
+import io.quorummq.rest.action.ListMerger;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.ReplyMerger;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
+import io.quorummq.rest.json.JsonValues;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /** Returns the totals of all queues, and the queues that have a backlog but no consumers. */
 public final class DescribeOverview implements Action {
     private static final Duration UNATTENDED = Duration.ofMinutes(5);
     private static final int NAMED_MAX = 10;
+    private static final String UNATTENDED_QUEUES = "unattendedQueues";
 
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
@@ -27,7 +35,6 @@ public final class DescribeOverview implements Action {
                         && queue.counts().age(now) >= UNATTENDED.toMillis())
                 .sorted(Comparator.comparingLong(queue -> -queue.counts().messages()))
                 .limit(NAMED_MAX)
-                .map(QueueSummary::name)
                 .toList();
         return new ResponseBuilder()
                 .put("timeMillis", now)
@@ -35,8 +42,40 @@ public final class DescribeOverview implements Action {
                 .put("topics", inventory.topics().size())
                 .put("connections", inventory.connections().size())
                 .counts(all.stream().map(QueueSummary::counts).reduce(QueueStatistics.NONE, QueueStatistics::plus))
-                .put("unattendedQueues", unattended)
+                .put(
+                        UNATTENDED_QUEUES,
+                        params.window().isPresent()
+                                ? unattended.stream()
+                                        .map(DescribeOverview::members)
+                                        .toList()
+                                : unattended.stream().map(QueueSummary::name).toList())
                 .completedReply();
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return new Route.Merged((shards, queues, caller) ->
+                shards.ask(shard -> new Page.Window(0, NAMED_MAX)).thenApply(parts -> merge(parts.values())));
+    }
+
+    /** Describes an unattended queue to the shard that merges the overview, which ranks it by its backlog. */
+    private static Map<String, Object> members(QueueSummary queue) {
+        return Map.of("queueName", queue.name(), "messages", queue.counts().messages());
+    }
+
+    private static Reply merge(Collection<Map<String, Object>> parts) {
+        var members = ReplyMerger.totals(parts);
+        members.put(
+                UNATTENDED_QUEUES,
+                parts.stream()
+                        .flatMap(part -> JsonValues.objects(part, UNATTENDED_QUEUES).stream())
+                        .sorted(ListMerger.byNumber("messages")
+                                .reversed()
+                                .thenComparing(ListMerger.byName("queueName")))
+                        .limit(NAMED_MAX)
+                        .map(queue -> String.valueOf(queue.get("queueName")))
+                        .toList());
+        return Reply.of(members);
     }
 
     @Override

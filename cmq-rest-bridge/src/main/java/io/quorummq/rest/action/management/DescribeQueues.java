@@ -7,9 +7,12 @@ import io.quorummq.core.management.QueueStatistics;
 import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
+import io.quorummq.rest.action.ListMerger;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.ToLongFunction;
 
@@ -23,24 +26,56 @@ public final class DescribeQueues implements Action {
         var measure = sortKey(params, listing.now());
         var name = params.text("queueName");
         var topic = params.text("topicName");
+        var order = Comparator.<QueueSummary>comparingLong(queue -> -measure.applyAsLong(queue.counts()));
+        // The inventory is ordered by address, and the address of a temporary queue lacks the tenant's prefix.
+        var isMerged = params.window().isPresent();
         var all = inventory.queues().stream()
                 .filter(queue -> name.isEmpty() || queue.name().equals(name.get()))
                 .filter(queue -> topic.isEmpty() || isOfTopic(queue.definition(), topic.get()))
-                .sorted(Comparator.comparingLong(queue -> -measure.applyAsLong(queue.counts())))
+                .sorted(isMerged ? order.thenComparing(QueueSummary::name, String.CASE_INSENSITIVE_ORDER) : order)
                 .toList();
         return listing.page("queueList", all, QueueSummary::name, DescribeQueues::members)
                 .completedReply();
     }
 
+    @Override
+    public Route route(RequestParams params) {
+        if (params.text("queueName").isPresent()) {
+            return Route.toAnyQueue(params);
+        }
+        return params.text("topicName").isPresent()
+                ? Route.toTopic(params)
+                : ListRequest.merged(params, "queueList", () -> mergedOrder(params));
+    }
+
     /** Returns the sort key. Queues are sorted by it in descending order, and by name if it is equal. */
     private static ToLongFunction<QueueStatistics> sortKey(RequestParams params, long now) {
-        return switch (params.oneOf("sort", "name", "messages", "oldest", "consumers", "deadLettered")) {
+        return switch (sort(params)) {
             case "messages" -> QueueStatistics::messages;
             case "oldest" -> counts -> counts.age(now);
             case "consumers" -> QueueStatistics::consumers;
             case "deadLettered" -> QueueStatistics::deadLettered;
             default -> counts -> 0;
         };
+    }
+
+    /** Returns the order of {@link #sortKey} for the members of queues. */
+    private static Comparator<Map<String, Object>> mergedOrder(RequestParams params) {
+        Comparator<Map<String, Object>> first = switch (sort(params)) {
+            case "messages" -> ListMerger.byNumber("messages").reversed();
+            case "oldest" ->
+                Comparator.<Map<String, Object>, Boolean>comparing(
+                                queue -> ListMerger.number(queue, "oldestMillis") == 0)
+                        .thenComparing(ListMerger.byNumber("oldestMillis"));
+            case "consumers" -> ListMerger.byNumber("consumers").reversed();
+            case "deadLettered" -> ListMerger.byNumber("deadLetteredTotal").reversed();
+            default -> ListMerger.byName("queueName");
+        };
+        return first.thenComparing(ListMerger.byName("queueName"));
+    }
+
+    private static String sort(RequestParams params) {
+        return params.oneOf("sort", "name", "messages", "oldest", "consumers", "deadLettered");
     }
 
     private static boolean isOfTopic(QueueDefinition queue, String topic) {

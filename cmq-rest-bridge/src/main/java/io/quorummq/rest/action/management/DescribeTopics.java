@@ -5,8 +5,10 @@ import io.quorummq.core.management.Inventory.TopicSummary;
 import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
+import io.quorummq.rest.action.ListMerger;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.util.concurrent.CompletionStage;
 
 /** Lists all topics with the counts of their subscriptions. */
@@ -18,6 +20,11 @@ public final class DescribeTopics implements Action {
         return ListRequest.of(params, inventory)
                 .page("topicList", inventory.topics(), TopicSummary::name, DescribeTopics::members)
                 .completedReply();
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return ListRequest.merged(params, "topicList", () -> ListMerger.byName("topicName"));
     }
 
     private static ResponseBuilder members(TopicSummary topic) {

@@ -7,6 +7,7 @@ import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.util.concurrent.CompletionStage;
 
 /** The management API action that starts a background job to delete selected messages from a queue. */
@@ -16,6 +17,11 @@ public final class DiscardMessages implements Action {
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         var request = MoveParams.request(params, MessageMove.Kind.DISCARD, "");
         return MoveParams.members(queues.management().move(request)).completedReply();
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return Route.toAnyQueue(params);
     }
 
     @Override

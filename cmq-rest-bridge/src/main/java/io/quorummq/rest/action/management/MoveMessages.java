@@ -7,6 +7,7 @@ import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.util.concurrent.CompletionStage;
 
 /** Starts moving messages to another queue, or redriving dead letters to their source queues. */
@@ -17,7 +18,12 @@ public final class MoveMessages implements Action {
         var target = params.text("targetQueue");
         var request = MoveParams.request(
                 params, target.isPresent() ? MessageMove.Kind.MOVE : MessageMove.Kind.REDRIVE, target.orElse(""));
-        return MoveParams.members(queues.management().move(request)).completedReply();
+        return MoveParams.members(queues.move(request)).completedReply();
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return Route.toAnyQueue(params);
     }
 
     @Override

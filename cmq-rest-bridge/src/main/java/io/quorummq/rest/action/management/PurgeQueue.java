@@ -6,6 +6,7 @@ import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.util.concurrent.CompletionStage;
 
 /** The management API action that deletes every message of a queue of any kind. */
@@ -14,6 +15,11 @@ public final class PurgeQueue implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         return queues.management().purge(params.required("queueName")).thenApply(count -> Reply.of("msgCount", count));
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return Route.toAnyQueue(params);
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.MessageContent;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
@@ -27,6 +28,11 @@ public final class PutMessage implements Action {
         return queues.management()
                 .put(params.required("queueName"), message)
                 .thenApply(id -> Reply.of("msgId", id.toString()));
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return Route.toAnyQueue(params);
     }
 
     @Override

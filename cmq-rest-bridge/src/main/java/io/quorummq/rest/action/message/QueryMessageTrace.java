@@ -12,6 +12,7 @@ import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -39,6 +40,11 @@ public final class QueryMessageTrace implements Action {
                 ? queues.trace(params.topicName(), query)
                 : queues.trace(params.queueName("queueName"), query);
         return found.thenApply(page -> Reply.of(members(page)));
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return params.text("topicName").isPresent() ? Route.toTopic(params) : Route.toQueue(params);
     }
 
     private static TraceQuery query(RequestParams params) {

@@ -6,6 +6,7 @@ import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.util.concurrent.CompletionStage;
 
 /** Creates a queue with the given attributes, and CMQ's defaults for the others. */
@@ -14,5 +15,10 @@ public final class CreateQueue implements Action {
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         return queues.create(params.queueName("queueName"), AttributeParams.changes(params))
                 .thenApply(created -> Reply.of("queueId", created.queue().id()));
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return Route.toQueue(params);
     }
 }

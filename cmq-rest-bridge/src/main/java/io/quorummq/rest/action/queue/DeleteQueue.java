@@ -7,6 +7,7 @@ import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.util.concurrent.CompletionStage;
 
 /** Deletes a queue and all its messages. */
@@ -14,6 +15,11 @@ public final class DeleteQueue implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         return queues.delete(params.queueName("queueName")).thenApply(deleted -> Reply.done());
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return Route.toQueue(params);
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.DeadLetterMembers;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -48,6 +49,11 @@ public final class GetQueueAttributes implements Action {
         members.put("createUin", 0);
         members.put("tags", List.of());
         return CompletableFuture.completedStage(Reply.of(members));
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return Route.toQueue(params);
     }
 
     @Override

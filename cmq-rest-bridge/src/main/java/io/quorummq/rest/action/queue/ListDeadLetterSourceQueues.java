@@ -8,6 +8,7 @@ import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Pagination;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -16,7 +17,13 @@ public final class ListDeadLetterSourceQueues implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         var page = queues.deadLetterSources(params.queueName("deadLetterQueueName"), Pagination.query(params));
-        return CompletableFuture.completedStage(Pagination.reply(page, "queueList", ListQueue::members));
+        return CompletableFuture.completedStage(Pagination.reply(
+                page, "queueList", source -> ListQueue.members(source.referrerId(), source.referrer())));
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return Route.toQueue(params, "deadLetterQueueName");
     }
 
     @Override

@@ -3,12 +3,12 @@ package io.quorummq.rest.action.queue;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.queue.CmqQueueService;
-import io.quorummq.core.queue.QueueRecord;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Pagination;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +19,13 @@ public final class ListQueue implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         var page = queues.list(Pagination.query(params), Pagination.allNames(params));
-        return CompletableFuture.completedStage(Pagination.reply(page, "queueList", ListQueue::members));
+        return CompletableFuture.completedStage(Pagination.reply(
+                page, "queueList", queue -> members(queue.id(), queue.name().value())));
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return Pagination.merged(params, "queueList", "queueName");
     }
 
     @Override
@@ -33,10 +39,10 @@ public final class ListQueue implements Action {
     }
 
     /** Returns the members that identify a queue in every list of queues. */
-    static Map<String, Object> members(QueueRecord queue) {
+    static Map<String, Object> members(String id, String name) {
         var members = new LinkedHashMap<String, Object>();
-        members.put("queueId", queue.id());
-        members.put("queueName", queue.name().value());
+        members.put("queueId", id);
+        members.put("queueName", name);
         return members;
     }
 }

@@ -6,6 +6,7 @@ import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -22,6 +23,11 @@ public final class PreviewQueueAttributes implements Action {
                     members.put("tooOldMsgNum", preview.tooOld());
                     return Reply.of(members);
                 });
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return Route.toQueue(params);
     }
 
     @Override

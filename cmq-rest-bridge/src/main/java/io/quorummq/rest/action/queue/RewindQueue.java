@@ -8,6 +8,7 @@ import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.concurrent.CompletionStage;
@@ -31,6 +32,11 @@ public final class RewindQueue implements Action {
         return params.longInteger("dryRun").orElse(0) == 0
                 ? queue.rewind(since).thenApply(rewound -> Reply.done())
                 : queue.previewRewind(since).thenApply(RewindQueue::members);
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return Route.toQueue(params);
     }
 
     private static Reply members(RewindPreview preview) {

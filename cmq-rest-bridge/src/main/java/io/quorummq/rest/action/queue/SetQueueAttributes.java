@@ -7,6 +7,7 @@ import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.util.concurrent.CompletionStage;
 
 /** Changes the given attributes and keeps all others, including limits that have not been set. */
@@ -16,6 +17,11 @@ public final class SetQueueAttributes implements Action {
         return queues.getExact(params.queueName("queueName"))
                 .set(AttributeParams.changes(params))
                 .thenApply(queue -> Reply.of(AttributeParams.members(queue)));
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return Route.toQueue(params);
     }
 
     @Override

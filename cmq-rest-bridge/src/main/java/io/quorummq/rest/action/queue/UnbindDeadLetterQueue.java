@@ -6,6 +6,7 @@ import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.util.concurrent.CompletionStage;
 
 /** Removes the dead-letter policy from the source queue named in the request. */
@@ -15,5 +16,10 @@ public final class UnbindDeadLetterQueue implements Action {
         return queues.getExact(params.queueName("queueName"))
                 .unbindDeadLetterQueue()
                 .thenApply(queue -> Reply.of("queueId", queue.queue().id()));
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return Route.toQueue(params);
     }
 }

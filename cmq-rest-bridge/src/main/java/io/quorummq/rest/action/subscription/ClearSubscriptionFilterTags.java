@@ -7,6 +7,7 @@ import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
@@ -21,5 +22,10 @@ public final class ClearSubscriptionFilterTags implements Action {
                         UnaryOperator.identity(),
                         filter -> filter instanceof SubscriptionFilter.ByTags ? SubscriptionFilter.ALL : filter)
                 .thenApply(changed -> Reply.done());
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return Route.toTopic(params);
     }
 }

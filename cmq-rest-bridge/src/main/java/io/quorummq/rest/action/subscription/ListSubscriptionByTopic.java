@@ -8,6 +8,7 @@ import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Pagination;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +21,11 @@ public final class ListSubscriptionByTopic implements Action {
         var page = queues.topics().subscriptions(params.topicName(), Pagination.query(params));
         return CompletableFuture.completedStage(
                 Pagination.reply(page, "subscriptionList", ListSubscriptionByTopic::members));
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return Route.toTopic(params);
     }
 
     private static Map<String, Object> members(Subscription subscription) {

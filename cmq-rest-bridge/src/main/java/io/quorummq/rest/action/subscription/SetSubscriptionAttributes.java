@@ -6,6 +6,7 @@ import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -23,5 +24,10 @@ public final class SetSubscriptionAttributes implements Action {
                         target -> TargetParams.withChanges(target, params),
                         now -> filter.orElse(now))
                 .thenApply(changed -> Reply.done());
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return Route.toTopic(params);
     }
 }

@@ -7,6 +7,7 @@ import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.util.concurrent.CompletionStage;
 
 /** Subscribes a queue or an HTTP endpoint to a topic. */
@@ -19,5 +20,10 @@ public final class Subscribe implements Action {
         return queues.topics()
                 .subscribe(params.topicName(), name, target, filter)
                 .thenApply(subscription -> Reply.of("subscriptionId", subscription.id()));
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return Route.toTopic(params);
     }
 }

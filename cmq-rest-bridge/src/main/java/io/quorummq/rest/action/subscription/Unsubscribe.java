@@ -6,6 +6,7 @@ import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.util.concurrent.CompletionStage;
 
 /** Deletes a subscription. */
@@ -15,6 +16,11 @@ public final class Unsubscribe implements Action {
         return queues.topics()
                 .unsubscribe(params.topicName(), params.subscriptionName())
                 .thenApply(ended -> Reply.done());
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return Route.toTopic(params);
     }
 
     @Override

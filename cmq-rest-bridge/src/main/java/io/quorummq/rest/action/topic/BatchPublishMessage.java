@@ -9,6 +9,7 @@ import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.MessageContent;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
@@ -21,6 +22,11 @@ public final class BatchPublishMessage implements Action {
                 .thenApply(ids -> Reply.of(
                         "msgList",
                         ids.stream().map(id -> Map.of("msgId", id.toString())).toList()));
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return Route.toTopic(params);
     }
 
     @Override

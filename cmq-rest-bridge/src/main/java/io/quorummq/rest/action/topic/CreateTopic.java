@@ -8,6 +8,7 @@ import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.util.concurrent.CompletionStage;
 
 /** Creates a topic whose subscriptions filter either by tags or by routing keys. */
@@ -25,5 +26,10 @@ public final class CreateTopic implements Action {
                         filterType,
                         params.flag("trace").orElse(0) == 1)
                 .thenApply(topic -> Reply.of("topicId", topic.id()));
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return Route.toTopic(params);
     }
 }

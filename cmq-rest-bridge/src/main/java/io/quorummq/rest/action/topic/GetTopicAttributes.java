@@ -6,6 +6,7 @@ import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -39,6 +40,11 @@ public final class GetTopicAttributes implements Action {
         members.put("createUin", 0);
         members.put("tags", List.of());
         return CompletableFuture.completedStage(Reply.of(members));
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return Route.toTopic(params);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Pagination;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +20,11 @@ public final class ListTopic implements Action {
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         var page = queues.topics().list(Pagination.query(params), Pagination.allNames(params));
         return CompletableFuture.completedStage(Pagination.reply(page, "topicList", ListTopic::members));
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return Pagination.merged(params, "topicList", "topicName");
     }
 
     private static Map<String, Object> members(Topic topic) {

@@ -9,6 +9,7 @@ import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.MessageContent;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -18,6 +19,11 @@ public final class PublishMessage implements Action {
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         return PublishParams.publish(queues, params, List.of(MessageContent.single(params, queues.tenant())))
                 .thenApply(ids -> Reply.of("msgId", ids.get(0).toString()));
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return Route.toTopic(params);
     }
 
     @Override

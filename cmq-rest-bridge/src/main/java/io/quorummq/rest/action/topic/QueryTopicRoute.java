@@ -6,6 +6,7 @@ import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -31,6 +32,11 @@ public final class QueryTopicRoute implements Action {
         var addresses = advertisedAddresses.isEmpty() ? List.of(caller.host()) : advertisedAddresses;
         return CompletableFuture.completedStage(queues.topics().get(params.topicName()))
                 .thenApply(topic -> Reply.of("addr", addresses));
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return Route.toTopic(params);
     }
 
     @Override

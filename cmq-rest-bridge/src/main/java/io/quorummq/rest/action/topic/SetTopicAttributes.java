@@ -6,6 +6,7 @@ import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.util.concurrent.CompletionStage;
 
 /** Updates a topic's maximum message size and whether tracing is enabled. The other attributes cannot be changed. */
@@ -15,5 +16,10 @@ public final class SetTopicAttributes implements Action {
         return queues.topics()
                 .set(params.topicName(), params.integer("maxMsgSize"), params.flag("trace"))
                 .thenApply(topic -> Reply.done());
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return Route.toTopic(params);
     }
 }

@@ -8,6 +8,7 @@ import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -25,5 +26,10 @@ record CreateCmqQueue(V3ApiVersion version) implements Action {
         }
         return queues.create(name, changes)
                 .thenApply(created -> Reply.of("queueId", created.queue().id()));
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return Route.toQueue(params);
     }
 }

@@ -8,6 +8,7 @@ import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import io.quorummq.rest.action.message.QueryMessageTrace;
 import io.quorummq.rest.json.JsonValues;
 import java.util.ArrayList;
@@ -41,6 +42,11 @@ final class DescribeMqMsgTrace implements Action {
                         Map.of(kind, name, "msgId", params.required("msgId"), "limit", Integer.toString(EVENTS_MAX)),
                         new ArrayList<>())
                 .thenApply(stages -> Reply.of(Map.of("Result", stages, "ShowTopicName", name)));
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return params.text("queueName").isPresent() ? Route.toQueue(params) : Route.toTopic(params);
     }
 
     /**

@@ -7,6 +7,7 @@ import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.util.concurrent.CompletionStage;
 
 /** Updates the queue attributes given in the request, and merges a partial dead-letter policy into the current one. */
@@ -16,6 +17,11 @@ record ModifyCmqQueueAttribute(V3ApiVersion version) implements Action {
         return queues.getExact(params.queueName("queueName"))
                 .setFrom(current -> QueueParams.changes(version, params, current))
                 .thenApply(changed -> Reply.done());
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return Route.toQueue(params);
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import io.quorummq.rest.action.topic.PublishMessage;
 import java.util.HashMap;
 import java.util.Map;
@@ -24,11 +25,7 @@ import java.util.concurrent.CompletionStage;
 record V3ActionAdapter(String name, Action action, Map<String, String> renamed, String answered) implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
-        var parameters = new HashMap<String, String>();
-        params.all().forEach((key, value) -> {
-            var stem = key.split("\\.", 2)[0];
-            parameters.put(renamed.getOrDefault(stem, stem) + key.substring(stem.length()), value);
-        });
+        var parameters = withVersion2Names(params);
         if (action instanceof PublishMessage
                 && queues.topics().get(params.topicName()).filterType() == FilterType.ROUTING_KEY) {
             var keys = params.texts("msgTag");
@@ -45,6 +42,20 @@ record V3ActionAdapter(String name, Action action, Map<String, String> renamed, 
             }
             return Reply.of(members);
         });
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return action.route(new RequestParams(withVersion2Names(params)));
+    }
+
+    private Map<String, String> withVersion2Names(RequestParams params) {
+        var parameters = new HashMap<String, String>();
+        params.all().forEach((key, value) -> {
+            var stem = key.split("\\.", 2)[0];
+            parameters.put(renamed.getOrDefault(stem, stem) + key.substring(stem.length()), value);
+        });
+        return parameters;
     }
 
     @Override

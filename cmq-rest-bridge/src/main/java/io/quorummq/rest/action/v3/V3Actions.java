@@ -5,7 +5,9 @@ import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.ReplyMerger;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import io.quorummq.rest.action.message.SendMessage;
 import io.quorummq.rest.action.queue.ClearQueue;
 import io.quorummq.rest.action.queue.DeleteQueue;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
@@ -54,25 +57,23 @@ public final class V3Actions {
         all.add(new V3ActionAdapter(
                 V3ApiVersion.TDMQ.qualify("PublishCmqMsg"), new PublishMessage(), RENAMED, "msgId"));
         all.add(new DescribeMqMsgTrace());
-        registerDescribeAction(V3ApiVersion.TDMQ, "DescribeCmqQueues", lists -> lists.queues("QueueList"));
-        registerDescribeAction(V3ApiVersion.TDMQ, "DescribeCmqTopics", lists -> lists.topics("TopicList"));
+        registerLists(V3ApiVersion.TDMQ, "DescribeCmqQueues", "DescribeCmqTopics", "List");
         registerDescribeAction(
                 V3ApiVersion.TDMQ,
                 "DescribeCmqQueueDetail",
                 lists -> Reply.of(
-                        "QueueDescribe", lists.models().queue(lists.params().required("queueName"))));
+                        "QueueDescribe", lists.models().queue(lists.params().required("queueName"))),
+                Route::toQueue);
         registerDescribeAction(
                 V3ApiVersion.TDMQ,
                 "DescribeCmqTopicDetail",
                 lists -> Reply.of(
-                        "TopicDescribe", lists.models().topic(lists.params().required("topicName"))));
-        registerDescribeAction(V3ApiVersion.TDMQ, "DescribeCmqSubscriptionDetail", V3ListQueries::subscriptions);
-        registerDescribeAction(
-                V3ApiVersion.TDMQ, "DescribeCmqDeadLetterSourceQueues", V3ListQueries::deadLetterSources);
-        registerDescribeAction(V3ApiVersion.CMQ, "DescribeQueueDetail", lists -> lists.queues("QueueSet"));
-        registerDescribeAction(V3ApiVersion.CMQ, "DescribeTopicDetail", lists -> lists.topics("TopicSet"));
-        registerDescribeAction(V3ApiVersion.CMQ, "DescribeSubscriptionDetail", V3ListQueries::subscriptions);
-        registerDescribeAction(V3ApiVersion.CMQ, "DescribeDeadLetterSourceQueues", V3ListQueries::deadLetterSources);
+                        "TopicDescribe", lists.models().topic(lists.params().required("topicName"))),
+                Route::toTopic);
+        registerReferenceLists(V3ApiVersion.TDMQ, "DescribeCmqSubscriptionDetail", "DescribeCmqDeadLetterSourceQueues");
+
+        registerLists(V3ApiVersion.CMQ, "DescribeQueueDetail", "DescribeTopicDetail", "Set");
+        registerReferenceLists(V3ApiVersion.CMQ, "DescribeSubscriptionDetail", "DescribeDeadLetterSourceQueues");
     }
 
     public List<Action> all() {
@@ -91,16 +92,73 @@ public final class V3Actions {
                 V3ApiVersion.CMQ.qualify(name.replace("Cmq", "")), action.apply(V3ApiVersion.CMQ), RENAMED, answered));
     }
 
-    private void registerDescribeAction(V3ApiVersion version, String name, Function<V3ListQueries, Reply> reply) {
-        all.add(new DescribeAction(version.qualify(name), version, reply));
+    /** Registers the lists of queues and topics. The names of their members end with the given suffix. */
+    private void registerLists(V3ApiVersion version, String ofQueues, String ofTopics, String suffix) {
+        var queueList = "Queue" + suffix;
+        registerDescribeAction(
+                version,
+                ofQueues,
+                lists -> lists.queues(queueList),
+                params -> merged(version, params, (lists, shards) -> lists.mergeQueues(queueList, shards)));
+        var topicList = "Topic" + suffix;
+        registerDescribeAction(
+                version,
+                ofTopics,
+                lists -> lists.topics(topicList),
+                params -> merged(
+                        version, params, (lists, shards) -> lists.merge(topicList, "topicName", "TopicName", shards)));
     }
 
-    private record DescribeAction(String name, V3ApiVersion version, Function<V3ListQueries, Reply> reply)
+    private void registerReferenceLists(V3ApiVersion version, String ofSubscriptions, String ofDeadLetterSources) {
+        registerDescribeAction(
+                version,
+                ofSubscriptions,
+                V3ListQueries::subscriptions,
+                params -> params.text("queryType").filter("queue"::equals).isEmpty()
+                        ? Route.toTopic(params)
+                        : merged(
+                                version,
+                                params,
+                                (lists, shards) ->
+                                        lists.merge("SubscriptionSet", "subscriptionName", "TopicName", shards)));
+        registerDescribeAction(
+                version,
+                ofDeadLetterSources,
+                V3ListQueries::deadLetterSources,
+                params -> Route.toQueue(params, "deadLetterQueueName"));
+    }
+
+    private static Route merged(
+            V3ApiVersion version,
+            RequestParams params,
+            BiFunction<V3ListQueries, ReplyMerger.Shards, CompletionStage<Reply>> merge) {
+        return new Route.Merged((shards, queues, caller) ->
+                merge.apply(new V3ListQueries(new V3ModelMapper(version, queues, caller), params), shards));
+    }
+
+    private void registerDescribeAction(
+            V3ApiVersion version,
+            String name,
+            Function<V3ListQueries, Reply> reply,
+            Function<RequestParams, Route> routing) {
+        all.add(new DescribeAction(version.qualify(name), version, reply, routing));
+    }
+
+    private record DescribeAction(
+            String name,
+            V3ApiVersion version,
+            Function<V3ListQueries, Reply> reply,
+            Function<RequestParams, Route> routing)
             implements Action {
         @Override
         public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
             return CompletableFuture.completedStage(
                     reply.apply(new V3ListQueries(new V3ModelMapper(version, queues, caller), params)));
+        }
+
+        @Override
+        public Route route(RequestParams params) {
+            return routing.apply(params);
         }
 
         @Override

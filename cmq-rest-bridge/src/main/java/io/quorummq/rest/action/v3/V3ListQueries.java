@@ -5,12 +5,18 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.Page;
 import io.quorummq.core.message.NameRules;
 import io.quorummq.core.topic.SubscriptionTarget;
+import io.quorummq.rest.action.ListMerger;
 import io.quorummq.rest.action.Pagination;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.ReplyMerger;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.json.JsonValues;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -18,14 +24,40 @@ import java.util.stream.Stream;
 /** Filters and paginates the lists that the actions of Tencent Cloud API 3.0 return, and builds their responses. */
 record V3ListQueries(V3ModelMapper models, RequestParams params) {
     private static final int FILTERS_MAX = 10;
+    private static final String TOTAL = "TotalCount";
 
     Reply queues(String list) {
-        return listByName(
+        var reply = listByName(
                 "queueName",
                 models.queues().visibleQueues(true).stream()
                         .map(queue -> queue.name().value()),
                 list,
-                models::queue);
+                models::unlinkedQueue);
+        return params.window().isPresent() ? reply : linked(reply, list);
+    }
+
+    /** Merges the queues of all shards. Only the resulting page is linked, because that involves every shard again. */
+    CompletionStage<Reply> mergeQueues(String list, ReplyMerger.Shards shards) {
+        return merge(list, "queueName", "QueueName", shards)
+                .thenCompose(page ->
+                        models.queues().remote().retrying(() -> CompletableFuture.completedStage(linked(page, list))));
+    }
+
+    private Reply linked(Reply page, String list) {
+        var members = new HashMap<>(page.members());
+        members.put(list, models.linked(JsonValues.objects(members, list)));
+        return Reply.of(members);
+    }
+
+    /**
+     * Merges a list of all shards.
+     *
+     * @param searched the parameter with the search word
+     * @param name the member by which the list is ordered
+     */
+    CompletionStage<Reply> merge(String list, String searched, String name, ReplyMerger.Shards shards) {
+        var query = query(searched);
+        return new ListMerger(list, TOTAL, ListMerger.byName(name), query.offset(), query.limit()).merge(shards);
     }
 
     Reply topics(String list) {
@@ -48,12 +80,7 @@ record V3ListQueries(V3ModelMapper models, RequestParams params) {
     Reply subscriptions() {
         var topics = models.queues().topics();
         var isOfQueue = params.oneOf("queryType", "topic", "queue").equals("queue");
-        var queue = isOfQueue
-                ? models.queues()
-                        .getToShow(params.queueName("queueName"))
-                        .queue()
-                        .name()
-                : null;
+        var queue = isOfQueue ? models.queues().nameToShow(params.queueName("queueName")) : null;
         var isWanted = filters("subscriptionName");
         var all = (isOfQueue ? topics.visibleTopics(true) : List.of(topics.get(params.topicName())))
                 .stream()
@@ -80,7 +107,11 @@ record V3ListQueries(V3ModelMapper models, RequestParams params) {
                         : exact.stream().anyMatch(wanted -> NameRules.match(wanted, name)))
                 .filter(filters(parameter))
                 .toList();
-        return reply(query(parameter).of(all, Function.identity()), list, model);
+        var page = query(parameter).of(all, Function.identity());
+        // The samples of a merged list are only compared.
+        return params.window().filter(window -> window.stride() > 1).isPresent()
+                ? reply(page, list, name -> V3ModelMapper.pick(Map.of(parameter, name), parameter))
+                : reply(page, list, model);
     }
 
     /**
@@ -103,14 +134,12 @@ record V3ListQueries(V3ModelMapper models, RequestParams params) {
     }
 
     private Page.Query query(String searched) {
-        return Page.Query.of(params.text(searched).orElse(""), params.integer("offset"), params.integer("limit"));
+        var query = Page.Query.of(params.text(searched).orElse(""), params.integer("offset"), params.integer("limit"));
+        return new Page.Query(query.searchWord(), query.offset(), query.limit(), query.after(), params.window());
     }
 
     private static <T> Reply reply(Page<T> page, String list, Function<T, Map<String, Object>> model) {
         return Reply.of(Map.of(
-                "TotalCount",
-                page.total(),
-                list,
-                page.items().stream().map(model).toList()));
+                TOTAL, page.total(), list, page.items().stream().map(model).toList()));
     }
 }

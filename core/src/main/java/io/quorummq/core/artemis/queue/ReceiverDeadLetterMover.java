@@ -5,7 +5,8 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.feature.deadletter.DeadLetterMover;
 import java.util.Optional;
-import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
@@ -55,8 +56,9 @@ final class ReceiverDeadLetterMover {
             if (!queue.purger().deleteIfCleared(ref, false) && !queue.trace().onBehalfOf(client, () -> tryMove(ref))) {
                 throw rejected();
             }
-        } catch (ActiveMQAddressFullException full) {
-            throw rejected();
+        } catch (ActiveMQException e) {
+            // A full outbox has the same type as a full address, but another class.
+            throw e.getType() == ActiveMQExceptionType.ADDRESS_FULL ? rejected() : e;
         }
     }
 

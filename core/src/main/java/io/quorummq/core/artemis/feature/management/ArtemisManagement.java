@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.feature.management;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.Permission;
+import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import io.quorummq.core.management.MessageMove;
 import io.quorummq.core.management.QueueDefinition;
 import io.quorummq.core.management.QueueManagement;
@@ -11,8 +12,10 @@ import io.quorummq.core.management.QueueManagement.BrowseResult;
 import io.quorummq.core.management.QueueManagement.DeadLetterGroups;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
+import io.quorummq.core.remote.RemoteQueues;
 import io.quorummq.core.thread.FutureExecutor;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -29,6 +32,18 @@ record ArtemisManagement(
         LongSupplier nanoTime)
         implements QueueManagement {
     @Override
+    public Optional<String> destinationOf(String name) {
+        return operator.findNamed(name)
+                .or(() -> operator.findOrigin(name))
+                .map(queue -> MoveTarget.of(queue).destination().toString());
+    }
+
+    @Override
+    public boolean hasMove(String moveId) {
+        return findMove(moveId).isPresent();
+    }
+
+    @Override
     public CompletionStage<BrowseResult> browse(String name, BrowseRequest what) {
         var queue = operator.queue("queueName", name, Permission.BROWSE);
         var browser = new BacklogBrowser(queue, what, census.pagesOf(queue, what.selection()), nanoTime);
@@ -41,8 +56,8 @@ record ArtemisManagement(
     }
 
     @Override
-    public MessageMove move(MessageMove.Request request) {
-        var move = new RunningMove(request, operator, transfers, nanoTime);
+    public MessageMove move(MessageMove.Request request, RemoteQueues remote) {
+        var move = new RunningMove(request, operator, remote, transfers, nanoTime);
         running.start(move, operator.tenants().at(move.address()));
         return move.progress();
     }
@@ -57,9 +72,7 @@ record ArtemisManagement(
 
     @Override
     public CompletionStage<MessageMove> cancel(String moveId) {
-        var move = tenantMoves().stream()
-                .filter(any -> any.progress().id().equals(moveId) && operator.isInTenant(any.address()))
-                .findAny()
+        var move = findMove(moveId)
                 .orElseThrow(
                         () -> CmqError.PARAMETERS_ERROR.because("moveId", moveId, "a move id listed by DescribeMoves"));
         operator.require("moveId", moveId, Permission.RECEIVE, move.address());
@@ -94,11 +107,22 @@ record ArtemisManagement(
     }
 
     @Override
+    public void requireRemovable(String name) {
+        new DeletionRules(operator.server()).requireUnused(operator.queue("queueName", name, Permission.DELETE));
+    }
+
+    @Override
     public CompletionStage<Void> remove(String name) {
         return control.call(() -> {
             declarations().remove(name);
             return null;
         });
+    }
+
+    private Optional<RunningMove> findMove(String moveId) {
+        return tenantMoves().stream()
+                .filter(any -> any.progress().id().equals(moveId) && operator.isInTenant(any.address()))
+                .findAny();
     }
 
     private List<RunningMove> tenantMoves() {

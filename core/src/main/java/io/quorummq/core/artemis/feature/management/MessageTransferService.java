@@ -2,12 +2,14 @@
 package io.quorummq.core.artemis.feature.management;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.artemis.extension.ForwardMode;
 import io.quorummq.core.artemis.feature.trace.TraceableQueue;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.send.ApiSend;
 import io.quorummq.core.artemis.queue.send.BodySizeRule;
 import io.quorummq.core.artemis.queue.send.SendPath;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
+import io.quorummq.core.artemis.queue.send.SendRejectedException;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.artemis.storage.message.ApiMessageEncoder;
 import io.quorummq.core.artemis.storage.message.DeadLetterHistory;
@@ -67,7 +69,7 @@ record MessageTransferService(ActiveMQServer server, SendPolicy policy, InstantS
      *     taken from its memory
      */
     CompletionStage<Integer> move(
-            Queue source, List<MessageReference> refs, Map<Long, Queue> targets, boolean areUnread, String user)
+            Queue source, List<MessageReference> refs, Map<Long, MoveTarget> targets, boolean areUnread, String user)
             throws Exception {
         try (var operation = new StorageOperation(server)) {
             var tx = new TransactionImpl(server.getStorageManager());
@@ -87,7 +89,7 @@ record MessageTransferService(ActiveMQServer server, SendPolicy policy, InstantS
                             .announceRemoval(
                                     ref,
                                     TraceStage.DELETED,
-                                    (target == null ? "discarded" : "moved to " + target.getName()) + " by " + user);
+                                    (target == null ? "discarded" : "moved to " + target.name()) + " by " + user);
                 }
                 source.acknowledge(tx, ref, AckReason.KILLED, null, false);
             }
@@ -104,18 +106,42 @@ record MessageTransferService(ActiveMQServer server, SendPolicy policy, InstantS
         }
     }
 
-    private void copy(List<MessageReference> refs, Map<Long, Queue> targets, Transaction tx) throws Exception {
+    private void copy(List<MessageReference> refs, Map<Long, MoveTarget> targets, Transaction tx) throws Exception {
         var added = new HashMap<Long, Integer>();
         for (var ref : refs) {
             var target = targets.get(ref.getMessageID());
-            if (target != null) {
-                var count = added.merge(target.getID(), 1, Integer::sum);
-                policy.check(SendPath.MANAGEMENT_MOVE, ApiSend.move(target, count));
-                var copy = ref.getMessage().copy(server.getStorageManager().generateID(), true);
-                DeadLetterHistory.clearDeadLetterMarkers(ref.getMessage(), copy);
-                MessageMapper.stamp(copy, clock.millis());
-                route(copy, target, tx);
+            if (target == null) {
+                continue;
             }
+            if (target.local().isPresent()) {
+                var queue = target.local().get();
+                var count = added.merge(queue.getID(), 1, Integer::sum);
+                policy.check(SendPath.MANAGEMENT_MOVE, ApiSend.move(queue, count));
+                route(copyOf(ref), queue, tx);
+            } else {
+                forward(copyOf(ref), target, tx);
+            }
+        }
+    }
+
+    private Message copyOf(MessageReference ref) {
+        var copy = ref.getMessage().copy(server.getStorageManager().generateID(), true);
+        DeadLetterHistory.clearDeadLetterMarkers(ref.getMessage(), copy);
+        MessageMapper.stamp(copy, clock.millis());
+        return copy;
+    }
+
+    /** Stores the message in the outbox for a queue on another shard. */
+    private void forward(Message message, MoveTarget target, Transaction tx) throws Exception {
+        message.setAddress(target.destination());
+        message.setRoutingType(null);
+        message.reencode();
+        var stored = LargeServerMessageImpl.checkLargeMessage(message, server.getStorageManager());
+        ForwardMode.MOVE.applyTo(stored);
+        try {
+            server.getPostOffice().route(stored, new RoutingContextImpl(tx).setDuplicateDetection(false), false);
+        } catch (ActiveMQAddressFullException | SendRejectedException refused) {
+            throw CmqError.TOO_MANY_MESSAGES.explained(String.valueOf(refused.getMessage()));
         }
     }
 

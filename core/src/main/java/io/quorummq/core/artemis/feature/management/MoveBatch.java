@@ -4,9 +4,9 @@ package io.quorummq.core.artemis.feature.management;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.Permission;
-import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.management.MessageMove;
+import io.quorummq.core.remote.RemoteQueues;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.apache.activemq.artemis.core.server.MessageReference;
-import org.apache.activemq.artemis.core.server.Queue;
 
 /**
  * One batch of an operator's request to move messages out of a queue. It selects the messages to move in one
@@ -25,9 +24,10 @@ final class MoveBatch {
 
     private final MessageMove.Request request;
     private final OperatorAccess operator;
+    private final RemoteQueues remote;
     private final long messagesMax;
     private final List<MessageReference> refs = new ArrayList<>();
-    private final Map<Long, Queue> targets = new HashMap<>();
+    private final Map<Long, MoveTarget> targets = new HashMap<>();
 
     /** The reason why each target queue rejects messages, by queue name. Empty for queues that accept them. */
     private final Map<String, String> refusals = new HashMap<>();
@@ -36,13 +36,17 @@ final class MoveBatch {
     private long skipped;
     private String problem = "";
 
-    MoveBatch(MessageMove.Request request, OperatorAccess operator, long messagesMax) {
+    MoveBatch(MessageMove.Request request, OperatorAccess operator, RemoteQueues remote, long messagesMax) {
         this.request = request;
         this.operator = operator;
+        this.remote = remote;
         this.messagesMax = messagesMax;
     }
 
-    /** Adds selected messages until the batch is full. */
+    /**
+     * Adds selected messages until the batch is full. Throws {@link io.quorummq.core.remote.AnswerPendingException} if
+     * a target must first be found on another shard, after which the batch must be discarded.
+     */
     void fill(Iterator<MessageReference> messages, Predicate<MessageReference> isMeant) {
         while (refs.size() < messagesMax && bytes < BYTES_MAX && messages.hasNext()) {
             var ref = messages.next();
@@ -72,20 +76,18 @@ final class MoveBatch {
 
     /** Assigns a target queue to the message. Returns why it cannot be moved there, or an empty string if it can. */
     private String assignTarget(MessageReference ref, String name) {
-        var target = operator.server().locateQueue(name);
-        // Validate the target, because a producer can put any origin into its message.
-        if (target == null
-                || !operator.isInTenant(target.getAddress())
-                || (target.isInternalQueue() && !InternalQueues.PUSH.include(target.getName()))
-                || InternalQueues.DELAY.include(target.getName())) {
+        var found =
+                operator.findOrigin(name).map(MoveTarget::of).or(() -> MoveTarget.findRemote(name, operator, remote));
+        if (found.isEmpty()) {
             return "queue " + LineSanitizer.of(name, 200) + " does not exist";
         }
+        var target = found.get();
         targets.put(ref.getMessageID(), target);
         var refusal = refusals.computeIfAbsent(
-                name,
-                first -> errorOf(() -> operator.require("sourceQueue", name, Permission.SEND, target.getAddress())));
+                name, first -> errorOf(() -> operator.require("sourceQueue", name, Permission.SEND, target.address())));
         return refusal.isEmpty()
-                ? errorOf(() -> MessageTransferService.requireSize(target, ref.getMessage()))
+                ? errorOf(() ->
+                        target.local().ifPresent(queue -> MessageTransferService.requireSize(queue, ref.getMessage())))
                 : refusal;
     }
 
@@ -103,7 +105,7 @@ final class MoveBatch {
     }
 
     /** Returns the target queues by message id. */
-    Map<Long, Queue> targets() {
+    Map<Long, MoveTarget> targets() {
         return targets;
     }
 

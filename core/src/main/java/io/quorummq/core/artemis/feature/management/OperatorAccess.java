@@ -46,12 +46,22 @@ record OperatorAccess(
 
     /** Returns the queue named by a request parameter, after checking the given permission on it. */
     Queue queue(String parameter, String name, Permission permission) {
-        // A tenant's temporary queues have no tenant prefix, and queues declared in broker.xml may not have one either.
-        var queue = find(name)
-                .or(() -> tenant.flatMap(own -> find(own.nameOf(name))))
-                .orElseThrow(() -> CmqError.QUEUE_NOT_FOUND.because(parameter, name));
+        var queue = findNamed(name).orElseThrow(() -> CmqError.QUEUE_NOT_FOUND.because(parameter, name));
         require(parameter, name, permission, queue.getAddress());
         return queue;
+    }
+
+    /** Returns the queue named by a request parameter, without checking any permission. */
+    Optional<Queue> findNamed(String name) {
+        // A tenant's temporary queues have no tenant prefix, and queues declared in broker.xml may not have one either.
+        return find(name).or(() -> tenant.flatMap(own -> find(own.nameOf(name))));
+    }
+
+    /** Returns the queue to which a dead letter with this origin may return. A producer can claim any origin. */
+    Optional<Queue> findOrigin(String name) {
+        return Optional.ofNullable(server.locateQueue(name))
+                .filter(queue -> isInTenant(queue.getAddress())
+                        && (isClientQueue(queue) || InternalQueues.PUSH.include(queue.getName())));
     }
 
     private Optional<Queue> find(String name) {

@@ -5,14 +5,16 @@ import io.quorummq.core.Audit;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.Permission;
+import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.management.MessageMove;
 import io.quorummq.core.management.MessageMove.State;
+import io.quorummq.core.remote.AnswerPendingException;
+import io.quorummq.core.remote.RemoteQueues;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureFailure;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.Iterator;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -40,6 +42,7 @@ final class RunningMove {
 
     private final MessageMove.Request request;
     private final OperatorAccess operator;
+    private final RemoteQueues remote;
     private final MessageTransferService transfers;
     private final LongSupplier nanoTime;
     private final Queue source;
@@ -54,7 +57,9 @@ final class RunningMove {
 
     private final long started;
     private final CompletableFuture<MessageMove> ended = new CompletableFuture<>();
-    private Iterator<MessageReference> page = Collections.emptyIterator();
+    /** The selected messages of the current page that no batch has considered yet. */
+    private List<MessageReference> page = List.of();
+
     private boolean hasPages = true;
     private int emptyLooks;
     private long moved;
@@ -68,13 +73,15 @@ final class RunningMove {
     RunningMove(
             MessageMove.Request request,
             OperatorAccess operator,
+            RemoteQueues remote,
             MessageTransferService transfers,
             LongSupplier nanoTime) {
         this.request = request;
         this.operator = operator;
+        this.remote = remote;
         this.transfers = transfers;
         this.nanoTime = nanoTime;
-        this.source = checkedSource(request, operator);
+        this.source = checkedSource(request, operator, remote);
         this.selector = new MessageSelector(request.selection());
         this.id = operator.server().getStorageManager().generateID();
         this.backlog = new BacklogCursor(source);
@@ -86,13 +93,20 @@ final class RunningMove {
      * Validates the queues and permissions and returns the source queue. Also called before each batch, because they
      * may have changed.
      */
-    private static Queue checkedSource(MessageMove.Request request, OperatorAccess operator) {
+    private static Queue checkedSource(MessageMove.Request request, OperatorAccess operator, RemoteQueues remote) {
         var queue = operator.queue("queueName", request.queue(), Permission.RECEIVE);
-        if (request.kind() == MessageMove.Kind.MOVE
-                && operator.queue("targetQueue", request.target(), Permission.SEND)
-                        .getID()
-                        .equals(queue.getID())) {
-            throw CmqError.PARAMETERS_ERROR.because("targetQueue", request.target(), "a queue other than queueName");
+        if (request.kind() != MessageMove.Kind.MOVE) {
+            return queue;
+        }
+        var name = request.target();
+        var target = operator.findNamed(name)
+                .map(MoveTarget::of)
+                .or(() -> MoveTarget.findRemote(name, operator, remote)
+                        .filter(found -> InternalQueues.of(found.name()).isEmpty()))
+                .orElseThrow(() -> CmqError.QUEUE_NOT_FOUND.because("targetQueue", name));
+        operator.require("targetQueue", name, Permission.SEND, target.address());
+        if (target.name().equals(queue.getName())) {
+            throw CmqError.PARAMETERS_ERROR.because("targetQueue", name, "a queue other than queueName");
         }
         return queue;
     }
@@ -112,13 +126,22 @@ final class RunningMove {
 
     void runNextBatch() {
         var begun = nanoTime.getAsLong();
-        BackgroundTasks.whenDone(backlog.step(this::moveBatch).thenCompose(durable -> durable), (count, failure) -> {
-            if (count == null) {
-                fail(FutureFailure.cause(failure));
-            } else {
-                onBatchMoved(count, begun);
-            }
-        });
+        BackgroundTasks.whenDone(
+                backlog.step(this::moveBatchOrWait).thenCompose(durable -> durable), (count, failure) -> {
+                    if (count == null) {
+                        fail(FutureFailure.cause(failure));
+                    } else {
+                        onBatchMoved(count, begun);
+                    }
+                });
+    }
+
+    private CompletionStage<Integer> moveBatchOrWait() throws Exception {
+        try {
+            return moveBatch();
+        } catch (AnswerPendingException pending) {
+            return pending.arrival().thenApply(arrived -> 0);
+        }
     }
 
     private CompletionStage<Integer> moveBatch() throws Exception {
@@ -128,7 +151,7 @@ final class RunningMove {
         if (isCancelled) {
             return CompletableFuture.completedFuture(0);
         }
-        if (!checkedSource(request, operator).getID().equals(source.getID())) {
+        if (!checkedSource(request, operator, remote).getID().equals(source.getID())) {
             throw CmqError.QUEUE_NOT_FOUND.because("queueName", request.queue());
         }
         var batch = batchOf(empty -> backlog.inMemory(all -> empty.fill(all, this::isSelected)));
@@ -142,22 +165,24 @@ final class RunningMove {
     }
 
     private CompletionStage<Integer> moveFromPage() throws Exception {
-        if (!page.hasNext()) {
+        if (page.isEmpty()) {
             hasPages = backlog.nextPage(number -> true);
             if (!hasPages) {
                 emptyLooks = 0;
                 return CompletableFuture.completedFuture(0);
             }
-            page = backlog.readPage().stream().filter(this::isSelected).toList().iterator();
+            page = backlog.readPage().stream().filter(this::isSelected).toList();
         }
-        var batch = batchOf(empty -> empty.fill(page, ref -> backlog.isUnread(ref) && isSelected(ref)));
+        var unread = page.listIterator();
+        var batch = batchOf(empty -> empty.fill(unread, ref -> backlog.isUnread(ref) && isSelected(ref)));
+        page = page.subList(unread.nextIndex(), page.size());
         skippedOnPages += batch.skipped();
         return transfers.move(source, batch.refs(), batch.targets(), true, operator.account());
     }
 
     private MoveBatch batchOf(Consumer<MoveBatch> filling) {
         var atOnce = Math.max(1, Math.min(BATCH_MAX, request.perSecond() / BATCHES_PER_SECOND));
-        var batch = new MoveBatch(request, operator, Math.min(atOnce, remaining()));
+        var batch = new MoveBatch(request, operator, remote, Math.min(atOnce, remaining()));
         filling.accept(batch);
         problem = batch.skipped() > 0 ? batch.problem() : problem;
         return batch;
@@ -198,7 +223,7 @@ final class RunningMove {
     }
 
     private void end(State state) {
-        page = Collections.emptyIterator();
+        page = List.of();
         var last = snapshot(state);
         Audit.log(
                 operator.account(),

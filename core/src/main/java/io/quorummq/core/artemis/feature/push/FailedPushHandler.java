@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.feature.push;
 
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.feature.deadletter.DeadLetterMover;
+import io.quorummq.core.artemis.feature.tenant.TenantResolver;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.trace.TraceStage;
@@ -23,6 +24,7 @@ final class FailedPushHandler {
 
     private final ActiveMQServer server;
     private final DeadLetterMover deadLetters;
+    private final TenantResolver owners;
     private final InstantSource clock;
     private long lost;
     private Instant nextWarning = Instant.MIN;
@@ -36,9 +38,10 @@ final class FailedPushHandler {
         STAYS
     }
 
-    FailedPushHandler(ActiveMQServer server, InstantSource clock) {
+    FailedPushHandler(ActiveMQServer server, TenantResolver owners, InstantSource clock) {
         this.server = server;
         this.deadLetters = new DeadLetterMover(server, clock);
+        this.owners = owners;
         this.clock = clock;
     }
 
@@ -49,7 +52,8 @@ final class FailedPushHandler {
      */
     Outcome deadLetterOrDiscard(GateQueue queue, MessageReference ref, Optional<QueueName> own, String reason)
             throws Exception {
-        var target = own.map(QueueAddress::of).filter(name -> server.locateQueue(name) != null);
+        var target = own.map(QueueAddress::of)
+                .filter(name -> server.locateQueue(name) != null || owners.isRemote(name.toString()));
         if (target.isPresent()) {
             return deadLetters.move(queue, ref, target.get(), reason, false) ? Outcome.KEPT : Outcome.STAYS;
         }

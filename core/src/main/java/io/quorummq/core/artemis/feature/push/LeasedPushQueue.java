@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.feature.push;
 
 import io.quorummq.core.artemis.feature.delay.DelayEngine;
+import io.quorummq.core.artemis.feature.tenant.TenantEngine;
 import io.quorummq.core.artemis.feature.topic.MessageLabels;
 import io.quorummq.core.artemis.feature.topic.TopicEngine;
 import io.quorummq.core.artemis.queue.EngineContext;
@@ -128,7 +129,8 @@ final class LeasedPushQueue implements PushQueue {
         this.subscription = subscription;
         this.pusher = pusher;
         this.bytesMax = bytesMax;
-        this.dead = new FailedPushHandler(server, context.clock());
+        this.dead =
+                new FailedPushHandler(server, context.part(TenantEngine.class).owners(), context.clock());
     }
 
     @Override

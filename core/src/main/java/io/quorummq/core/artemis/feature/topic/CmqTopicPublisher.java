@@ -5,6 +5,7 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.artemis.queue.send.ApiSend;
 import io.quorummq.core.artemis.queue.send.SendPath;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
+import io.quorummq.core.artemis.queue.send.SendRejectedException;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.artemis.storage.commit.DuplicateSendHandler;
 import io.quorummq.core.artemis.storage.commit.IdempotentSender;
@@ -122,6 +123,8 @@ final class CmqTopicPublisher {
             return operation.whenDurable(ids);
         } catch (ActiveMQAddressFullException full) {
             throw CmqError.TOO_MANY_MESSAGES.because("topicName", topic);
+        } catch (SendRejectedException outboxFull) {
+            throw CmqError.TOO_MANY_MESSAGES.explained(String.valueOf(outboxFull.getMessage()));
         } catch (RuntimeException e) {
             throw e;
         } catch (Exception e) {

@@ -12,6 +12,7 @@ import java.time.InstantSource;
 import java.util.List;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
 import org.apache.activemq.artemis.core.transaction.Transaction;
@@ -47,6 +48,11 @@ final class PublishRulesPlugin implements ActiveMQServerMessagePlugin {
             SendTransaction.fail(session, tx, refusal);
             throw refusal;
         }
+        prepare(topic, message);
+    }
+
+    /** Stamps a message for the topic's subscriptions, and makes it durable. */
+    void prepare(SimpleString topic, Message message) throws ActiveMQException {
         // The publisher's clock may be days behind, and subscriptions retain a message for only one day.
         MessageMapper.stamp(message, clock.millis());
         if (!message.isDurable() && !limits.storesAsSent(topic.toString())) {

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.topic;
 
+import io.quorummq.core.artemis.extension.ForwardMode;
 import io.quorummq.core.artemis.extension.QueueAddress;
+import io.quorummq.core.artemis.feature.tenant.TenantResolver;
 import io.quorummq.core.artemis.queue.send.DurabilityUpgrade;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.message.QueueName;
@@ -24,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueueForwarder implements Divert {
     private final ActiveMQServer server;
+    private final TenantResolver owners;
     private final InstantSource clock;
     private final SimpleString name;
     private final SimpleString topic;
@@ -32,12 +35,14 @@ final class QueueForwarder implements Divert {
 
     QueueForwarder(
             ActiveMQServer server,
+            TenantResolver owners,
             InstantSource clock,
             SimpleString name,
             SimpleString topic,
             QueueName queue,
             Filter filter) {
         this.server = server;
+        this.owners = owners;
         this.clock = clock;
         this.name = name;
         this.topic = topic;
@@ -53,7 +58,10 @@ final class QueueForwarder implements Divert {
             return;
         }
         var target = queue;
-        recreateIfMissing(target);
+        var isRemote = owners.isRemote(target.toString());
+        if (!isRemote) {
+            recreateIfMissing(target);
+        }
         var copy = message.copy(server.getStorageManager().generateID());
         copy.setAddress(target);
         copy.setRoutingType(RoutingType.ANYCAST);
@@ -64,6 +72,9 @@ final class QueueForwarder implements Divert {
             DurabilityUpgrade.makeDurable(copy);
         }
         copy.reencode();
+        if (isRemote) {
+            ForwardMode.SUBSCRIPTION.applyTo(copy);
+        }
         var toQueue = new RoutingContextImpl(context.getTransaction()).setRoutingType(RoutingType.ANYCAST);
         toQueue.setReusable(false);
         // Two topics may feed one queue, and each copy is a separate message regardless of the producer's duplicate ID.

@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.feature.topic;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.extension.QueueAddress;
+import io.quorummq.core.artemis.feature.tenant.TenantResolver;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.topic.Subscription;
@@ -39,14 +40,16 @@ final class SubscriptionManager {
 
     private final ActiveMQServer server;
     private final TopicRecords records;
+    private final TenantResolver owners;
     private final InstantSource clock;
     private final Map<String, BoundSubscription> bound = new ConcurrentHashMap<>();
 
     private record BoundSubscription(Subscription subscription, SubscriptionFilterAdapter filter) {}
 
-    SubscriptionManager(ActiveMQServer server, TopicRecords records, InstantSource clock) {
+    SubscriptionManager(ActiveMQServer server, TopicRecords records, TenantResolver owners, InstantSource clock) {
         this.server = server;
         this.records = records;
+        this.owners = owners;
         this.clock = clock;
     }
 
@@ -123,7 +126,8 @@ final class SubscriptionManager {
 
     private void forward(BoundSubscription made, QueueName queue) throws Exception {
         var topic = TopicCatalog.addressOf(made.subscription.topic());
-        var forwarder = new QueueForwarder(server, clock, forwarderOf(made.subscription), topic, queue, made.filter);
+        var forwarder =
+                new QueueForwarder(server, owners, clock, forwarderOf(made.subscription), topic, queue, made.filter);
         disableDeadLetterOnNoRoute(topic.toString());
         server.getPostOffice()
                 .addBinding(new DivertBinding(server.getStorageManager().generateID(), topic, forwarder));

@@ -16,6 +16,8 @@ import io.quorummq.core.topic.TopicName;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.filter.Filter;
@@ -26,6 +28,7 @@ import org.apache.activemq.artemis.core.server.impl.AddressInfo;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerAddressPlugin;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,7 +50,7 @@ public final class TopicEngine implements EnginePart, ActiveMQServerQueuePlugin,
         var clock = context.clock();
         var records = new TopicRecords(server::getStorageManager);
         this.catalog = new TopicCatalog(server, records, clock, context.level(), tenants);
-        this.subscriptions = new SubscriptionManager(server, records, clock);
+        this.subscriptions = new SubscriptionManager(server, records, tenants.owners(), clock);
         var lookup = new QueueLookup(server, context.queues());
         this.subscribers = new SubscriberValidator(server, lookup, policy, clock);
         this.rules = new PublishRulesPlugin(subscribers, policy.limits(), clock);
@@ -86,6 +89,18 @@ public final class TopicEngine implements EnginePart, ActiveMQServerQueuePlugin,
     public void preserveTopicRouting(AddressInfo declared) {
         if (catalog.isStored(declared.getName())) {
             declared.addRoutingType(RoutingType.MULTICAST);
+        }
+    }
+
+    /**
+     * Checks and prepares a message that another shard forwards to a topic. Throws {@code CmqException} if a subscribed
+     * queue rejects it.
+     */
+    public void prepareForwarded(SimpleString topic, Message message, @Nullable RoutingType kind)
+            throws ActiveMQException {
+        if (subscribers.hasSubscriptions(topic, kind)) {
+            subscribers.requireCapacity(topic, List.of(message));
+            rules.prepare(topic, message);
         }
     }
 

@@ -1,0 +1,112 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.action;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorummq.core.CmqException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Pins how each action finds its shard in a spread tenant. A new action fails here until it is listed. */
+final class ActionRoutesTest {
+    private static final Map<String, String> NAMES = Map.of(
+            "queueName", "q", "topicName", "t", "deadLetterQueueName", "dead", "moveId", "7", "tenantName", "acme");
+
+    /** The route of each action when its request has all of the parameters above. */
+    private static final String ROUTES = """
+            owner of q: BatchDeleteMessage BatchExtendLease BatchReceiveMessage BatchReleaseMessage BatchSendMessage
+            owner of q: ClearQueue ConfirmTransaction CreateQueue DeadLetterMessage DeclareQueue DeleteMessage DeleteQueue
+            owner of q: ExtendLease GetQueueAttributes PreviewQueueAttributes QueryQueueRoute ReceiveMessage
+            owner of q: ReceiveTransactionQuery ReleaseMessage RewindQueue SendMessage SetQueueAttributes
+            owner of q: UnbindDeadLetterQueue
+            owner of q: cmq:ClearQueue cmq:CreateQueue cmq:DeleteQueue cmq:ModifyQueueAttribute cmq:RewindQueue
+            owner of q: cmq:UnbindDeadLetter tdmq:ClearCmqQueue tdmq:CreateCmqQueue tdmq:DeleteCmqQueue
+            owner of q: tdmq:DescribeCmqQueueDetail tdmq:DescribeMqMsgTrace tdmq:ModifyCmqQueueAttribute
+            owner of q: tdmq:RewindCmqQueue tdmq:SendCmqMsg tdmq:UnbindCmqDeadLetter
+            owner of t: BatchPublishMessage ClearSubscriptionFilterTags CreateTopic DeclareTopic DeleteTopic
+            owner of t: GetSubscriptionAttributes GetTopicAttributes ListSubscriptionByTopic PublishMessage
+            owner of t: QueryMessageTrace QueryTopicRoute SetSubscriptionAttributes SetTopicAttributes Subscribe Unsubscribe
+            owner of t: cmq:ClearSubscriptionFilterTags cmq:CreateSubscribe cmq:CreateTopic cmq:DeleteSubscribe
+            owner of t: cmq:DeleteTopic cmq:DescribeSubscriptionDetail cmq:ModifySubscriptionAttribute
+            owner of t: cmq:ModifyTopicAttribute tdmq:ClearCmqSubscriptionFilterTags tdmq:CreateCmqSubscribe
+            owner of t: tdmq:CreateCmqTopic tdmq:DeleteCmqSubscribe tdmq:DeleteCmqTopic tdmq:DescribeCmqSubscriptionDetail
+            owner of t: tdmq:DescribeCmqTopicDetail tdmq:ModifyCmqSubscriptionAttribute tdmq:ModifyCmqTopicAttribute
+            owner of t: tdmq:PublishCmqMsg
+            owner of dead: ListDeadLetterSourceQueues cmq:DescribeDeadLetterSourceQueues
+            owner of dead: tdmq:DescribeCmqDeadLetterSourceQueues
+            holder of queue q: BrowseMessages DescribeConsumers DescribeQueues DiscardMessages MoveMessages PurgeQueue
+            holder of queue q: PutMessage RemoveQueue
+            holder of move 7: CancelMove DescribeMoves
+            all shards: DescribeConnections DescribeDeadLetters DescribeOverview DescribeTopics ListQueue ListTopic
+            all shards: cmq:DescribeQueueDetail cmq:DescribeTopicDetail tdmq:DescribeCmqQueues tdmq:DescribeCmqTopics
+            home: CreateTenant DeleteTenant DescribeTenants SetTenantAttributes
+            """;
+
+    private final ActionRegistry actions = new ActionRegistry(List.of());
+
+    @Test
+    void everyActionSaysHowItIsRouted() {
+        var expected = new TreeMap<String, String>();
+        ROUTES.lines().forEach(line -> {
+            var parts = line.split(": ", 2);
+            Stream.of(parts[1].split(" ", -1)).forEach(action -> expected.put(action, parts[0]));
+        });
+
+        var routes = new TreeMap<String, String>();
+        actions.names().forEach(action -> routes.put(action, routeOf(action, NAMES)));
+
+        assertThat(routes).containsExactlyEntriesOf(expected);
+    }
+
+    @Test
+    void requestWithoutItsNameIsRoutedSoThatAShardCanRejectIt() {
+        assertThat(actions.names())
+                .allSatisfy(action -> assertThat(routeOf(action, Map.of("limit", "x", "sort", "x")))
+                        .isIn("home", "all shards"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            PublishMessage,                     TopicName,       t,     owner of t
+            tdmq:UnbindCmqDeadLetter,           sourceQueueName, q,     owner of q
+            QueryMessageTrace,                  queueName,       q,     owner of q
+            tdmq:DescribeMqMsgTrace,            topicName,       t,     owner of t
+            DeclareQueue,                       address,         t,     owner of t
+            DescribeQueues,                     topicName,       t,     owner of t
+            DescribeQueues,                     searchWord,      q,     all shards
+            DescribeMoves,                      searchWord,      q,     all shards
+            tdmq:DescribeCmqSubscriptionDetail, queryType,       queue, all shards
+            SendMessage,                        queueName,       ID:h:1:2, holder of queue ID:h:1:2
+            """)
+    void otherParametersThatNameAQueueOrTopicRouteToo(String action, String parameter, String value, String route) {
+        assertThat(routeOf(action, Map.of(parameter, value))).isEqualTo(route);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"FindQueue", "Locate", "ListReferences", "UnsubscribeQueue"})
+    void clientsCannotCallTheActionsOfShards(String action) {
+        assertThat(actions.namedByShard(action).name()).isEqualTo(action);
+        assertThatThrownBy(() -> actions.named(action)).isInstanceOf(CmqException.class);
+    }
+
+    private String routeOf(String action, Map<String, String> parameters) {
+        var route = actions.named(action).route(new RequestParams(parameters));
+        if (route instanceof Route.Owner owner) {
+            return "owner of " + owner.name();
+        }
+        if (route instanceof Route.QueueHolder holder) {
+            return "holder of queue " + holder.name();
+        }
+        if (route instanceof Route.MoveHolder holder) {
+            return "holder of move " + holder.id();
+        }
+        return route instanceof Route.Merged ? "all shards" : "home";
+    }
+}

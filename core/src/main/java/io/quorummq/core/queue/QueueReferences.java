@@ -1,0 +1,133 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.queue;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.message.QueueName;
+import io.quorummq.core.remote.QueueInfo;
+import io.quorummq.core.remote.QueueReference;
+import io.quorummq.core.topic.Subscription;
+import io.quorummq.core.topic.SubscriptionTarget;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/**
+ * Finds the dead-letter policies and subscriptions of one tenant that deliver to its queues. The methods without
+ * {@code local} in their names include those on the tenant's other shards.
+ */
+public final class QueueReferences {
+    private final Broker broker;
+    private final CmqQueueService queues;
+
+    QueueReferences(Broker broker, CmqQueueService queues) {
+        this.broker = broker;
+        this.queues = queues;
+    }
+
+    /** Answers {@link io.quorummq.core.remote.OtherShards#find} for a name that this shard owns. */
+    public QueueInfo findLocal(QueueName name) {
+        return infoOf(QueueNameResolver.ignoringCase(broker, name));
+    }
+
+    static QueueInfo infoOf(QueueRecord queue) {
+        return new QueueInfo(
+                queue.name(), queue.id(), queue.attributes().deadLetterPolicy().isPresent());
+    }
+
+    /** Returns this shard's references to the queues, whether or not the caller may see them. */
+    public List<QueueReference> localTo(Set<QueueName> targets) {
+        return Stream.concat(policies(targets, queues.all(broker)), subscriptions(targets))
+                .toList();
+    }
+
+    /** Deletes this shard's subscriptions that copy messages to a queue that another shard is about to delete. */
+    public CompletionStage<Void> deleteLocalSubscriptionsOf(QueueName queue) {
+        return queues.runSequentially(
+                broker,
+                () -> CompletableFuture.allOf(localSubscriptions()
+                        .filter(subscription -> subscription.target() instanceof SubscriptionTarget.QueueTarget target
+                                && target.queue().equals(queue))
+                        .map(subscription ->
+                                broker.topics().delete(subscription).toCompletableFuture())
+                        .toArray(CompletableFuture<?>[]::new)));
+    }
+
+    /** Returns the dead-letter policies that name these queues, of the queues that the caller may see, ordered by name. */
+    public List<QueueReference> visibleDeadLetterSources(Set<QueueName> targets) {
+        return deadLetterSources(targets, queues.all(broker)).stream()
+                .filter(source -> queues.maySee(broker, new QueueName(queues.tenant(), source.referrer())))
+                .sorted(Comparator.comparing(QueueReference::referrer, String.CASE_INSENSITIVE_ORDER))
+                .toList();
+    }
+
+    /**
+     * Returns the dead-letter policies that name these queues.
+     *
+     * @param all the tenant's queues on this shard
+     */
+    List<QueueReference> deadLetterSources(Set<QueueName> targets, List<QueueRecord> all) {
+        var remote = queues.remote().referencesTo(targets).stream()
+                .filter(reference -> reference.kind() == QueueReference.Kind.DEAD_LETTERS_OF_QUEUE);
+        return Stream.concat(policies(targets, all), remote).toList();
+    }
+
+    /**
+     * Fails with 4000/10750 if the queue receives dead letters. Otherwise deletes its subscriptions on other shards,
+     * which would create it again. The broker deletes those on this shard together with the queue.
+     */
+    void prepareDeletion(QueueName queue, List<QueueRecord> all) {
+        var target = Set.of(queue);
+        requireNoDeadLetters(Stream.concat(policies(target, all), subscriptions(target)));
+        var remote = queues.remote().referencesTo(target);
+        requireNoDeadLetters(remote.stream());
+        if (!remote.isEmpty()) {
+            queues.management().requireRemovable(queue.value());
+            queues.remote().deleteSubscriptionsOf(queue);
+        }
+    }
+
+    private static void requireNoDeadLetters(Stream<QueueReference> references) {
+        references
+                .filter(reference -> reference.kind() != QueueReference.Kind.SUBSCRIPTION)
+                .findFirst()
+                .ifPresent(reference -> {
+                    throw CmqError.DEAD_LETTER_TARGET_IN_USE.because(
+                            "queueName",
+                            reference.target(),
+                            "a queue that is not a dead-letter queue; this one receives the dead letters of "
+                                    + reference.referrer());
+                });
+    }
+
+    private static Stream<QueueReference> policies(Set<QueueName> targets, List<QueueRecord> all) {
+        return all.stream()
+                .flatMap(queue -> queue.attributes().deadLetterPolicy().stream()
+                        .filter(policy -> targets.contains(policy.target()))
+                        .map(policy -> new QueueReference(
+                                QueueReference.Kind.DEAD_LETTERS_OF_QUEUE,
+                                policy.target(),
+                                queue.name().value(),
+                                queue.id())));
+    }
+
+    private Stream<QueueReference> subscriptions(Set<QueueName> targets) {
+        return localSubscriptions()
+                .flatMap(subscription -> subscription.target().referencedQueue().stream()
+                        .filter(targets::contains)
+                        .map(target -> new QueueReference(
+                                subscription.target() instanceof SubscriptionTarget.QueueTarget
+                                        ? QueueReference.Kind.SUBSCRIPTION
+                                        : QueueReference.Kind.DEAD_LETTERS_OF_SUBSCRIPTION,
+                                target,
+                                "subscription " + subscription.name() + " to topic " + subscription.topic(),
+                                subscription.id())));
+    }
+
+    private Stream<Subscription> localSubscriptions() {
+        var topics = broker.topics();
+        return topics.topics().stream().flatMap(topic -> topics.subscriptions(topic).stream());
+    }
+}

@@ -17,7 +17,7 @@ enum DefinitionSection {
             "topicName subscriptionName",
             "protocol endpoint filterTag bindingKey notifyStrategy notifyContentFormat deadLetterQueueName"
                     + " ordered includeMetadata signed signatureKey"),
-    USERS("user", "secretId", "roles secretKey olderKey");
+    USERS("user", "secretId", "roles secretKey olderKey near");
 
     static final String POLICY = "deadLetterPolicy";
 

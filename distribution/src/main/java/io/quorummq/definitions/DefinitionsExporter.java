@@ -94,6 +94,7 @@ public final class DefinitionsExporter {
         // grant all permissions.
         var roles = user.roles();
         members.put("roles", roles == null ? null : List.copyOf(roles));
+        user.near().ifPresent(near -> members.put("near", near));
         if (hasSecrets) {
             members.put("secretKey", user.secretKey());
             members.put("olderKey", user.olderKey());

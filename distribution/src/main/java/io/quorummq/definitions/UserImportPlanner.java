@@ -52,10 +52,18 @@ final class UserImportPlanner {
                         : Credential.generate(random).secretKey(),
                 user.has("olderKey") ? user.text("olderKey") : null,
                 user.has("roles") ? Set.copyOf(user.texts("roles")) : null);
+        // This also validates the name.
+        var near = wanted.withNear(user.text("near")).near();
         var found = present.get(user.name());
         if (found == null) {
             add(user, wanted);
             return;
+        }
+        if (near.isPresent() && !found.withNear(near.get()).near().equals(found.near())) {
+            plan.add(
+                    ImportPhase.RIGHTS,
+                    "set " + user + " near=" + near.get(),
+                    () -> users.change(user.name(), new CredentialChange(null, false, null, near.get())));
         }
         if (user.has("secretKey") && !found.keys().contains(wanted.secretKey())) {
             var change = new CredentialChange(
@@ -86,7 +94,7 @@ final class UserImportPlanner {
                         + (wanted.roles() == null && storesRoles(wanted) ? " without roles or permissions" : "")
                         + (user.has("secretKey") ? "" : " with a new key: see 'quorummq credential list --keys'"),
                 () -> {
-                    users.add(first);
+                    users.add(first.withNear(user.text("near")));
                     if (older != null) {
                         users.change(user.name(), new CredentialChange(null, false, wanted.secretKey()));
                     }

@@ -7,8 +7,11 @@ import java.security.SecureRandom;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -19,13 +22,15 @@ import org.jspecify.annotations.Nullable;
  * @param olderKey the previous key, for as long as it is still valid
  * @param roles the roles to which {@code <security-settings>} grant permissions; null if none were ever assigned,
  *     which allows everything
+ * @param target the name whose shard serves the credential's connections; null for the home shard of its tenant
  */
 public record Credential(
         String secretId,
         String secretKey,
         @Nullable String olderKey,
         @Nullable Set<String> roles,
-        TenantName tenant) {
+        TenantName tenant,
+        @Nullable LoginTarget target) {
     /** The role that has all permissions, regardless of {@code <security-settings>}. */
     public static final String ADMINISTRATOR = "quorummq-admin";
 
@@ -55,6 +60,16 @@ public record Credential(
             roles.forEach(Credential::requireRole);
             roles = Collections.unmodifiableSet(new TreeSet<>(roles));
         }
+    }
+
+    /** Creates a credential that the home shard of its tenant serves. */
+    public Credential(
+            String secretId,
+            String secretKey,
+            @Nullable String olderKey,
+            @Nullable Set<String> roles,
+            TenantName tenant) {
+        this(secretId, secretKey, olderKey, roles, tenant, null);
     }
 
     /** Creates a credential of the default tenant. */
@@ -106,16 +121,42 @@ public record Credential(
 
     /** Returns a copy with exactly these roles. An empty collection allows nothing. */
     public Credential withRoles(Collection<String> names) {
-        return new Credential(secretId, secretKey, olderKey, Set.copyOf(names), tenant);
+        return new Credential(secretId, secretKey, olderKey, Set.copyOf(names), tenant, target);
     }
 
     /** Returns a copy that belongs to the named tenant. Throws if the tenant name is invalid. */
     public Credential withTenant(String name) {
         try {
-            return new Credential(secretId, secretKey, olderKey, roles, new TenantName(name));
+            return new Credential(secretId, secretKey, olderKey, roles, new TenantName(name), target)
+                    .withNear(near().orElse(""));
         } catch (CmqException e) {
             throw new CredentialException(String.valueOf(e.getMessage()), e);
         }
+    }
+
+    /** Returns the name of the {@link #target} as the option {@code --near} takes it. */
+    public Optional<String> near() {
+        return target == null ? Optional.empty() : Optional.of(target.textFor(tenant));
+    }
+
+    /**
+     * Returns a copy whose target is a name of its own tenant, with or without the tenant's prefix. An empty name removes
+     * the target.
+     */
+    public Credential withNear(String name) {
+        return withNear(name, other -> false);
+    }
+
+    /**
+     * Works like {@link #withNear(String)}, but lets a credential of the default tenant name an address of another one.
+     * The tenant is stored, because a gateway does not know which tenants exist.
+     */
+    public Credential withNear(String name, Predicate<TenantName> exists) {
+        var named = TenantName.namedBy(name);
+        var owner = tenant.isDefault() && exists.test(named) ? named : tenant;
+        var relative = named.equals(owner) ? name.substring(owner.addressOf("").length()) : name;
+        var near = name.isEmpty() ? null : new LoginTarget(owner, relative);
+        return new Credential(secretId, secretKey, olderKey, roles, tenant, near);
     }
 
     /**
@@ -127,12 +168,12 @@ public record Credential(
             throw new CredentialException(
                     "credential " + secretId + " already has two keys: remove the older one first");
         }
-        return newKey.equals(secretKey) ? this : new Credential(secretId, newKey, secretKey, roles, tenant);
+        return newKey.equals(secretKey) ? this : new Credential(secretId, newKey, secretKey, roles, tenant, target);
     }
 
     /** Returns a copy that has only the newest key. */
     public Credential withoutOlderKey() {
-        return new Credential(secretId, secretKey, null, roles, tenant);
+        return new Credential(secretId, secretKey, null, roles, tenant, target);
     }
 
     /** Returns the valid keys, newest first. */
@@ -155,9 +196,12 @@ public record Credential(
         return tenant.isDefault() && isUnlimited();
     }
 
-    /** Returns whether this credential can replace the other one without removing any key or permission. */
+    /**
+     * Returns whether this credential can replace the other one without removing any key or permission, and without
+     * moving its connections.
+     */
     boolean includes(Credential other) {
-        return keys().containsAll(other.keys()) && allowsAllOf(other);
+        return keys().containsAll(other.keys()) && allowsAllOf(other) && Objects.equals(target, other.target);
     }
 
     /** Returns whether this credential belongs to the same tenant as the other one and has all of its roles. */

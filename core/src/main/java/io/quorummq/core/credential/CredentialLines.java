@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The parsed text of a credential file. Each credential is one line: {@code secretId secretKey}, optionally followed by
- * {@code roles=a,b}, {@code tenant=t} and {@code older-key=KEY}. Blank lines and lines that begin with {@code #} are
- * comments and are preserved by changes.
+ * {@code roles=a,b}, {@code tenant=t}, {@code older-key=KEY} and {@code near=NAME}. If that name is an address of
+ * another tenant, {@code near-tenant=t} follows. Blank lines and lines that begin with {@code #} are comments and are
+ * preserved by changes.
  *
  * <p>The first release supports only lines of two words and rejects a text that contains any other.
  */
@@ -25,6 +26,8 @@ final class CredentialLines {
     private static final String ROLES = "roles=";
     private static final String TENANT = "tenant=";
     private static final String OLDER_KEY = "older-key=";
+    private static final String NEAR = "near=";
+    private static final String NEAR_TENANT = "near-tenant=";
     private static final Pattern BLANKS = Pattern.compile("[ \\t]+");
     private static final Pattern COMMA = Pattern.compile(",");
     /** Matches other whitespace that looks like a space, which editors and Chinese input methods produce. */
@@ -143,6 +146,8 @@ final class CredentialLines {
         Set<String> roles = null;
         String olderKey = null;
         String tenant = null;
+        String near = null;
+        String nearTenant = null;
         for (var word : List.of(words).subList(2, words.length)) {
             if (word.startsWith(ROLES) && roles == null) {
                 roles = COMMA.splitAsStream(word.substring(ROLES.length()))
@@ -152,14 +157,23 @@ final class CredentialLines {
                 olderKey = word.substring(OLDER_KEY.length());
             } else if (word.startsWith(TENANT) && tenant == null) {
                 tenant = word.substring(TENANT.length());
+            } else if (word.startsWith(NEAR) && near == null) {
+                near = word.substring(NEAR.length());
+            } else if (word.startsWith(NEAR_TENANT) && nearTenant == null) {
+                nearTenant = word.substring(NEAR_TENANT.length());
             } else {
                 // The word is not shown, because it may be part of a key.
-                throw new CredentialException("the two words secretId and secretKey may be followed only by " + ROLES
-                        + "NAME,NAME, " + TENANT + "NAME and " + OLDER_KEY + "KEY, each at most once");
+                throw new CredentialException(
+                        "the two words secretId and secretKey may be followed only by " + ROLES + "NAME,NAME, " + TENANT
+                                + "NAME, " + NEAR + "NAME and " + OLDER_KEY + "KEY, each at most once");
             }
         }
         var read = new Credential(words[0], words[1], olderKey, roles);
-        return tenant == null ? read : read.withTenant(tenant);
+        var owned = tenant == null ? read : read.withTenant(tenant);
+        var other = nearTenant;
+        return near == null
+                ? owned
+                : owned.withNear(near, named -> named.value().equals(other));
     }
 
     /**
@@ -177,6 +191,11 @@ final class CredentialLines {
         }
         if (credential.olderKey() != null) {
             line.append(' ').append(OLDER_KEY).append(credential.olderKey());
+        }
+        credential.near().ifPresent(near -> line.append(' ').append(NEAR).append(near));
+        var target = credential.target();
+        if (target != null && !target.tenant().equals(credential.tenant())) {
+            line.append(' ').append(NEAR_TENANT).append(target.tenant());
         }
         return line.toString();
     }

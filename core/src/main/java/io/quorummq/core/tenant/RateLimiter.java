@@ -4,6 +4,7 @@ package io.quorummq.core.tenant;
 import io.quorummq.core.CmqException;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -20,6 +21,7 @@ public final class RateLimiter {
     private final Map<TrafficClass, TokenBucket> requests = new EnumMap<>(TrafficClass.class);
     private final TokenBucket bytes = new TokenBucket();
     private long refused;
+    private long sampledNanos;
 
     /**
      * Creates a rate limiter.
@@ -30,6 +32,7 @@ public final class RateLimiter {
         this.limits = limits;
         this.refusal = refusal;
         this.nanoTime = nanoTime;
+        this.sampledNanos = nanoTime.getAsLong();
     }
 
     public boolean isLimited() {
@@ -66,8 +69,29 @@ public final class RateLimiter {
     }
 
     /** Returns how many messages of this size are allowed per second. */
-    public long perSecond(long size) {
-        return Math.min(limits.applyAsLong(Quota.REQUESTS), limits.applyAsLong(Quota.BYTES) / Math.max(1, size));
+    public synchronized long perSecond(long size) {
+        return (long) Math.min(
+                bucketOf(TrafficClass.SEND).share(limits.applyAsLong(Quota.REQUESTS)),
+                bytes.share(limits.applyAsLong(Quota.BYTES)) / Math.max(1, size));
+    }
+
+    /** Returns the average rates since the last call. */
+    public synchronized UsageReport.Rates sample() {
+        var now = nanoTime.getAsLong();
+        var elapsed = now - sampledNanos;
+        sampledNanos = now;
+        var rates = new EnumMap<TrafficClass, Double>(TrafficClass.class);
+        requests.forEach((traffic, bucket) ->
+                rates.put(traffic, bucket.sample(limits.applyAsLong(Quota.REQUESTS), now, elapsed)));
+        return new UsageReport.Rates(rates, bytes.sample(limits.applyAsLong(Quota.BYTES), now, elapsed));
+    }
+
+    /** Leaves room for the rates of the other shards to which the same limits apply, until the next call. */
+    synchronized void shareWith(List<UsageReport.Rates> others) {
+        for (var traffic : TrafficClass.values()) {
+            bucketOf(traffic).shareWith(others.stream().mapToDouble(rates -> rates.of(traffic)));
+        }
+        bytes.shareWith(others.stream().mapToDouble(UsageReport.Rates::bytes));
     }
 
     public synchronized long rejectedCount() {

@@ -4,6 +4,7 @@ package io.quorummq.core.credential;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorummq.core.tenant.TenantName;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -61,6 +62,35 @@ final class ClusterCredentialStoreTest {
         book.replaceBy(book.changed("AKIDb", before -> before.withRoles(List.of("reader"))));
         book.notifyRemoved();
         assertThat(told).containsExactly("AKIDb");
+    }
+
+    @Test
+    void targetIsStoredWithItsTenantAndAChangeOfItIsReported() {
+        var acme = new TenantName("acme");
+        var told = new ArrayList<String>();
+        book.onRemoved(told::add);
+
+        book.replaceBy(book.changed("AKIDbob", bob -> bob.withNear("acme.orders", acme::equals)));
+        book.replaceBy(book.with(ANNE.withNear("acme.orders")));
+        book.replaceBy(
+                book.with(new Credential("app", "key").withNear("acme.orders").withTenant("acme")));
+        book.notifyRemoved();
+
+        assertThat(book.text()).isEqualTo("""
+                # people
+                AKIDbob keyOfBob near=acme.orders near-tenant=acme
+                AKIDanne keyOfAnne near=acme.orders
+                app key tenant=acme near=orders
+                """);
+        assertThat(book.list())
+                .extracting(Credential::target)
+                .containsExactly(
+                        new LoginTarget(acme, "orders"),
+                        new LoginTarget(TenantName.DEFAULT, "acme.orders"),
+                        new LoginTarget(acme, "orders"));
+        assertThat(told).containsExactly("AKIDbob");
+        assertThat(book.changed("AKIDbob", bob -> bob.withNear(""))).contains("AKIDbob keyOfBob\n");
+        assertThatThrownBy(() -> ANNE.withNear("two words")).hasMessageContaining("without spaces");
     }
 
     @Test

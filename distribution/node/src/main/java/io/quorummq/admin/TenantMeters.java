@@ -5,12 +5,16 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.quorummq.core.queue.Broker;
+import io.quorummq.core.tenant.Quota;
+import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.tenant.Tenants;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -44,8 +48,7 @@ final class TenantMeters {
                             "Current usage of a resource by a tenant",
                             tags.and("resource", quota.noun()),
                             used));
-            figures.tenant()
-                    .limits()
+            limitsOf(figures.tenant())
                     .forEach((quota, limit) -> gauge(
                             "quorummq.tenant.limit",
                             "Quota of a tenant for a resource; for rate limits, per second",
@@ -57,6 +60,12 @@ final class TenantMeters {
                     .tags(tags)
                     .register(registry));
         }
+    }
+
+    /** Only the home shard reports the limits, so that they can be summed over the shards like the usage. */
+    private Map<Quota, Long> limitsOf(Tenant tenant) {
+        var home = Tag.of("shard", Integer.toString(tenant.shard()));
+        return tenant.ranges().isEmpty() || labels.stream().anyMatch(home::equals) ? tenant.limits() : Map.of();
     }
 
     private void gauge(String name, String about, Tags tags, long value) {

@@ -2,8 +2,10 @@
 package io.quorummq.cluster;
 
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.tenant.TenantName;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,18 +14,26 @@ import org.jspecify.annotations.Nullable;
  * @param roles the complete new list of roles
  * @param isOlderKeyDropped whether to keep only the newest key; this is applied before a new key is added
  * @param newKey a key to add; the previous key stays valid
+ * @param near the name whose shard is to serve the credential, or an empty string for its tenant's home shard
  */
 public record CredentialChange(
         @Nullable List<String> roles,
         boolean isOlderKeyDropped,
-        @Nullable String newKey) {
+        @Nullable String newKey,
+        @Nullable String near) {
+    /** Creates an update that leaves the credential on its shard. */
+    public CredentialChange(@Nullable List<String> roles, boolean isOlderKeyDropped, @Nullable String newKey) {
+        this(roles, isOlderKeyDropped, newKey, null);
+    }
+
     /** Extracts the update from a request. */
     public static CredentialChange of(ClusterRequest request) {
         var arguments = request.arguments();
         return new CredentialChange(
                 roles(request),
                 arguments.containsKey(ClusterRequest.DROP_OLDER_KEY),
-                arguments.get(ClusterRequest.SECRET_KEY));
+                arguments.get(ClusterRequest.SECRET_KEY),
+                arguments.get(ClusterRequest.NEAR));
     }
 
     /** Returns the roles listed in a request, or null if the request has no roles argument. */
@@ -38,7 +48,10 @@ public record CredentialChange(
 
     /** Creates the request that applies this update to the given credential. */
     public ClusterRequest request(String secretId) {
-        var request = ClusterRequest.of(ClusterRequest.CREDENTIAL_SET).with(ClusterRequest.SECRET_ID, secretId);
+        var command = near == null
+                ? ClusterRequest.of(ClusterRequest.CREDENTIAL_SET)
+                : ClusterRequest.of(ClusterRequest.CREDENTIAL_SET_NEAR).with(ClusterRequest.NEAR, near);
+        var request = command.with(ClusterRequest.SECRET_ID, secretId);
         if (roles != null) {
             request = request.with(ClusterRequest.ROLES, String.join(",", roles));
         }
@@ -53,7 +66,13 @@ public record CredentialChange(
      * is invalid.
      */
     public Credential applyTo(Credential before) {
+        return applyTo(before, tenant -> false);
+    }
+
+    /** Works like {@link #applyTo(Credential)} in a cluster that has the given tenants. */
+    public Credential applyTo(Credential before, Predicate<TenantName> tenants) {
         var after = roles == null ? before : before.withRoles(roles);
+        after = near == null ? after : after.withNear(near, tenants);
         after = isOlderKeyDropped ? after.withoutOlderKey() : after;
         return newKey == null ? after : after.withKey(newKey);
     }

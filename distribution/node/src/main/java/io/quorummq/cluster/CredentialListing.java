@@ -31,12 +31,16 @@ public record CredentialListing(List<Credential> credentials) {
     /** Parses one credential. Nodes of the first release omit the roles, which are then null. */
     private static Credential credential(Json one) {
         var roles = one.textsOrNull("roles");
+        var nearTenant = one.textOrNull("nearTenant");
         return new Credential(
                         one.text("secretId"),
                         one.text("secretKey"),
                         one.textOrNull("olderKey"),
                         roles == null ? null : Set.copyOf(roles))
-                .withTenant(Objects.requireNonNullElse(one.textOrNull("tenant"), TenantName.DEFAULT.value()));
+                .withTenant(Objects.requireNonNullElse(one.textOrNull("tenant"), TenantName.DEFAULT.value()))
+                .withNear(
+                        Objects.requireNonNullElse(one.textOrNull("near"), ""),
+                        named -> named.value().equals(nearTenant));
     }
 
     public byte[] bytes() {
@@ -53,6 +57,11 @@ public record CredentialListing(List<Credential> credentials) {
         var roles = credential.roles();
         members.put("roles", roles == null ? null : List.copyOf(roles));
         members.put("tenant", credential.tenant().value());
+        var target = credential.target();
+        if (target != null) {
+            members.put("near", target.textFor(credential.tenant()));
+            members.put("nearTenant", target.tenant().value());
+        }
         return members;
     }
 }

@@ -53,6 +53,9 @@ interface CredentialAdmin extends UserRegistry {
             if (!added.tenant().isDefault()) {
                 throw CredentialException.noTenant(added.tenant());
             }
+            if (added.target() != null) {
+                throw nearNeedsCluster();
+            }
             var hasPermissions =
                     BrokerConfiguration.read(home.brokerXml(), home.directory()).hasPermissions();
             if (added.roles() != null && !hasPermissions) {
@@ -68,7 +71,15 @@ interface CredentialAdmin extends UserRegistry {
                             .hasPermissions()) {
                 throw CredentialException.noPermissions();
             }
+            if (change.near() != null) {
+                throw nearNeedsCluster();
+            }
             file.change(secretId, change::applyTo);
+        }
+
+        /** Only the running cluster knows its feature level and its tenants. */
+        private static CredentialException nearNeedsCluster() {
+            return new CredentialException("--near cannot be used before the first start: start the cluster first");
         }
 
         @Override

@@ -37,6 +37,9 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class)
 public final class CredentialCommand implements Runnable {
+    private static final String NEAR = "Queue or topic whose shard serves the credential's JMS, AMQP, STOMP and MQTT"
+            + " connections; an operator can name TENANT.QUEUE";
+
     private final ClusterConnector connector;
     private final SecureRandom random;
 
@@ -90,13 +93,15 @@ public final class CredentialCommand implements Runnable {
                             defaultValue = "default",
                             description = "Tenant that the credential belongs to; cannot be changed later")
                     String tenant,
+            @Option(names = "--near", paramLabel = "NAME", description = NEAR) @Nullable String near,
             @Option(names = "--json", description = "Print JSON") boolean isJson)
             throws IOException {
         var generated = InitialCredentialProvider.generate(random);
         var added = new Credential(
                         Optional.ofNullable(secretId).orElse(generated.secretId()),
                         Optional.ofNullable(secretKey).orElse(generated.secretKey()))
-                .withTenant(tenant);
+                .withTenant(tenant)
+                .withNear(Optional.ofNullable(near).orElse(""));
         added = roles == null ? added : added.withRoles(nonEmptyRoles(roles));
         CredentialAdmin.of(home.home(), connector).add(added);
         if (isJson) {
@@ -137,6 +142,7 @@ public final class CredentialCommand implements Runnable {
             if (!credential.tenant().isDefault()) {
                 line.append(" tenant=").append(credential.tenant());
             }
+            credential.near().ifPresent(near -> line.append(" near=").append(near));
             if (credential.olderKey() != null) {
                 line.append(" older-key=").append(isWithKeys ? credential.olderKey() : "valid");
             }
@@ -147,8 +153,8 @@ public final class CredentialCommand implements Runnable {
     @Command(
             name = "set",
             mixinStandardHelpOptions = true,
-            description = "Change the roles or the key of a credential. After a new key is set, the previous"
-                    + " key stays valid until it is removed.")
+            description = "Change the roles, the key or the shard of a credential. After a new key is set, the"
+                    + " previous key stays valid until it is removed.")
     void set(
             @Mixin HomeOption home,
             @Parameters(paramLabel = "SECRET_ID", description = "Secret ID of the credential") String secretId,
@@ -159,22 +165,26 @@ public final class CredentialCommand implements Runnable {
                                     + " all roles")
                     @Nullable
                     List<String> roles,
+            @Option(names = "--near", paramLabel = "NAME", description = NEAR + "; --near= selects the home shard")
+                    @Nullable
+                    String near,
             @ArgGroup @Nullable NewKey newKey,
             @Option(
                             names = "--remove-older-key",
                             description = "Keep only the newest existing key; connections that use the older"
                                     + " key are closed")
                     boolean isOlderKeyDropped) {
-        if (roles == null && newKey == null && !isOlderKeyDropped) {
+        if (roles == null && near == null && newKey == null && !isOlderKeyDropped) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "nothing to change: specify --role, --new-key, --secret-key or --remove-older-key");
+                    "nothing to change: specify --role, --near, --new-key, --secret-key or --remove-older-key");
         }
         var key = newKey == null ? null : newKey.key(random);
         CredentialAdmin.of(home.home(), connector)
                 .change(
                         secretId,
-                        new CredentialChange(roles == null ? null : nonEmptyRoles(roles), isOlderKeyDropped, key));
+                        new CredentialChange(
+                                roles == null ? null : nonEmptyRoles(roles), isOlderKeyDropped, key, near));
         out().println("Changed " + secretId);
         if (newKey != null && newKey.isGenerated) {
             out().println("secretKey  " + key);
@@ -227,6 +237,7 @@ public final class CredentialCommand implements Runnable {
         if (!credential.tenant().isDefault()) {
             members.put("tenant", credential.tenant().value());
         }
+        credential.near().ifPresent(near -> members.put("near", near));
         return members;
     }
 

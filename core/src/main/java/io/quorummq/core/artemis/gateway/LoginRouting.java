@@ -9,10 +9,10 @@ public interface LoginRouting {
     /** Returns the number of shards, which may grow. While it is 1, the gateway does not read any login. */
     int shardCount();
 
-    /** Returns the shard of the user's tenant, or 0 if the user is unknown. */
+    /** Returns the shard that serves the user, or 0 if the user is unknown. */
     int shardOf(String user);
 
-    /** Returns the shard of the default tenant, which gets MQTT and all other connections whose user is not read. */
+    /** Returns the home shard of the default tenant, which gets all connections whose user is not read. */
     int defaultTenantShard();
 
     /** Returns the Artemis node id of shard 0, which core clients see as the node id of the cluster. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.security;
 
+import io.quorummq.core.artemis.feature.tenant.ShardBoundary;
 import io.quorummq.core.artemis.feature.tenant.TenantResolver;
 import io.quorummq.core.credential.Credential;
 import java.util.Arrays;
@@ -35,6 +36,7 @@ public final class AuthorizationPolicy {
 
     private final boolean areSet;
     private final TenantResolver owners;
+    private final ShardBoundary boundary;
     private final Supplier<ActiveMQServer> server;
     private final TemporaryQueueExemption temporaryQueues;
 
@@ -45,7 +47,8 @@ public final class AuthorizationPolicy {
      * @param server supplies the server when an operation is checked
      */
     public AuthorizationPolicy(Configuration configuration, int shard, Supplier<ActiveMQServer> server) {
-        this.owners = new TenantResolver(shard);
+        this.owners = new TenantResolver(shard, configuration);
+        this.boundary = new ShardBoundary(owners, configuration);
         this.areSet = areConfiguredIn(configuration);
         this.server = server;
         this.temporaryQueues = new TemporaryQueueExemption(server);
@@ -109,6 +112,10 @@ public final class AuthorizationPolicy {
 
     public TenantResolver owners() {
         return owners;
+    }
+
+    ShardBoundary boundary() {
+        return boundary;
     }
 
     /**

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.security;
 
 import io.quorummq.core.artemis.feature.tenant.TenantResolver;
+import io.quorummq.core.artemis.feature.tenant.WrongShardException;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.credential.PasswordVerifier;
@@ -20,6 +21,7 @@ import org.apache.activemq.artemis.core.remoting.impl.invm.InVMConnection;
 import org.apache.activemq.artemis.core.security.CheckType;
 import org.apache.activemq.artemis.core.security.Role;
 import org.apache.activemq.artemis.core.security.SecurityAuth;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.apache.activemq.artemis.spi.core.security.ActiveMQSecurityManager5;
 import org.apache.activemq.artemis.spi.core.security.jaas.UserPrincipal;
@@ -64,6 +66,11 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
         this.denials = new RejectionLog("Operation", clock);
     }
 
+    /** Returns the manager of an engine's server. */
+    public static CredentialSecurityManager of(ActiveMQServer server) {
+        return (CredentialSecurityManager) server.getSecurityManager();
+    }
+
     @Override
     public @Nullable Subject authenticate(
             @Nullable String user,
@@ -85,7 +92,7 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
             // MQTT client IDs, and the queues named after them, share one namespace.
             return rejectLogin(user, connection, "MQTT is available only to the default tenant");
         }
-        if (owners().isForeign(credential.tenant())) {
+        if (!serves(credential)) {
             return rejectMisrouted(user, connection);
         }
         var subject = connection == null ? null : connection.getSubject();
@@ -205,6 +212,24 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
         return permissions.owners();
     }
 
+    /** Returns whether this is the shard for the credential's connections. */
+    boolean serves(Credential credential) {
+        return permissions.boundary().serves(credential);
+    }
+
+    /**
+     * Rejects an address that the user could consume, create or delete only on another shard of its tenant. An address
+     * that is invisible to the user passes, so that it gets the same error as a missing one.
+     */
+    public void requireLocal(@Nullable String user, SimpleString address) throws WrongShardException {
+        var bare = CompositeAddress.extractAddressName(address);
+        var obstacle = permissions.boundary().obstacleTo(bare.toString(), tenantOf(user));
+        if (user != null && obstacle.isPresent() && isVisibleTo(user, bare)) {
+            denials.addOnce(user, null, String.valueOf(obstacle.get().getMessage()));
+            throw obstacle.get();
+        }
+    }
+
     /** Logs that an operation was denied for lack of a permission. */
     public void logDenial(String secretId, @Nullable String from, String permission, String address) {
         denials.addOnce(secretId, from, "the user lacks permission " + permission + " on address " + address);
@@ -280,12 +305,13 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
 
     /**
      * Returns whether another shard must decide on the login. A data shard gets only users that the client's node knows,
-     * so this node has yet to receive a missing credential. The exception is MQTT, whose user the gateway does not read.
+     * so this node has yet to receive a missing credential. The exception is MQTT, whose user may come too late
+     * in a long CONNECT packet for the gateway to read it.
      */
     private boolean isMisrouted(String user, @Nullable RemotingConnection connection) {
         return credentials
                 .find(user)
-                .map(credential -> owners().isForeign(credential.tenant()))
+                .map(credential -> !serves(credential))
                 .orElseGet(() -> owners().shard() != 0 && !isMqtt(connection));
     }
 

@@ -23,7 +23,7 @@ public final class RevokedConnectionCloser {
     }
 
     /**
-     * Closes every connection of this credential that would not be granted the same access now. This is necessary
+     * Closes every connection of this credential that would not be granted the same access on this shard now. This is necessary
      * because a consumer's permission is checked only once. The unacknowledged messages of these connections become
      * visible again.
      */
@@ -46,7 +46,9 @@ public final class RevokedConnectionCloser {
     private boolean mustClose(RemotingConnection connection, String secretId, Optional<Credential> now) {
         var login = ClientLogin.of(connection.getSubject());
         return (login != null && login.credential().secretId().equals(secretId))
-                ? now.filter(login::isStillValidFor).isEmpty()
+                ? now.filter(login::isStillValidFor)
+                        .filter(CredentialSecurityManager.of(server)::serves)
+                        .isEmpty()
                 : hasSessionOf(secretId, connection);
     }
 

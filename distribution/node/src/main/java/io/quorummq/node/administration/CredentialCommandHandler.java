@@ -10,6 +10,7 @@ import io.quorummq.core.Audit;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
+import io.quorummq.core.tenant.TenantName;
 import io.quorummq.node.metadata.ClusterCredentials;
 import io.quorummq.node.metadata.ClusterFiles;
 import io.quorummq.node.metadata.ReplicatedFeatureLevel;
@@ -58,7 +59,9 @@ public final class CredentialCommandHandler {
                 ClusterRequest.CREDENTIAL_ADD,
                 ClusterRequest.CREDENTIAL_ADD_WITH_ROLES,
                 ClusterRequest.CREDENTIAL_ADD_TO_TENANT,
+                ClusterRequest.CREDENTIAL_ADD_NEAR,
                 ClusterRequest.CREDENTIAL_SET,
+                ClusterRequest.CREDENTIAL_SET_NEAR,
                 ClusterRequest.CREDENTIAL_REMOVE)) {
             commands.onLeader(
                     change,
@@ -79,21 +82,27 @@ public final class CredentialCommandHandler {
                     CompletableFuture.completedFuture(new CredentialListing(credentials.list()).bytes());
                 case ClusterRequest.CREDENTIAL_ADD, ClusterRequest.CREDENTIAL_ADD_WITH_ROLES ->
                     write(request, serving, credentials.with(credentialToAdd(request)));
-                case ClusterRequest.CREDENTIAL_ADD_TO_TENANT -> {
+                case ClusterRequest.CREDENTIAL_ADD_TO_TENANT, ClusterRequest.CREDENTIAL_ADD_NEAR -> {
                     var added = credentialToAdd(request).withTenant(request.argument(ClusterRequest.TENANT));
-                    if (!serving.broker().broker().tenants().orElseThrow().exists(added.tenant())) {
+                    if (!exists(added.tenant(), serving)) {
                         throw CredentialException.noTenant(added.tenant());
                     }
-                    yield write(request, serving, credentials.with(added));
+                    var near = request.arguments().getOrDefault(ClusterRequest.NEAR, "");
+                    requireLevelFor(near);
+                    yield write(
+                            request, serving, credentials.with(added.withNear(near, named -> exists(named, serving))));
                 }
-                case ClusterRequest.CREDENTIAL_SET -> {
+                case ClusterRequest.CREDENTIAL_SET, ClusterRequest.CREDENTIAL_SET_NEAR -> {
                     var change = CredentialChange.of(request);
                     requireLevel();
+                    requireLevelFor(change.near());
                     requirePermissions(change.roles());
                     yield write(
                             request,
                             serving,
-                            credentials.changed(request.argument(ClusterRequest.SECRET_ID), change::applyTo));
+                            credentials.changed(
+                                    request.argument(ClusterRequest.SECRET_ID),
+                                    before -> change.applyTo(before, named -> exists(named, serving))));
                 }
                 case ClusterRequest.CREDENTIAL_REMOVE ->
                     write(request, serving, credentials.without(request.argument(ClusterRequest.SECRET_ID)));
@@ -130,6 +139,17 @@ public final class CredentialCommandHandler {
         }
     }
 
+    private void requireLevelFor(@Nullable String near) throws PeerRejectedException {
+        if (near != null && !near.isEmpty() && !level.allows(FeatureLevel.SPREAD)) {
+            throw new PeerRejectedException("--near requires support on every node of the cluster: upgrade all nodes"
+                    + " to this version first; 'quorummq cluster status' lists the older nodes");
+        }
+    }
+
+    private static boolean exists(TenantName tenant, LeaderContext serving) {
+        return serving.broker().broker().tenants().orElseThrow().exists(tenant);
+    }
+
     private void requirePermissions(@Nullable List<String> roles) {
         if (roles != null && !hasPermissions) {
             throw CredentialException.noPermissions();
@@ -156,6 +176,7 @@ public final class CredentialCommandHandler {
                 + " " + request.argument(ClusterRequest.SECRET_ID)
                 + (tenant == null ? "" : ", tenant " + tenant)
                 + (change.roles() == null ? "" : ", roles " + change.roles())
+                + (change.near() == null ? "" : ", near=" + change.near())
                 + (change.isOlderKeyDropped() ? ", older key dropped" : "")
                 + (change.newKey() == null ? "" : ", new key");
     }

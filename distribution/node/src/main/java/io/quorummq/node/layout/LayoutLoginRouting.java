@@ -7,7 +7,7 @@ import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.tenant.TenantName;
 import java.util.UUID;
 
-/** Tells the gateway which shard serves a login: the one to which the layout assigns the credential's tenant. */
+/** Tells the gateway which shard serves a login: that of the credential's target, or else its tenant's home. */
 public final class LayoutLoginRouting implements LoginRouting {
     private final ReplicatedLayout layout;
     private final Credentials credentials;
@@ -31,11 +31,14 @@ public final class LayoutLoginRouting implements LoginRouting {
 
     @Override
     public int shardOf(String user) {
-        return credentials
-                .find(user)
-                .map(Credential::tenant)
-                .map(layout.current()::shardOf)
-                .orElse(0);
+        return credentials.find(user).map(this::shardOf).orElse(0);
+    }
+
+    private int shardOf(Credential login) {
+        var target = login.target();
+        return target == null
+                ? layout.current().shardOf(login.tenant())
+                : layout.current().shardOf(target.tenant(), target.name());
     }
 
     @Override

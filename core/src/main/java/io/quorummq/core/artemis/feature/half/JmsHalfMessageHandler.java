@@ -53,9 +53,12 @@ public final class JmsHalfMessageHandler {
      */
     public static boolean isTransactionRequest(GateQueue queue, Message message) {
         var record = queue.rules().record();
-        return record.isPresent()
-                && QueueAttribute.TRANSACTION.of(record.get().attributes()) == 1
-                && message.containsProperty(STEP);
+        return record.isPresent() && QueueAttribute.TRANSACTION.of(record.get().attributes()) == 1 && hasStep(message);
+    }
+
+    /** Returns whether a queue with transactions would take the message for a prepare, commit or rollback request. */
+    public static boolean hasStep(Message message) {
+        return message.containsProperty(STEP);
     }
 
     /** Prepares, commits or rolls back a half message. The session's response is held until the result is durable. */

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.feature.tenant;
 
 import io.quorummq.core.tenant.Quota;
 import io.quorummq.core.tenant.RateLimiter;
+import io.quorummq.core.tenant.RemoteUsage;
 import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.thread.BackgroundTasks;
@@ -19,6 +20,7 @@ import org.apache.activemq.artemis.core.server.Queue;
 public final class TenantUsage {
     private final HiddenMessageTotals hidden;
     private final RateLimiter rate;
+    private final RemoteUsage remote;
     private final Set<Queue> queues = ConcurrentHashMap.newKeySet();
     private final Set<Object> connections = ConcurrentHashMap.newKeySet();
     private volatile Tenant tenant;
@@ -28,6 +30,7 @@ public final class TenantUsage {
         tenant = first;
         hidden = new HiddenMessageTotals(ofBroker);
         rate = new RateLimiter(quota -> tenant().limit(quota), quota -> quota.exceededBy(tenant()), System::nanoTime);
+        remote = new RemoteUsage(rate, System::nanoTime);
     }
 
     public TenantName name() {
@@ -54,13 +57,18 @@ public final class TenantUsage {
         return rate;
     }
 
+    /** Returns the use of the tenant's other shards, which counts against the same limits. */
+    RemoteUsage remote() {
+        return remote;
+    }
+
     /** Returns the totals in which the tenant's queues count their leases. */
     public HiddenMessageTotals hidden() {
         return hidden;
     }
 
     public long leasesLeft() {
-        return tenant.limit(Quota.LEASED) - hidden.leased();
+        return tenant.limit(Quota.LEASED) - hidden.leased() - remote.of(Quota.LEASED);
     }
 
     /** Returns the tenant's queues that can delay messages. The queue factory keeps this set up to date. */
@@ -116,11 +124,11 @@ public final class TenantUsage {
     /**
      * Throws if the quota would be exceeded.
      *
-     * @param wanted supplies the resulting usage; evaluated only if a limit is set
+     * @param wanted supplies the resulting usage on this shard; evaluated only if a limit is set
      */
     void require(Quota quota, LongSupplier wanted) {
         var now = tenant;
-        if (now.limit(quota) != Quota.NONE && wanted.getAsLong() > now.limit(quota)) {
+        if (now.limit(quota) != Quota.NONE && wanted.getAsLong() + remote.of(quota) > now.limit(quota)) {
             throw quota.exceededBy(now);
         }
     }

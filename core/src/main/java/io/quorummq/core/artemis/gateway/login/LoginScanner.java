@@ -45,8 +45,8 @@ public final class LoginScanner {
             case AMQP -> Optional.of(new AmqpOpening(settings));
             case OPENWIRE -> OpenWireOpening.ifInstalled();
             case STOMP -> Optional.of(new StompOpening());
-            // Only the default tenant can use MQTT.
-            case MQTT, AMQP_0 -> Optional.empty();
+            case MQTT -> Optional.of(new MqttOpening());
+            case AMQP_0 -> Optional.empty();
         };
     }
 

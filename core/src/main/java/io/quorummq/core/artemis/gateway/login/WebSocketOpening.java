@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Accepts a WebSocket upgrade, and continues with the AMQP or STOMP opening inside the frames. */
+/** Accepts a WebSocket upgrade, and continues with the AMQP, STOMP or MQTT opening inside the frames. */
 final class WebSocketOpening implements Opening {
     private final OpeningSettings settings;
     private final HeaderBlock request = new HeaderBlock();
@@ -25,7 +25,9 @@ final class WebSocketOpening implements Opening {
     WebSocketOpening(OpeningSettings settings) {
         this.settings = settings;
         inner = new DetectedOpening(header -> ClientProtocol.ofHeader(header)
-                .filter(protocol -> protocol == ClientProtocol.AMQP || protocol == ClientProtocol.STOMP)
+                .filter(protocol -> protocol == ClientProtocol.AMQP
+                        || protocol == ClientProtocol.STOMP
+                        || protocol == ClientProtocol.MQTT)
                 .flatMap(protocol -> LoginScanner.openingOf(protocol, settings)));
     }
 

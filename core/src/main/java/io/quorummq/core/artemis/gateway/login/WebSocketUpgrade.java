@@ -16,7 +16,7 @@ record WebSocketUpgrade(HttpHead request) {
     private static final String ACCEPT_SUFFIX = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
     private static final Set<String> VERSIONS = Set.of("7", "8", "13");
 
-    /** Returns the response that the engine would send, or empty if the request is invalid or not for AMQP or STOMP. */
+    /** Returns the response that the engine would send, or empty if the request is invalid or its protocol is not served. */
     Optional<String> response(Predicate<String> servesProtocol) {
         var keys = request.values("Sec-WebSocket-Key");
         var known = request.values("Sec-WebSocket-Protocol").stream()
@@ -28,7 +28,7 @@ record WebSocketUpgrade(HttpHead request) {
         if (keys.size() != 1
                 || request.values("Upgrade").stream().noneMatch("websocket"::equalsIgnoreCase)
                 || request.values("Sec-WebSocket-Version").stream().noneMatch(VERSIONS::contains)
-                || selected.map(name -> protocolOf(name) == ClientProtocol.MQTT).orElse(!known.isEmpty())) {
+                || (selected.isEmpty() && !known.isEmpty())) {
             return Optional.empty();
         }
         return Optional.of("HTTP/1.1 101 Switching Protocols\r\nupgrade: websocket\r\nconnection: upgrade\r\n"

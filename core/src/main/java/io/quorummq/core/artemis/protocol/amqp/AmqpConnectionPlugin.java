@@ -53,7 +53,7 @@ public final class AmqpConnectionPlugin implements ActiveMQServerConnectionPlugi
             var context = amqp.getAmqpConnection();
             ValidatingFrameDecoder.install(context.getHandler().getTransport());
             context.addEventHandler(new LinkSelectorRewriter());
-            context.addEventHandler(new DrainingSenderInstaller(context, refusals));
+            context.addEventHandler(new DrainingSenderInstaller(amqp, refusals));
             context.addEventHandler(new LinkRoutingHandler(context, address -> rates.apply(connection, address)));
             context.addEventHandler(new CoordinatorInstaller(context));
             context.addEventHandler(new IdleTimeoutHandler(context));

@@ -5,13 +5,23 @@ import static org.apache.activemq.artemis.protocol.amqp.connect.federation.AMQPF
 import static org.apache.activemq.artemis.protocol.amqp.connect.federation.AMQPFederationConstants.FEDERATION_EVENT_LINK;
 import static org.apache.activemq.artemis.protocol.amqp.connect.federation.AMQPFederationConstants.FEDERATION_QUEUE_RECEIVER;
 
+import io.quorummq.core.artemis.feature.tenant.WrongShardException;
+import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
+import org.apache.activemq.artemis.api.core.ParameterisedAddress;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingConnection;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPConnectionContext;
+import org.apache.activemq.artemis.protocol.amqp.proton.AMQPSessionContext;
 import org.apache.activemq.artemis.protocol.amqp.proton.AmqpSupport;
 import org.apache.activemq.artemis.protocol.amqp.proton.handler.EventHandler;
+import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+import org.apache.qpid.proton.amqp.messaging.Source;
+import org.apache.qpid.proton.amqp.transport.ErrorCondition;
 import org.apache.qpid.proton.engine.Link;
 import org.apache.qpid.proton.engine.Sender;
 
@@ -20,11 +30,14 @@ import org.apache.qpid.proton.engine.Sender;
  * only when its credit is used up or no messages are left for it.
  */
 final class DrainingSenderInstaller implements EventHandler {
+    private final RemotingConnection client;
     private final AMQPConnectionContext connection;
     private final BiConsumer<ServerConsumer, MessageReference> refusals;
 
-    DrainingSenderInstaller(AMQPConnectionContext connection, BiConsumer<ServerConsumer, MessageReference> refusals) {
-        this.connection = connection;
+    DrainingSenderInstaller(
+            ActiveMQProtonRemotingConnection client, BiConsumer<ServerConsumer, MessageReference> refusals) {
+        this.client = client;
+        this.connection = client.getAmqpConnection();
         this.refusals = refusals;
     }
 
@@ -46,10 +59,41 @@ final class DrainingSenderInstaller implements EventHandler {
         sender.setTarget(sender.getRemoteTarget());
         try {
             var opened = connection.getSessionExtension(sender.getSession());
+            var obstacle = obstacleTo(sender, opened);
+            if (obstacle.isPresent()) {
+                reject(sender, obstacle.get());
+                return;
+            }
             LinkRoutingHandler.addRequestedRoutingType(sender, opened.getSessionSPI());
             opened.addSender(sender, (session, link) -> new DrainingSender(connection, link, session, refusals));
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    /** Checks the source in advance, because Artemis would report the session's error as an internal one. */
+    private Optional<WrongShardException> obstacleTo(Sender sender, AMQPSessionContext session) {
+        if (!(sender.getRemoteSource() instanceof Source source) || source.getAddress() == null) {
+            return Optional.empty();
+        }
+        var address = SimpleString.of(ParameterisedAddress.extractAddress(source.getAddress()));
+        try {
+            CredentialSecurityManager.of(session.getServer())
+                    .requireLocal(
+                            CredentialSecurityManager.userOf(client).orElse(null),
+                            session.getSessionSPI().removePrefix(address));
+            return Optional.empty();
+        } catch (WrongShardException e) {
+            return Optional.of(e);
+        }
+    }
+
+    private void reject(Sender sender, WrongShardException reason) {
+        sender.setSource(null);
+        sender.setCondition(new ErrorCondition(reason.getAmqpError(), reason.getMessage()));
+        connection.runNow(() -> {
+            sender.close();
+            connection.flush();
+        });
     }
 }

@@ -2,6 +2,8 @@
 package io.quorummq.core.artemis.protocol.mqtt;
 
 import io.quorummq.core.LineSanitizer;
+import io.quorummq.core.artemis.feature.tenant.WrongShardException;
+import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -142,6 +144,20 @@ final class MqttSessionRegistry {
         }
         if (ends) {
             end(session);
+        } else {
+            requireLocalTopics(session, request.user());
+        }
+    }
+
+    /** Rejects resuming a session whose topic a split has taken. The client would not notice the missing subscription. */
+    private void requireLocalTopics(MqttClientSession session, String user) throws Exception {
+        try {
+            for (var filter : subscriptions.filters(session.clientId())) {
+                CredentialSecurityManager.of(server).requireLocal(user, subscriptions.address(filter));
+            }
+        } catch (WrongShardException e) {
+            throw new PacketRejectedException(
+                    MQTTReasonCodes.NOT_AUTHORIZED, e.getMessage() + ", or start a clean session");
         }
     }
 

@@ -13,6 +13,8 @@ import io.netty.handler.codec.mqtt.MqttSubscribePayload;
 import io.netty.handler.codec.mqtt.MqttSubscriptionOption;
 import io.netty.handler.codec.mqtt.MqttSubscriptionOption.RetainedHandlingPolicy;
 import io.netty.handler.codec.mqtt.MqttTopicSubscription;
+import io.quorummq.core.artemis.feature.tenant.WrongShardException;
+import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -78,6 +80,11 @@ final class MqttSubscribeHandler {
         var isNew = artemis.state().getSubscription(filter) == null;
         var name = store.queueName(session.clientId(), filter);
         var existing = server.locateQueue(name);
+        try {
+            CredentialSecurityManager.of(server).requireLocal(session.owner(), store.address(filter));
+        } catch (WrongShardException alreadyLogged) {
+            return rejection();
+        }
         if (existing != null && isNew && isForeign(existing, filter)) {
             engine.refusals()
                     .add(
@@ -85,8 +92,7 @@ final class MqttSubscribeHandler {
                             artemis.connection().getRemoteAddress(),
                             () -> "the subscription to " + filter + " needs the queue name " + name
                                     + ", which is in use. Choose another client id or share name");
-            return Optional.of(Byte.toUnsignedInt(
-                    artemis.isMqtt5() ? MQTTReasonCodes.NOT_AUTHORIZED : MQTTReasonCodes.UNSPECIFIED_ERROR));
+            return rejection();
         }
         store.trackFilter(filter);
         var result = delegateToArtemis(artemisHandler, withoutRetained(subscription, packet))
@@ -98,6 +104,11 @@ final class MqttSubscribeHandler {
             sendRetained(filter, name);
         }
         return result;
+    }
+
+    private Optional<Integer> rejection() {
+        return Optional.of(Byte.toUnsignedInt(
+                artemis.isMqtt5() ? MQTTReasonCodes.NOT_AUTHORIZED : MQTTReasonCodes.UNSPECIFIED_ERROR));
     }
 
     /**

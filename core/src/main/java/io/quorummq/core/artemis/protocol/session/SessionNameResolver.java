@@ -28,7 +28,17 @@ record SessionNameResolver(
     boolean isVisible(SimpleString address) {
         return !security.owners().isMultiTenant()
                 || (security.isVisibleTo(user, CompositeAddress.extractAddressName(address))
+                        && !isOfAbsentTenant(address)
                         && isQueueVisible(queue(address)));
+    }
+
+    /** An operator's login may be served by a shard that has no part of its own tenant. */
+    private boolean isOfAbsentTenant(SimpleString address) {
+        return user != null
+                && security.owners().isForeign(tenant)
+                && security.owners().of(address.toString()).equals(tenant)
+                && !TenantResolver.isBrokerAddress(address.toString(), server.getConfiguration())
+                && !TenantResolver.isGeneratedName(address.toString());
     }
 
     boolean isQueueVisible(SimpleString name) {
@@ -72,7 +82,8 @@ record SessionNameResolver(
         if (isKnownToBeOnAnotherShard(address)) {
             return new ActiveMQAddressDoesNotExistException("address " + address + " belongs to tenant "
                     + security.owners().of(address.toString())
-                    + ", which lives on another shard; log in with a credential of that tenant");
+                    + ", which lives on another shard; log in with a credential of that tenant, or use one with --near "
+                    + address);
         }
         return new ActiveMQAddressDoesNotExistException("there is no address " + address
                 + (tenant.isDefault() ? "" : "; those of this tenant begin with " + tenant.addressOf("")));

@@ -58,6 +58,7 @@ import org.jspecify.annotations.Nullable;
 public final class TenantSession extends ServerSessionImpl {
     private final ClientAdmission admission;
     private final SessionNameResolver names;
+    private final SessionShardRules shardRules;
     private final TemporaryQueueCreationPolicy creationRules;
     private final SessionUsage usage;
     private final ClosedConsumerTracker closedConsumers = new ClosedConsumerTracker();
@@ -112,6 +113,7 @@ public final class TenantSession extends ServerSessionImpl {
         this.beginsOpenWireTransactions = callback == null && usage.isOpenWire();
         this.names = new SessionNameResolver(
                 server, admission.security(), username, admission.security().tenantOf(username));
+        this.shardRules = new SessionShardRules(server, names, connection);
     }
 
     private boolean isVisible(SimpleString address) {
@@ -143,6 +145,10 @@ public final class TenantSession extends ServerSessionImpl {
 
     @Override
     public BindingQueryResult executeBindingQuery(SimpleString address) throws Exception {
+        if (usage.isCore()) {
+            // The client itself would create the missing queue, or report it without the reason.
+            shardRules.requireNoMissingTemporary(removePrefix(address));
+        }
         if (!isVisible(address)) {
             return new BindingQueryResult(
                     false, null, List.of(), false, false, false, -1, false, false, null, false, 0, -1L);
@@ -162,6 +168,12 @@ public final class TenantSession extends ServerSessionImpl {
 
     @Override
     public AutoCreateResult checkAutoCreate(QueueConfiguration queue) throws Exception {
+        var bare = removePrefix(queue.getAddress());
+        shardRules.checkAutoCreate(bare, queue.isTemporary());
+        if (!queue.isTemporary() && shardRules.isRemote(bare) && names.isVisible(bare)) {
+            // A producer needs nothing on this shard, and a consumer is rejected when it is created.
+            return AutoCreateResult.EXISTED;
+        }
         if (isVisible(queue.getAddress())
                 || (queue.isTemporary()
                         && TenantResolver.isGeneratedName(queue.getAddress().toString()))) {
@@ -245,6 +257,7 @@ public final class TenantSession extends ServerSessionImpl {
             if (!names.isVisible(address)) {
                 throw names.notFoundError(address);
             }
+            shardRules.requireLocal(address);
             return make.call();
         } catch (CmqException tooMany) {
             throw usage.connection().reportToClient(LimitExceededException.of(tooMany));
@@ -263,6 +276,9 @@ public final class TenantSession extends ServerSessionImpl {
             return;
         }
         var own = requireVisibleQueue(name);
+        if (server.locateQueue(removePrefix(own)) == null) {
+            shardRules.requireLocal(removePrefix(own));
+        }
         if (!closedConsumers.explainsDeletionOf(own) || !DeletionRules.isJmsSession(server, this)) {
             super.deleteQueue(own, enforceSecurity);
         }
@@ -289,6 +305,7 @@ public final class TenantSession extends ServerSessionImpl {
             boolean enforceSecurity)
             throws Exception {
         var name = requireVisibleQueue(queue);
+        shardRules.requireLocalQueue(removePrefix(name));
         usage.addConsumer(id);
         try {
             return super.createConsumer(
@@ -433,8 +450,10 @@ public final class TenantSession extends ServerSessionImpl {
             throw ActiveMQMessageBundle.BUNDLE.noAddress();
         }
         var bare = removePrefix(named);
-        if (!names.isVisible(bare)) {
-            throw failTransaction(tx, names.notFoundError(bare));
+        try {
+            checkDestination(bare, message);
+        } catch (ActiveMQException rejection) {
+            throw failTransaction(tx, rejection);
         }
         var own = names.queue(bare);
         if (!own.equals(bare)) {
@@ -456,6 +475,18 @@ public final class TenantSession extends ServerSessionImpl {
             throw failTransaction(tx, new SendRejectedException(halfMessageError.message()));
         }
         return super.send(tx, named, routing, message, direct, sender, noAutoCreateQueue, context);
+    }
+
+    private void checkDestination(SimpleString address, Message message)
+            throws ActiveMQException, ReflectiveOperationException {
+        shardRules.requireNoMissingTemporary(address);
+        if (!names.isVisible(address)) {
+            throw names.notFoundError(address);
+        }
+        if (shardRules.isRemote(address) && JmsHalfMessageHandler.hasStep(message)) {
+            // Forwarding would deliver the message before it is committed.
+            shardRules.requireLocal(address);
+        }
     }
 
     /**

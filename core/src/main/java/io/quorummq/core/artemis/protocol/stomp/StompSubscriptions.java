@@ -3,6 +3,8 @@ package io.quorummq.core.artemis.protocol.stomp;
 
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.artemis.feature.tenant.WrongShardException;
+import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import java.lang.invoke.VarHandle;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +71,7 @@ final class StompSubscriptions {
         var headers = request.getHeadersMap();
         var destination = StompDestinations.destinationOf(request);
         var address = session.removePrefix(destination);
+        requireLocal(address);
         var id = headers.computeIfAbsent(Subscribe.ID, missing -> "subscription/" + address);
         if (headers.getOrDefault(Subscribe.ACK_MODE, Subscribe.AckModeValues.AUTO)
                 .equals(Subscribe.AckModeValues.AUTO)) {
@@ -88,6 +91,16 @@ final class StompSubscriptions {
             StompMessageFrameFactory.setPrefix(session.locateConsumer(find(id).getKey()), prefix.toString());
         }
         return start;
+    }
+
+    /** Checks the destination in advance, because Artemis would omit the reason from its error. */
+    private void requireLocal(SimpleString address) throws ActiveMQStompException {
+        try {
+            CredentialSecurityManager.of(connection.getManager().getServer())
+                    .requireLocal(session.getUsername(), address);
+        } catch (WrongShardException e) {
+            throw new ActiveMQStompException(connection, e.getMessage());
+        }
     }
 
     private StompPostReceiptFunction subscribeToTopic(StompFrame request, String id, SimpleString topic)

@@ -124,20 +124,24 @@ public final class SuspendedConsumers
         if (server.locateQueue(queue) != null) {
             return false;
         }
+        var key = new Key(connection, create.getChannelID(), create.getID());
         synchronized (this) {
             if (waiting.size() >= CONSUMERS_MAX) {
                 return false;
             }
             var packets = new ArrayList<Packet>(List.of(create));
-            waiting.put(
-                    new Key(connection, create.getChannelID(), create.getID()),
-                    new SuspendedConsumer(session, queue, packets));
+            waiting.put(key, new SuspendedConsumer(session, queue, packets));
             nobodyWaits = false;
         }
         if (server.locateQueue(queue) != null) {
             resumeConsumers(queue); // The queue was created in the meantime.
         }
+        new StrandedConsumerCloser(server).watch(session, channel(create, connection), queue, () -> isWaiting(key));
         return true;
+    }
+
+    private synchronized boolean isWaiting(Key consumer) {
+        return waiting.containsKey(consumer);
     }
 
     private static Channel channel(Packet packet, CoreRemotingConnection connection) {

@@ -48,6 +48,10 @@ final class LoginScannerTest {
                 SASL + saslInit("SCRAM-SHA-256", "n,a=admin,n=bob,r=nonce"),
                 "CONNECT\nhost:login:eve\nlogin:bob\n\n",
                 "STOMP\r\nlogin:bob\r\n\r\n",
+                "\20\22\0\4MQTT\4\202\0\0\0\1c\0\3bob",
+                // MQTT 5 with a session expiry, and a will that has a delay
+                "\20\44\0\4MQTT\5\206\0\0\5\21\0\0\0\1\0\1c\5\30\0\0\0\1\0\1t\0\1w\0\3bob",
+                UPGRADE + masked("\20\22\0\4MQTT\4\202\0\0\0\1c\0\3bob"),
                 UPGRADE + masked(SASL) + masked(saslInit("PLAIN", "\0bob\0key")),
                 UPGRADE + masked("CONN") + masked("ECT\npadding:" + "x".repeat(200) + "\nlogin:bob\n\n"));
     }
@@ -69,7 +73,8 @@ final class LoginScannerTest {
                 "GET / HTTP/1.1\r\n\r\n",
                 "POST / HTTP/1.1\r\nContent-Length: 2000000000\r\n\r\n",
                 UPGRADE + "\u0082\u00ff\u007f\0\0\0\0\0\0\0mask",
-                "\20\30\0\4MQTT",
+                "\20\15\0\4MQTT\4\2\0\0\0\1c",
+                "\20\6\0\4MQTT",
                 "\26\3\1\2\0\1\0\1");
     }
 

@@ -8,11 +8,13 @@ import io.quorummq.replication.identity.RetrySleeper;
 import io.quorummq.torture.fault.Fault;
 import io.quorummq.torture.fault.FaultContext;
 import io.quorummq.torture.fault.FaultFailure;
+import io.quorummq.torture.fault.SpreadTarget;
 import io.quorummq.torture.fault.TemporaryClients;
 import io.quorummq.torture.load.TortureLoad;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -52,8 +54,8 @@ final class ClusterUnderTest implements FaultContext {
         fault = next.name();
         shard = 0;
         if (cluster.shardCount() > 1 && next.targetsAnyShard()) {
-            var loaded = loadedShards();
-            shard = loaded.get(random.nextInt(loaded.size()));
+            var targets = next.targetShards(this);
+            shard = targets.get(random.nextInt(targets.size()));
             note("shard " + shard);
         }
         var before = workloads.sum(TortureLoad::acknowledged);
@@ -64,7 +66,12 @@ final class ClusterUnderTest implements FaultContext {
         awaitService();
         workloads.loads().forEach(TortureLoad::faultEnded);
         workloads.loads().forEach(TortureLoad::requireNoDeaths);
-        return workloads.sum(TortureLoad::acknowledged) - before;
+        var acknowledged = workloads.sum(TortureLoad::acknowledged) - before;
+        var spread = spreadTenant();
+        if (spread.isPresent()) {
+            spread.get().forwarding().verify(this);
+        }
+        return acknowledged;
     }
 
     @Override
@@ -79,7 +86,14 @@ final class ClusterUnderTest implements FaultContext {
 
     @Override
     public Credential loginOn(int number) {
-        return workloads.on(number).get(0).login();
+        return spreadTenant()
+                .flatMap(tenant -> tenant.neighborOn(number))
+                .orElseGet(() -> workloads.on(number).get(0).login());
+    }
+
+    @Override
+    public Optional<SpreadTarget> spreadTenant() {
+        return workloads.spreadTenant();
     }
 
     @Override
@@ -97,7 +111,7 @@ final class ClusterUnderTest implements FaultContext {
     @Override
     public List<Integer> loadedShards() {
         return workloads.sending().stream()
-                .map(TenantWorkload::shard)
+                .flatMap(workload -> workloads.shardsOf(workload).stream())
                 .distinct()
                 .sorted()
                 .toList();
@@ -118,7 +132,8 @@ final class ClusterUnderTest implements FaultContext {
                 .filter(workload -> !workload.isSending())
                 .forEach(workload -> workload.history().faultStarted());
         for (var workload : workloads.sending()) {
-            workload.load().faultStarted(workload.shard() == shard ? fault : fault + FaultStatistics.OTHER_SHARDS);
+            var isTargeted = workloads.shardsOf(workload).contains(shard);
+            workload.load().faultStarted(isTargeted ? fault : fault + FaultStatistics.OTHER_SHARDS);
         }
         brokenAt = nanoTime.getAsLong();
     }

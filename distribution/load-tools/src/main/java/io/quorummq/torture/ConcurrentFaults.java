@@ -7,10 +7,12 @@ import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.LocalNode;
 import io.quorummq.torture.fault.Fault;
 import io.quorummq.torture.fault.FaultContext;
+import io.quorummq.torture.fault.SpreadTarget;
 import io.quorummq.torture.fault.TemporaryClients;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -86,6 +88,11 @@ record ConcurrentFaults(Fault first, Fault second) implements Fault {
         @Override
         public Credential loginOn(int shard) {
             return ground.loginOn(shard);
+        }
+
+        @Override
+        public Optional<SpreadTarget> spreadTenant() {
+            return ground.spreadTenant();
         }
 
         @Override

@@ -46,6 +46,7 @@ public final class TortureCommand implements Callable<Integer> {
     private static final String ALL = "all";
     private static final int NODES_MIN = 3;
     private static final int LARGER_CLUSTER_SHARDS = 4;
+    private static final int LARGER_SPREAD_CLUSTER_SHARDS = 2;
     private static final int RATE_MAX = 100_000;
     private static final int BODY_MIN = 64;
     private static final int BODY_MAX = 65_536;
@@ -92,6 +93,12 @@ public final class TortureCommand implements Callable<Integer> {
             description =
                     "Number of shards, each with a tenant that runs the whole workload. With more than one, all also includes the faults for shards (default: 1, or 4 with more than three nodes)")
     private @Nullable Integer shards;
+
+    @Option(
+            names = "--spread",
+            description =
+                    "Add a tenant that runs the whole workload across the last shard and an additional one. all then splits its names instead of whole tenants, and --shards is 2 by default with more than three nodes")
+    private boolean spread;
 
     @Option(names = "--list", description = "List the faults and any prerequisites that this machine lacks, then exit")
     private boolean isList;
@@ -203,7 +210,7 @@ public final class TortureCommand implements Callable<Integer> {
         require("--message-size", messageSize, BODY_MIN, BODY_MAX);
         require("--election-timeout", electionTimeout, 100, 60_000);
         require("--nodes", nodes, NODES_MIN, LocalCluster.NODES_MAX);
-        require("--shards", shardCount(), 1, ReplicationSettings.SHARDS_MAX);
+        require("--shards", shardCount(), 1, ReplicationSettings.SHARDS_MAX - spreadShards());
         if (heap != null && !heap.matches("[1-9][0-9]{0,6}[mg]")) {
             throw invalidOption("--heap=" + heap, "a number followed by m or g");
         }
@@ -212,6 +219,7 @@ public final class TortureCommand implements Callable<Integer> {
                 clusterDirectory(),
                 nodes,
                 shardCount(),
+                spread,
                 seed == null ? random.nextLong(Integer.MAX_VALUE) : seed,
                 faults,
                 minutes == null ? Duration.ZERO : Duration.ofMinutes(minutes),
@@ -226,12 +234,20 @@ public final class TortureCommand implements Callable<Integer> {
     }
 
     private int shardCount() {
-        return Objects.requireNonNullElse(shards, nodes == NODES_MIN ? 1 : LARGER_CLUSTER_SHARDS);
+        var inLargerCluster = spread ? LARGER_SPREAD_CLUSTER_SHARDS : LARGER_CLUSTER_SHARDS;
+        return Objects.requireNonNullElse(shards, nodes == NODES_MIN ? 1 : inLargerCluster);
+    }
+
+    /** Returns the number of shards that {@code --spread} adds before the load starts. */
+    private int spreadShards() {
+        return spread ? 1 : 0;
     }
 
     private String defaultHeap(List<Fault> faults) {
         var splits = faults.stream().filter(Fault::addsShard).count();
-        return ((long) shardCount() * HEAP_MEGABYTES_PER_SHARD + splits * HEAP_MEGABYTES_PER_SHARD / 2) + "m";
+        return ((long) (shardCount() + spreadShards()) * HEAP_MEGABYTES_PER_SHARD
+                        + splits * HEAP_MEGABYTES_PER_SHARD / 2)
+                + "m";
     }
 
     private Path clusterDirectory() throws IOException {
@@ -263,8 +279,10 @@ public final class TortureCommand implements Callable<Integer> {
     }
 
     private List<Fault> allThatFit() {
-        return known(shardCount() > 1).stream()
+        return known(shardCount() + spreadShards() > 1).stream()
                 .filter(fault -> nodes >= fault.nodesMin() && fault.addedNodes() == 0)
+                // Splitting both names and whole tenants would add more shards than one machine can run.
+                .filter(fault -> fault.needsSpreadTenant() ? spread : !(spread && fault.addsShard()))
                 .toList();
     }
 
@@ -277,8 +295,12 @@ public final class TortureCommand implements Callable<Integer> {
             throw invalidOption(
                     "--nodes=" + nodes, "at most " + (LocalCluster.NODES_MAX - fault.addedNodes()) + forFault);
         }
-        if (shardCount() < fault.shardsMin()) {
-            throw invalidOption("--shards=" + shardCount(), fault.shardsMin() + " or more" + forFault);
+        if (shardCount() + spreadShards() < fault.shardsMin()) {
+            throw invalidOption(
+                    "--shards=" + shardCount(), (fault.shardsMin() - spreadShards()) + " or more" + forFault);
+        }
+        if (fault.needsSpreadTenant() && !spread) {
+            throw invalidOption("--faults=" + String.join(",", names), fault.name() + " only with --spread");
         }
         if (fault.addedNodes() > 0 && (names.size() > 1 || rounds > 1 || minutes != null)) {
             throw invalidOption(
@@ -293,6 +315,7 @@ public final class TortureCommand implements Callable<Integer> {
             return (includesShardFaults
                             ? catalog.withShardFaults(Duration.ofSeconds(longest))
                                     .withPlacementFaults()
+                                    .withSpreadFaults(Duration.ofSeconds(longest))
                             : catalog)
                     .all();
         } catch (IllegalArgumentException e) {

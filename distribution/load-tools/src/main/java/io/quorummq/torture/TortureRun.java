@@ -146,6 +146,7 @@ public final class TortureRun {
         cluster.setWarmUps(REHEARSALS);
         // An unplanned transfer would hit a shard that a fault expects to be undisturbed.
         cluster.disableLeaderBalancing();
+        cluster.disableAutomaticSplits();
         if (settings.nodes() + cluster.settings().spareNodes() > PlacementSnapshot.COPIES) {
             cluster.setHealingDelay(HEALING_DELAY);
             cluster.disableCopyDiskLimit();
@@ -175,6 +176,9 @@ public final class TortureRun {
         boolean isWhole;
         try (workloads) {
             workloads.createForAllShards();
+            if (settings.spread()) {
+                createSpreadTenant(ground, workloads);
+            }
             baseline = baseline(cluster, workloads);
             start(workloads);
             isWhole = injectFaults(ground);
@@ -186,8 +190,13 @@ public final class TortureRun {
             settings.faults().forEach(fault -> fault.summary().ifPresent(line -> print(fault.name() + ": " + line)));
             if (isWhole) {
                 print("draining");
+                awaitForwarded(ground, workloads);
                 workloads.inParallel(TenantWorkload::drain);
                 restart(cluster, workloads);
+                awaitForwarded(ground, workloads);
+                workloads
+                        .spreadTenant()
+                        .ifPresent(tenant -> print(tenant.forwarding().summary()));
             }
         }
         var areValid = true;
@@ -199,6 +208,25 @@ public final class TortureRun {
                 && returnsToBaseline(cluster, baseline)
                 && areValid
                 && !ground.hasLimitViolation();
+    }
+
+    private void createSpreadTenant(ClusterUnderTest ground, Workloads workloads) throws Exception {
+        var tenant = workloads.createSpread();
+        ground.awaitHealthy();
+        ground.cluster().shards().spreadLeaders();
+        tenant.forwarding().start(ground);
+        print("tenant " + tenant.name() + " is on the shards " + tenant.shards());
+    }
+
+    /** In a run with a spread tenant, stops all producers and waits until the outboxes are empty. */
+    private static void awaitForwarded(ClusterUnderTest ground, Workloads workloads) throws Exception {
+        var spread = workloads.spreadTenant();
+        if (spread.isPresent()) {
+            spread.get().forwarding().close();
+            workloads.inParallel(TenantWorkload::stopSending);
+            spread.get().awaitEmptyOutboxes(ground);
+            spread.get().forwarding().verify(ground);
+        }
     }
 
     /**

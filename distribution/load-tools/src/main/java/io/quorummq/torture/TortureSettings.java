@@ -13,6 +13,7 @@ import java.util.List;
  * @param directory the directory in which the cluster is created; it does not exist yet
  * @param nodes the number of nodes with which the cluster begins
  * @param shards the number of shards with which the cluster begins
+ * @param spread whether an additional tenant is spread over the last of these shards and a new one
  * @param seed determines the order of the faults and all their random choices
  * @param faults the faults to inject, each once per round
  * @param time no fault is started after this time; zero to run the given number of rounds instead
@@ -29,6 +30,7 @@ record TortureSettings(
         Path directory,
         int nodes,
         int shards,
+        boolean spread,
         long seed,
         List<Fault> faults,
         Duration time,
@@ -56,6 +58,11 @@ record TortureSettings(
         faults = List.copyOf(faults);
     }
 
+    /** Returns the number of shards when the load starts, which is also the number of tenants that share the load. */
+    int loadedShards() {
+        return spread ? shards + 1 : shards;
+    }
+
     /**
      * Returns the size of each node's disk, which must be full only when a fault fills it. The load's messages count
      * too, because they are retained for the replay at the end of the run.
@@ -68,7 +75,12 @@ record TortureSettings(
         return (int) Math.min(
                 DISK_MEGABYTES_MAX,
                 DISK_MEGABYTES_MIN
-                        + (shards - 1 + faults.stream().filter(Fault::addsShard).count()) * SHARD_MEGABYTES
+                        + (loadedShards()
+                                        - 1
+                                        + faults.stream()
+                                                .filter(Fault::addsShard)
+                                                .count())
+                                * SHARD_MEGABYTES
                         + megabytes);
     }
 }

@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture;
 
-import io.quorummq.core.credential.Credential;
 import io.quorummq.core.thread.DaemonThreadFactory;
 import io.quorummq.localcluster.LocalCluster;
+import io.quorummq.torture.fault.SpreadTarget;
+import io.quorummq.torture.load.LoadLogins;
 import io.quorummq.torture.load.LoadSettings;
 import io.quorummq.torture.load.TortureLoad;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -17,15 +19,19 @@ import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /** The workloads of a run of the fault-injection test ({@code quorummq torture}). Each shard with which the cluster began has one that sends until the end. */
 final class Workloads implements AutoCloseable {
+    private static final String SPREAD_TENANT = "spread";
+
     private final LocalCluster cluster;
     private final TortureSettings settings;
     private final LongSupplier nanoTime;
     private final InstantSource clock;
     private final Consumer<String> out;
     private final List<TenantWorkload> all = new CopyOnWriteArrayList<>();
+    private volatile @Nullable SpreadTarget spread;
 
     Workloads(
             LocalCluster cluster,
@@ -42,27 +48,43 @@ final class Workloads implements AutoCloseable {
 
     /** Assigns the default tenant to shard 0 and a new tenant to each other shard, without starting any client. */
     void createForAllShards() throws IOException, InterruptedException {
-        add(cluster.access().credential(), 0);
+        add(LoadLogins.of(cluster.access().credential()), 0);
         for (var shard = 1; shard < settings.shards(); shard++) {
             create(shard);
         }
     }
 
-    /** Creates a tenant on the given shard, without starting its clients. */
-    TenantWorkload create(int shard) throws IOException, InterruptedException {
-        return add(cluster.shards().createTenant("tenant-" + all.size(), shard), shard);
+    /** Creates a tenant on the last shard and splits a range of its names off, without starting its clients. */
+    SpreadTarget createSpread() throws Exception {
+        var home = settings.shards() - 1;
+        var login = cluster.shards().createTenant(SPREAD_TENANT, home);
+        var tenant = SpreadTarget.split(cluster, login, home, LoadLogins.AWAY, LoadLogins.JMS_NAMES);
+        spread = tenant;
+        add(LoadLogins.spread(login, name -> cluster.shards().createLoginNear(SPREAD_TENANT, name)), home);
+        return tenant;
     }
 
-    private TenantWorkload add(Credential login, int shard) {
+    Optional<SpreadTarget> spreadTenant() {
+        return Optional.ofNullable(spread);
+    }
+
+    /** Creates a tenant on the given shard, without starting its clients. */
+    TenantWorkload create(int shard) throws IOException, InterruptedException {
+        return add(LoadLogins.of(cluster.shards().createTenant("tenant-" + all.size(), shard)), shard);
+    }
+
+    private TenantWorkload add(LoadLogins logins, int shard) {
+        var login = logins.home();
         var seed = settings.seed() + all.size();
-        var load = LoadSettings.of(settings.bodyLength(), (double) settings.messagesPerSecond() / settings.shards())
+        var load = LoadSettings.of(
+                        settings.bodyLength(), (double) settings.messagesPerSecond() / settings.loadedShards())
                 .to(settings.outlets());
         var workload = new TenantWorkload(
                 login,
                 shard,
                 load,
                 (history, shape) -> new TortureLoad(
-                        cluster.access(login), history, shape, nanoTime, clock, new SplittableRandom(seed)),
+                        cluster.access(login), logins, history, shape, nanoTime, clock, new SplittableRandom(seed)),
                 nanoTime,
                 line -> out.accept(all.size() == 1 ? line : login.tenant() + ": " + line));
         all.add(workload);
@@ -81,14 +103,23 @@ final class Workloads implements AutoCloseable {
     void settleNewest(int shard) throws InterruptedException {
         var newest = all.size() - 1;
         all.get(newest).movedTo(shard);
-        for (var earlier : all().subList(settings.shards(), newest)) {
+        for (var earlier : all().subList(settings.loadedShards(), newest)) {
             earlier.stopSending();
         }
     }
 
     /** Returns the sending workloads on the given shard, oldest first. */
     List<TenantWorkload> on(int shard) {
-        return sending().stream().filter(workload -> workload.shard() == shard).toList();
+        return sending().stream()
+                .filter(workload -> shardsOf(workload).contains(shard))
+                .toList();
+    }
+
+    List<Integer> shardsOf(TenantWorkload workload) {
+        return spreadTenant()
+                .filter(tenant -> tenant.name().equals(workload.login().tenant()))
+                .map(SpreadTarget::shards)
+                .orElse(List.of(workload.shard()));
     }
 
     List<TortureLoad> loads() {
@@ -121,6 +152,7 @@ final class Workloads implements AutoCloseable {
 
     @Override
     public void close() {
+        spreadTenant().ifPresent(tenant -> tenant.forwarding().close());
         all.forEach(TenantWorkload::close);
     }
 

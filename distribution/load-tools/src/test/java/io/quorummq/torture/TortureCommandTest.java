@@ -32,6 +32,8 @@ final class TortureCommandTest {
         --nodes=5                   | 4 | [kill-shard-leader, heal, drain]
         --nodes=5 --shards=1        | 1 | []
         --shards=4 --faults=elastic | 4 | [elastic]
+        --spread                    | 1 | [kill-shard-leader]
+        --spread --nodes=5          | 2 | [kill-shard-leader, heal, drain]
         """)
     void faultsFitTheSizeOfTheCluster(String options, int shards, String faults) throws IOException {
         var settings = settings(options);
@@ -50,6 +52,9 @@ final class TortureCommandTest {
         --shards=4 --faults=heal                | --nodes=3, allowed: 4 or more for the fault heal
         --nodes=5 --shards=1 --faults=drain     | --shards=1, allowed: 2 or more for the fault drain
         --faults=elastic                        | --shards=1, allowed: 3 or more for the fault elastic
+        --spread --faults=elastic               | --shards=1, allowed: 2 or more for the fault elastic
+        --spread --shards=16                    | --shards=16, allowed: 1 to 15
+        --shards=2 --faults=owner-outage        | --faults=owner-outage, allowed: owner-outage only with --spread
         --nodes=7 --faults=elastic              | --nodes=7, allowed: at most 6 for the fault elastic
         --shards=4 --faults=elastic,none        | --faults=elastic,none, allowed: elastic only as the single fault
         --shards=4 --faults=elastic --rounds=2  | --faults=elastic, allowed: elastic only as the single fault

@@ -48,6 +48,7 @@ final class TortureSettingsTest {
                 Path.of("cluster"),
                 3,
                 1,
+                false,
                 1,
                 faults,
                 time,

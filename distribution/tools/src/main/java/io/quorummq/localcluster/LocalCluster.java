@@ -277,12 +277,40 @@ public final class LocalCluster implements AutoCloseable {
         setReplicationProperty("copy-disk-percent-max", 100);
     }
 
+    /** Keeps the cluster from splitting shards on its own. Must be called before the nodes are started. */
+    public void disableAutomaticSplits() throws IOException {
+        setReplicationProperty("split-queues", 0);
+        setReplicationProperty("split-busy-seconds", 0);
+    }
+
+    /**
+     * Makes the cluster split a shard as soon as it has the given number of queues, and for no other reason. Must be
+     * called before the nodes are started.
+     */
+    public void setSplitThreshold(int queues) throws IOException {
+        setReplicationProperty("split-queues", queues);
+        setReplicationProperty("split-busy-seconds", 0);
+        setReplicationProperty("split-check-seconds", 2);
+        setReplicationProperty("split-pause-seconds", 1);
+    }
+
+    /**
+     * Lets a tenant have the given number of CMQ queues, even on one shard and whatever the heap. Must be called before
+     * the nodes are started.
+     */
+    public void setQueueLimit(int queues) throws IOException {
+        setProperty("CmqBridge", "max-queues", queues);
+        // This limit also counts the broker's own queues and those of other tenants.
+        setProperty("QueuePlugin", "queues-max", 2 * queues);
+    }
+
     private void setReplicationProperty(String key, int value) throws IOException {
+        setProperty("ReplicationPlugin", key, value);
+    }
+
+    private void setProperty(String plugin, String key, int value) throws IOException {
         for (var node : nodes) {
-            new BrokerXmlEditor(node.home())
-                    .replace(
-                            "(<broker-plugin class-name=\"io.quorummq.replication.ReplicationPlugin\">)",
-                            "$1<property key=\"" + key + "\" value=\"" + value + "\"/>");
+            new BrokerXmlEditor(node.home()).addProperty(plugin, key, value);
         }
     }
 

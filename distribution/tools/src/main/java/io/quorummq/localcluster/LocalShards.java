@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.cluster.ShardListing;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.tenant.NameRange;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -40,6 +41,46 @@ public final class LocalShards {
         return login;
     }
 
+    /** Returns a new credential of a tenant that is served by the shard of the given name. */
+    public Credential createLoginNear(String tenant, String name) throws IOException, InterruptedException {
+        var login = Credential.generate(random).withTenant(tenant);
+        run(
+                "credential",
+                "add",
+                login.secretId(),
+                "--secret-key=" + login.secretKey(),
+                "--tenant=" + tenant,
+                "--near=" + name);
+        return login;
+    }
+
+    /** Allows splits inside a tenant. */
+    public void allowSpread(String tenant) throws IOException, InterruptedException {
+        run("tenant", "set", tenant, "spread=1");
+    }
+
+    /** Turns automatic splits off, and waits for the end of one that is running. */
+    public void endAutomaticSplits() throws IOException, InterruptedException {
+        run("cluster", "auto-split", "off");
+        var begun = System.nanoTime();
+        while (!isBetweenSplits()) {
+            if (System.nanoTime() - begun > WAIT_MAX.toNanos()) {
+                throw new ClusterFailure("a split has not ended after " + WAIT_MAX.toSeconds() + " s");
+            }
+        }
+        list();
+    }
+
+    /** The command fails while a shard has no leader. */
+    private boolean isBetweenSplits() throws IOException, InterruptedException {
+        var outcome = cluster.awaitLeader(WAIT_MAX).command("shard", "list", "--json");
+        if (!outcome.isSuccess()) {
+            return false;
+        }
+        var split = ShardListing.parse(outcome.out().getBytes(UTF_8)).split();
+        return split == null || split.step().hasEnded();
+    }
+
     /** Lists the shards, which must all have a leader. From now on, the cluster's health includes all of them. */
     public ShardListing list() throws IOException, InterruptedException {
         var listing = ShardListing.parse(run("shard", "list", "--json").getBytes(UTF_8));
@@ -51,6 +92,14 @@ public final class LocalShards {
     public void split(String tenant) throws IOException, InterruptedException {
         run("shard", "split", "--tenant=" + tenant);
         list();
+    }
+
+    /** Moves a range of a spread tenant's names to a new shard, and returns that shard when the split has finished. */
+    public int split(String tenant, NameRange range) throws IOException, InterruptedException {
+        var words = new ArrayList<>(List.of("shard", "split", "--tenant=" + tenant, "--from=" + range.from()));
+        range.to().ifPresent(to -> words.add("--to=" + to));
+        run(words.toArray(String[]::new));
+        return list().shards().size() - 1;
     }
 
     /** Returns the highest term of each shard that any node reports. All nodes must respond. */

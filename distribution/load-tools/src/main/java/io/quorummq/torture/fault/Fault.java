@@ -5,6 +5,7 @@ import io.quorummq.localcluster.FaultPrerequisite;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.PlacementSnapshot;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -40,6 +41,16 @@ public interface Fault {
     /** Returns false if the fault always targets shard 0, because it works on the default tenant or on whole nodes. */
     default boolean targetsAnyShard() {
         return true;
+    }
+
+    /** Returns the shards among which the target is chosen, if the fault {@linkplain #targetsAnyShard targets any}. */
+    default List<Integer> targetShards(FaultContext ground) {
+        return ground.loadedShards();
+    }
+
+    /** Returns whether the fault works on the tenant of {@code --spread}. */
+    default boolean needsSpreadTenant() {
+        return false;
     }
 
     /** Returns the smallest number of shards with which the fault can be injected. */

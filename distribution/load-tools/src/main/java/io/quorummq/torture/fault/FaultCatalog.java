@@ -93,6 +93,16 @@ public final class FaultCatalog {
         return new FaultCatalog(more);
     }
 
+    /** Returns a catalog that also has the faults for a spread tenant. */
+    public FaultCatalog withSpreadFaults(Duration longest) {
+        var more = new ArrayList<>(all);
+        more.add(new OwnerOutageFault(longest.multipliedBy(6)));
+        for (var moment : SplitMoment.values()) {
+            more.add(new RangeSplitFault(moment));
+        }
+        return new FaultCatalog(more);
+    }
+
     /** Returns a catalog that also has the faults that move replicas between nodes. */
     public FaultCatalog withPlacementFaults() {
         var more = new ArrayList<>(all);

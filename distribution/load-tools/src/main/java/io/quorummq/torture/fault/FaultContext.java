@@ -7,6 +7,7 @@ import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.LocalNode;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /** The context in which a fault runs: a healthy cluster under load, and the components that monitor it. */
@@ -29,8 +30,11 @@ public interface FaultContext {
                 .toList();
     }
 
-    /** Returns the credential of a tenant that runs the load on the given shard. On shard 0, it is the default tenant. */
+    /** Returns the credential of a tenant that is entirely on the given shard. On shard 0, it is the default tenant. */
     Credential loginOn(int shard);
+
+    /** Returns the tenant that is spread over several shards, if the run has one. */
+    Optional<SpreadTarget> spreadTenant();
 
     /** Creates a tenant on the targeted shard and starts the whole load in it. The final checks include it. */
     Credential startTenant() throws Exception;

@@ -27,7 +27,7 @@ enum SplitMoment {
     DONE("while the decision is committed and both shards start") {
         @Override
         FaultWaits.Condition reachedAsLeader(LocalNode node, Plan plan) throws IOException {
-            return logged(node, "Moving tenant " + plan.tenant() + " from shard " + plan.source() + " ");
+            return logged(node, "Moving tenant " + plan.tenant() + " ");
         }
     };
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.load;
 
+import io.quorummq.core.credential.Credential;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.endpoints.ClusterEndpoints;
 import io.quorummq.endpoints.RandomNodes;
@@ -18,7 +19,7 @@ import org.apache.qpid.jms.JmsConnectionFactory;
  * through random nodes of a cluster.
  */
 final class LoadClientFactory implements AutoCloseable {
-    private final ClusterEndpoints access;
+    private final LoadLogins logins;
     private final InstantSource clock;
     private final CmqNodeClients http;
     private final RandomNodes nodes;
@@ -28,10 +29,11 @@ final class LoadClientFactory implements AutoCloseable {
 
     LoadClientFactory(
             ClusterEndpoints access,
+            LoadLogins logins,
             InstantSource clock,
             RandomGenerator random,
             ConnectionLossDetector interruptions) {
-        this.access = access;
+        this.logins = logins;
         this.clock = clock;
         this.interruptions = interruptions;
         this.http = new CmqNodeClients(access, clock, random);
@@ -45,7 +47,7 @@ final class LoadClientFactory implements AutoCloseable {
 
     /** Returns the tenant of all clients. Those that do not use CMQ must put its prefix before every name. */
     TenantName tenant() {
-        return access.credential().tenant();
+        return logins.home().tenant();
     }
 
     /** Returns a caller for the CMQ HTTP API. Successive callers start with different nodes. */
@@ -55,23 +57,29 @@ final class LoadClientFactory implements AutoCloseable {
 
     /** Returns a client that uses the Artemis core API directly, without JMS. */
     SendingClient sendingByCoreApi(String queue, RandomNodes through) {
-        return new CoreSendingClient(through.split(), access.credential(), tenant().addressOf(queue), clock);
+        return new CoreSendingClient(through.split(), logins.producerOf(queue), tenant().addressOf(queue), clock);
+    }
+
+    /** Returns a connection for sending to the given queue in distributed transactions. */
+    LoadXaConnection sendingInTwoPhases(String queue, RandomNodes through) {
+        return new LoadXaConnection(through.split(), logins.producerOf(queue));
     }
 
     SendingClient sending(LoadProtocol protocol, LoadDestination outlet, RandomNodes through) {
         return protocol != LoadProtocol.HTTP
-                ? new JmsSendingClient(link(protocol, through), outlet.addressedIn(tenant()))
+                ? new JmsSendingClient(
+                        link(protocol, through, logins.producerOf(outlet.name())), outlet.addressedIn(tenant()))
                 : outlet.isTopic()
                         ? new HttpPublishingClient(caller(), outlet)
                         : new HttpSendingClient(caller(), outlet.name());
     }
 
-    /** Returns a JMS consumer for the given protocol that receives at most {@code batch} messages per transaction. */
-    JmsReceivingClient receivingByJms(LoadProtocol protocol, ConsumerSource source, int batch) {
-        return new JmsReceivingClient(link(protocol, nodes), source, batch);
+    /** Returns a JMS consumer of the named queue or topic that receives at most {@code batch} messages per transaction. */
+    JmsReceivingClient receivingByJms(LoadProtocol protocol, String name, ConsumerSource source, int batch) {
+        return new JmsReceivingClient(link(protocol, nodes, logins.consumerOf(name)), source, batch);
     }
 
-    private LoadJmsConnection link(LoadProtocol protocol, RandomNodes through) {
+    private LoadJmsConnection link(LoadProtocol protocol, RandomNodes through, Credential login) {
         Function<ClusterEndpoints, ConnectionFactory> library = switch (protocol) {
             case HTTP ->
                 throw new IllegalArgumentException(
@@ -88,7 +96,7 @@ final class LoadClientFactory implements AutoCloseable {
                 order -> ClassicClient.at(order.openWireUri() + "&randomize=false&jms.checkForDuplicates=false"
                         + (tenant().isDefault() ? "" : "&jms.watchTopicAdvisories=false"));
         };
-        return new LoadJmsConnection(through.factory(library), access.credential(), interruptions);
+        return new LoadJmsConnection(through.factory(library), login, interruptions);
     }
 
     private static ConnectionFactory coreWithoutPrefetch(ClusterEndpoints order) {
@@ -104,7 +112,7 @@ final class LoadClientFactory implements AutoCloseable {
     JmsReceivingClient receivingWithoutPrefetch(String queue) {
         return new JmsReceivingClient(
                 new LoadJmsConnection(
-                        nodes.factory(LoadClientFactory::coreWithoutPrefetch), access.credential(), interruptions),
+                        nodes.factory(LoadClientFactory::coreWithoutPrefetch), logins.consumerOf(queue), interruptions),
                 ConsumerSource.queue(tenant().addressOf(queue)),
                 10);
     }

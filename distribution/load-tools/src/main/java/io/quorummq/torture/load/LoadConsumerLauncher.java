@@ -66,7 +66,7 @@ final class LoadConsumerLauncher {
                     false);
         } else {
             var client = clients.receivingByJms(
-                    protocol, ConsumerSource.queue(clients.tenant().addressOf(queue)), MESSAGES_TOGETHER);
+                    protocol, queue, ConsumerSource.queue(clients.tenant().addressOf(queue)), MESSAGES_TOGETHER);
             receive(name, client, new RollbackBehavior(client, history, random()), null, false);
         }
     }
@@ -117,7 +117,7 @@ final class LoadConsumerLauncher {
 
     private void receive(LoadSubscription subscription, LoadProtocol protocol, int number) throws JMSException {
         var client = clients.receivingByJms(
-                protocol, ConsumerSource.subscription(clients.tenant(), subscription), COPIES_TOGETHER);
+                protocol, LoadTopic.NAME, ConsumerSource.subscription(clients.tenant(), subscription), COPIES_TOGETHER);
         client.subscribe();
         var name = names.client(protocol, subscription.targetName(), "c", number);
         var habit = new RollbackBehavior(client, history, random());

@@ -140,7 +140,9 @@ final class LoadProducerLauncher {
         var guests = new TemporaryClientGroup(newWorkers.get());
         for (var n = 1; n <= TWO_PHASE_SENDERS; n++) {
             var name = "xa" + n + ".r" + guests.number() + "." + names.run();
-            var links = List.of(new LoadXaConnection(through.split()), new LoadXaConnection(through.split()));
+            var links = List.of(
+                    clients.sendingInTwoPhases(LoadQueues.SHARED, through),
+                    clients.sendingInTwoPhases(LoadQueues.SHARED, through));
             guests.start(
                     name,
                     workers -> new TwoPhaseSender(

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.load;
 
+import io.quorummq.core.credential.Credential;
 import io.quorummq.endpoints.RandomNodes;
 import jakarta.jms.JMSException;
 import jakarta.jms.XAConnection;
@@ -13,20 +14,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class LoadXaConnection implements AutoCloseable {
     private final RandomNodes nodes;
+    private final Credential credential;
     private @Nullable XAConnection connection;
     private @Nullable XASession session;
 
-    LoadXaConnection(RandomNodes nodes) {
+    LoadXaConnection(RandomNodes nodes, Credential credential) {
         this.nodes = nodes;
+        this.credential = credential;
     }
 
     /** Returns the session, creating it if necessary. */
     XASession session() throws JMSException {
         var made = session;
         if (made == null) {
-            var order = nodes.next();
-            var credential = order.credential();
-            var opened = RandomNodes.core(order).createXAConnection(credential.secretId(), credential.secretKey());
+            var opened =
+                    RandomNodes.core(nodes.next()).createXAConnection(credential.secretId(), credential.secretKey());
             connection = opened;
             made = opened.createXASession();
             session = made;

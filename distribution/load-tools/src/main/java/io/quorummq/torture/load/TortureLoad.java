@@ -76,11 +76,24 @@ public final class TortureLoad implements AutoCloseable {
             LongSupplier nanoTime,
             InstantSource clock,
             RandomGenerator random) {
+        this(access, LoadLogins.of(access.credential()), history, settings, nanoTime, clock, random);
+    }
+
+    /** Creates a load whose JMS and core clients use the given logins instead of the credential of the endpoints. */
+    public TortureLoad(
+            ClusterEndpoints access,
+            LoadLogins logins,
+            ClientHistory history,
+            LoadSettings settings,
+            LongSupplier nanoTime,
+            InstantSource clock,
+            RandomGenerator random) {
         this.history = history;
         this.settings = settings;
         this.nanoTime = nanoTime;
         this.names = new LoadClientNames(Long.toString(clock.millis(), Character.MAX_RADIX));
-        this.clients = new LoadClientFactory(access, clock, random, new ConnectionLossDetector(this::interrupted));
+        this.clients =
+                new LoadClientFactory(access, logins, clock, random, new ConnectionLossDetector(this::interrupted));
         this.queues = new LoadQueues(clients.caller());
         this.rewinding = new QueueRewinder(clients.caller(), LoadQueues.ORDERED);
         this.began = clock.instant();

@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 final class FaultCatalogTest {
     private final FaultCatalog faults = FaultCatalog.upTo(Duration.ofSeconds(8))
             .withShardFaults(Duration.ofSeconds(8))
-            .withPlacementFaults();
+            .withPlacementFaults()
+            .withSpreadFaults(Duration.ofSeconds(8));
 
     @Test
     void faultNamesAreUniqueAndLowercaseWithHyphens() {

@@ -1,0 +1,169 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.torture.fault;
+
+import io.quorummq.cluster.SplitStatus;
+import io.quorummq.cluster.SplitStep;
+import io.quorummq.localcluster.LocalNode;
+import io.quorummq.localcluster.NodeCommandResult;
+import io.quorummq.localcluster.PlacementSnapshot;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Splits the targeted shard, kills a node or cuts its power at one step of the split, and counts the outcomes. */
+final class InterruptedSplit {
+    /** Leaves room for each of the six variants in a cluster that begins with three shards. */
+    private static final int SHARDS_MAX = 9;
+
+    /** A cancelled split adds a tenant but no shard. */
+    private static final int SPLITS_MAX = 20;
+
+    private static final long HEAP_BYTES_PER_SHARD_MIN = 120L << 20;
+    private static final Duration STEP_MAX = Duration.ofMinutes(3);
+    private static final Duration POLL = Duration.ofMillis(2);
+    /** Spreads the strikes over the step. */
+    private static final Duration DELAY_MAX = Duration.ofMillis(150);
+
+    private final SplitMoment moment;
+    private int finished;
+    private int cancelled;
+    private int skipped;
+
+    InterruptedSplit(SplitMoment moment) {
+        this.moment = moment;
+    }
+
+    /** Returns the number of the next split, or skips it if the cluster has no room for another shard. */
+    OptionalLong nextNumber(FaultContext ground) throws IOException, InterruptedException {
+        var shards = ground.cluster().shardCount();
+        var last = ground.cluster().shards().list().split();
+        var number = last == null ? 1 : last.number() + 1;
+        var heap = (long) ground.cluster().nodes().get(0).metric("jvm_memory_max_bytes{area=\"heap\"");
+        if (shards >= SHARDS_MAX || number > SPLITS_MAX || heap / (shards + 1) < HEAP_BYTES_PER_SHARD_MIN) {
+            skip(
+                    ground,
+                    "after %d splits, with %d shards on a heap of %d MB".formatted(number - 1, shards, heap >> 20));
+            return OptionalLong.empty();
+        }
+        return OptionalLong.of(number);
+    }
+
+    void skip(FaultContext ground, String reason) {
+        ground.note("skipped " + reason);
+        skipped++;
+    }
+
+    /**
+     * Runs a split and returns how it has ended, once all tenants are served again.
+     *
+     * @param options further options of {@code shard split}
+     */
+    SplitStatus run(FaultContext ground, long number, FaultTargetRole role, String tenant, String... options)
+            throws Exception {
+        var words = Stream.concat(Stream.of("shard", "split", "--tenant=" + tenant), Stream.of(options));
+        var split = interrupt(ground, plan(ground, number, tenant), role, words.toArray(String[]::new));
+        if (split.step() == SplitStep.FINISHED) {
+            finished++;
+            ground.note("moved to shard " + split.target());
+        } else {
+            cancelled++;
+            ground.note("cancelled: " + split.reason());
+        }
+        ground.awaitHealthy();
+        ground.awaitService();
+        return split;
+    }
+
+    private static SplitMoment.Plan plan(FaultContext ground, long number, String tenant) throws InterruptedException {
+        var leader = FaultTargetRole.LEADER.pickNode(ground);
+        var replicas = ground.cluster().placement().replicasOf(ground.shard());
+        // Only the nodes that get the new shard copy files. If the source has more replicas, its leader may not.
+        var copiers = replicas.size() > PlacementSnapshot.COPIES ? replicas : List.of(leader);
+        return new SplitMoment.Plan(number, tenant, ground.shard(), leader, copiers);
+    }
+
+    /** Runs the split, strikes, restarts the victim, and returns how the split has ended. */
+    private SplitStatus interrupt(FaultContext ground, SplitMoment.Plan plan, FaultTargetRole role, String... words)
+            throws Exception {
+        var reached = new LinkedHashMap<LocalNode, FaultWaits.Condition>();
+        for (var node : ground.cluster().placement().replicasOf(plan.source())) {
+            reached.put(node, moment.reachedAsLeader(node, plan));
+        }
+        var losesPower = ground.random().nextBoolean();
+        var delay = ground.randomDuration(Duration.ZERO, DELAY_MAX);
+        ground.markDisruption();
+        var command = ReplicaAdmin.startCommand(plan.firstLeader(), words);
+        var leader = awaitStep(ground, reached, command);
+        var victim = role == FaultTargetRole.LEADER
+                ? leader
+                : RandomChoices.one(
+                        ground.random(),
+                        reached.keySet().stream().filter(node -> node != leader).toList());
+        ground.pause(delay);
+        if (losesPower) {
+            PowerCutFault.cutPower(List.of(victim));
+            victim.disk().remount();
+        } else {
+            victim.kill();
+        }
+        ground.note("%s %s %d ms into the step"
+                .formatted(victim.label(), losesPower ? "lost power" : "was killed", delay.toMillis()));
+        // The remaining nodes must serve all tenants without the victim.
+        ground.markDisruption();
+        ground.awaitService();
+        victim.start();
+        ground.awaitHealthy();
+        command.get();
+        return awaitEnd(ground, plan);
+    }
+
+    /** Returns the node that reaches the step as the leader. */
+    private LocalNode awaitStep(
+            FaultContext ground,
+            Map<LocalNode, FaultWaits.Condition> reached,
+            CompletableFuture<NodeCommandResult> command)
+            throws Exception {
+        var begun = System.nanoTime();
+        while (System.nanoTime() - begun < STEP_MAX.toNanos()) {
+            var hasEnded = command.isDone();
+            for (var node : reached.entrySet()) {
+                if (node.getValue().holds()) {
+                    return node.getKey();
+                }
+            }
+            if (hasEnded) {
+                throw new FaultFailure("shard split ended before the step " + moment.label() + ": " + command.get());
+            }
+            ground.pause(POLL);
+        }
+        throw new FaultFailure(
+                "the split has not reached the step %s after %d s".formatted(moment.label(), STEP_MAX.toSeconds()));
+    }
+
+    private static SplitStatus awaitEnd(FaultContext ground, SplitMoment.Plan plan) throws Exception {
+        var last = new AtomicReference<@Nullable SplitStatus>();
+        if (!FaultWaits.holdsWithin(ground, STEP_MAX, () -> {
+            var split = ground.cluster().shards().list().split();
+            last.set(split);
+            return split != null
+                    && split.number() == plan.number()
+                    && split.step().hasEnded();
+        })) {
+            throw new FaultFailure(
+                    "the split has not ended after %d s: %s".formatted(STEP_MAX.toSeconds(), last.get()));
+        }
+        return Objects.requireNonNull(last.get());
+    }
+
+    String summary() {
+        return "%d splits finished, %d were cancelled, %d were skipped".formatted(finished, cancelled, skipped);
+    }
+}

@@ -1,0 +1,100 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.torture.fault;
+
+import io.quorummq.cluster.SplitStep;
+import io.quorummq.localcluster.FaultPrerequisite;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A fault that moves a busy queue or topic of the spread tenant to a new shard, and kills a node or cuts its power at
+ * one step of the split. The consumers must follow it, and the outboxes must find its new owner.
+ */
+final class RangeSplitFault implements Fault {
+    private static final String QUEUES_USED = "quorummq_limit_used{limit=\"queues-max\"";
+
+    private final SplitMoment moment;
+    private final InterruptedSplit splits;
+
+    RangeSplitFault(SplitMoment moment) {
+        this.moment = moment;
+        this.splits = new InterruptedSplit(moment);
+    }
+
+    @Override
+    public String name() {
+        return "split-range-" + moment.label();
+    }
+
+    @Override
+    public String description() {
+        return "with --spread, a range of names is split off, and its shard's leader or a follower is killed or loses power "
+                + moment.description();
+    }
+
+    @Override
+    public Set<FaultPrerequisite> prerequisites() {
+        return Set.of(FaultPrerequisite.DISKS);
+    }
+
+    @Override
+    public boolean acceptsCompanion() {
+        return false;
+    }
+
+    @Override
+    public boolean addsShard() {
+        return true;
+    }
+
+    @Override
+    public boolean needsSpreadTenant() {
+        return true;
+    }
+
+    @Override
+    public List<Integer> targetShards(FaultContext ground) {
+        var tenant = ground.spreadTenant().orElseThrow();
+        var sources = tenant.shards().stream()
+                .filter(shard -> !tenant.movableOn(shard).isEmpty())
+                .toList();
+        return sources.isEmpty() ? tenant.shards() : sources;
+    }
+
+    @Override
+    public void inject(FaultContext ground) throws Exception {
+        var tenant = ground.spreadTenant().orElseThrow();
+        var prefixes = tenant.movableOn(ground.shard());
+        if (prefixes.isEmpty()) {
+            splits.skip(ground, "because every busy name already has a shard of its own");
+            return;
+        }
+        var number = splits.nextNumber(ground);
+        if (number.isEmpty()) {
+            return;
+        }
+        var prefix = RandomChoices.one(ground.random(), prefixes);
+        var role = RandomChoices.one(ground.random(), List.of(FaultTargetRole.values()));
+        ground.note("splitting off " + prefix + " and striking the " + role.label());
+        var split = splits.run(ground, number.getAsLong(), role, tenant.name().value(), "--prefix=" + prefix);
+        if (split.step() == SplitStep.FINISHED) {
+            requireQueues(ground, split.target());
+            tenant.moved(prefix, split.target());
+        }
+        ReplicaAdmin.awaitEqual(ground);
+    }
+
+    /** The layout is only a hint for routing, so this asks the engine. */
+    private static void requireQueues(FaultContext ground, int shard) throws Exception {
+        FaultWaits.until(ground, FaultWaits.WHOLE_MAX, "the new shard " + shard + " has no queues", () -> {
+            var leader = ground.cluster().awaitLeader(shard, FaultWaits.WHOLE_MAX);
+            return leader.metrics().ofShard(shard).sum(QUEUES_USED) > 0;
+        });
+    }
+
+    @Override
+    public Optional<String> summary() {
+        return Optional.of(splits.summary());
+    }
+}

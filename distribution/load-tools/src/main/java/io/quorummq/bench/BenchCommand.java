@@ -168,6 +168,31 @@ public final class BenchCommand implements Callable<Integer> {
         return report.isClean() ? 0 : FAILED;
     }
 
+    @Command(
+            name = "queues",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description = {
+                "Measure a tenant with more queues than one shard should hold. Starts three nodes on this machine, creates the queues while the cluster splits its shards, and lists and uses them before and after a node is killed.",
+                "Exits with code 1 if the queues are not spread, or if a queue or a message is missing."
+            })
+    int queues(@Mixin QueuesOptions options) throws Exception {
+        QueuesBenchmark.Settings settings;
+        try {
+            settings = options.settings();
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(
+                    Objects.requireNonNull(spec.subcommands().get("queues")), e.getMessage(), e);
+        }
+        var report = new QueuesBenchmark(settings, this::progress).run();
+        if (options.isJson() || json) {
+            report.printJson(spec.commandLine().getOut());
+        } else {
+            report.print(spec.commandLine().getOut());
+        }
+        return 0;
+    }
+
     private int load(List<BenchTarget> targets, BenchSettings settings, long seed) throws IOException {
         var results = new ArrayList<RoundResult>();
         var turns = new ArrayList<>(targets);

@@ -17,8 +17,8 @@ final class LocalClusterOptions {
     @Option(
             names = "--heap",
             paramLabel = "SIZE",
-            description = "Heap size of each node, in the format of -Xmx (default: 2g)")
-    private String heap = "2g";
+            description = "Heap size of each node, in the format of -Xmx (default: ${DEFAULT-VALUE})")
+    private String heap;
 
     @Option(
             names = "--directory",
@@ -26,6 +26,14 @@ final class LocalClusterOptions {
             description =
                     "Existing directory in which the nodes' files are created and afterward deleted (default: the system's temporary directory)")
     private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
+
+    LocalClusterOptions() {
+        this("2g");
+    }
+
+    LocalClusterOptions(String defaultHeap) {
+        this.heap = defaultHeap;
+    }
 
     /** Throws {@link IllegalArgumentException} if an option is invalid. */
     Template settings() {
@@ -42,8 +50,14 @@ final class LocalClusterOptions {
     record Template(String heap, Path parent) {
         private static final Duration START_MAX = Duration.ofMinutes(2);
 
-        /** Starts a cluster whose leaders stay where they are put, and returns when it is healthy. */
+        /** Starts a cluster whose shards and leaders stay as they are put, and returns when it is healthy. */
         LocalCluster start(int nodes, int shards, Map<String, String> properties)
+                throws IOException, InterruptedException {
+            return start(nodes, shards, properties, LocalCluster::disableAutomaticSplits);
+        }
+
+        /** Starts a cluster whose leaders stay where they are put, and returns when it is healthy. */
+        LocalCluster start(int nodes, int shards, Map<String, String> properties, ClusterSetup setup)
                 throws IOException, InterruptedException {
             var settings = ClusterSettings.plain(
                             InstallationDirectory.ofThisProcess(), Files.createTempDirectory(parent, "quorummq-bench-"))
@@ -54,6 +68,9 @@ final class LocalClusterOptions {
             var cluster = LocalCluster.create(settings, new SecureRandom(), System::nanoTime);
             try {
                 cluster.disableLeaderBalancing();
+                // The nodes share a disk that may be mostly full, which would keep the replicas from spreading.
+                cluster.disableCopyDiskLimit();
+                setup.configure(cluster);
                 cluster.startAll();
                 cluster.awaitStarted(START_MAX);
                 return cluster;
@@ -62,5 +79,10 @@ final class LocalClusterOptions {
                 throw e;
             }
         }
+    }
+
+    /** Changes the configuration of the nodes before they are started. */
+    interface ClusterSetup {
+        void configure(LocalCluster cluster) throws IOException;
     }
 }

@@ -1,0 +1,169 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.bench;
+
+import io.quorummq.core.credential.Credential;
+import io.quorummq.localcluster.LocalCluster;
+import io.quorummq.localcluster.LocalNode;
+import io.quorummq.localcluster.NodeMetrics;
+import io.quorummq.probe.JavaHeap;
+import io.quorummq.replication.ReplicationSettings;
+import io.quorummq.replication.identity.RetrySleeper;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/** Creates so many queues in one tenant that the cluster spreads them over shards, and checks that they all work. */
+final class QueuesBenchmark {
+    private static final String TENANT = "many";
+    private static final int NODES = 3;
+
+    /** A node that collects a large heap responds late, which must not cause an election. */
+    private static final Map<String, String> PROPERTIES = Map.of("quorummq.raft.election.timeout.millis", "3000");
+
+    private static final String QUEUES_USED = "quorummq_limit_used{limit=\"queues-max\"";
+
+    /** The metric also counts the broker's own queues, such as the dead-letter queues. */
+    private static final int OWN_QUEUES_MAX = 10;
+
+    private static final Duration WAIT_MAX = Duration.ofMinutes(10);
+    private static final Duration POLL = Duration.ofSeconds(2);
+
+    private final Settings settings;
+    private final Consumer<String> progress;
+    private final ManyQueues queues;
+    private final List<QueuesReport.Step> steps = new ArrayList<>();
+
+    QueuesBenchmark(Settings settings, Consumer<String> progress) {
+        this.settings = settings;
+        this.progress = progress;
+        this.queues = new ManyQueues(settings.queues());
+    }
+
+    /** Runs the benchmark. Throws an exception if a check fails. */
+    QueuesReport run() throws Exception {
+        progress.accept("starting a cluster");
+        try (var cluster = settings.clusters().start(NODES, 1, PROPERTIES, this::configure)) {
+            var tenant = cluster.shards().createTenant(TENANT, 0);
+            cluster.shards().allowSpread(TENANT);
+            try (var cmq = cluster.cmq(cluster.nodes().get(0), tenant)) {
+                measure("create", () -> queues.create(cmq, progress));
+                measure("remaining splits", () -> awaitSplits(cluster));
+                progress.accept("spreading the leaders");
+                cluster.shards().spreadLeaders();
+                measure("list", () -> queues.requireListed(cmq));
+                measure("send and receive", () -> {
+                    queues.send(cmq, "first-");
+                    queues.receive(cmq, "first-");
+                });
+                queues.send(cmq, "kept-");
+            }
+            var shards = shards(cluster);
+            var heaps = new LinkedHashMap<String, Long>();
+            for (var node : cluster.nodes()) {
+                heaps.put(node.label(), new JavaHeap(node.pid()).liveBytes());
+            }
+            cluster.awaitHealthy(WAIT_MAX);
+            failOver(cluster, tenant);
+            return new QueuesReport(settings.queues(), queues.sample().size(), shards, heaps, steps);
+        }
+    }
+
+    private void configure(LocalCluster cluster) throws IOException {
+        cluster.setSplitThreshold(settings.shardQueues());
+        cluster.setQueueLimit(settings.queues());
+    }
+
+    /** Waits until no shard is above the threshold, and then keeps the shards as they are. */
+    private void awaitSplits(LocalCluster cluster) throws IOException, InterruptedException {
+        var begun = System.nanoTime();
+        for (var counts = queuesByShard(cluster); !isSpread(counts); counts = queuesByShard(cluster)) {
+            if (System.nanoTime() - begun > WAIT_MAX.toNanos()) {
+                throw new IOException("after " + WAIT_MAX.toSeconds() + " s the shards still have " + counts
+                        + " queues; automatic splits: "
+                        + cluster.placement().snapshot().status().autoSplit());
+            }
+            cluster.requireAlive();
+            RetrySleeper.real().sleep(POLL);
+        }
+        cluster.shards().endAutomaticSplits();
+        cluster.awaitHealthy(WAIT_MAX);
+    }
+
+    /** A shard that is stopped for a split reports no queues. */
+    private boolean isSpread(List<Integer> counts) {
+        return counts.stream().mapToInt(Integer::intValue).sum() >= settings.queues()
+                && Collections.max(counts) < settings.shardQueues() + OWN_QUEUES_MAX;
+    }
+
+    /** Returns the number of queues in the engine of every possible shard. A node that is too busy counts as empty. */
+    private List<Integer> queuesByShard(LocalCluster cluster) {
+        var lines = new ArrayList<String>();
+        for (var node : cluster.nodes()) {
+            try {
+                node.metrics().lines().stream()
+                        .filter(line -> line.startsWith(QUEUES_USED))
+                        .forEach(lines::add);
+            } catch (IOException e) {
+                progress.accept("failed to read the metrics of " + node + ": " + FailureFormatter.text(e));
+            }
+        }
+        var metrics = new NodeMetrics(lines);
+        return IntStream.range(0, ReplicationSettings.SHARDS_MAX)
+                .mapToObj(shard -> (int) metrics.ofShard(shard).sum(QUEUES_USED))
+                .toList();
+    }
+
+    private static List<QueuesReport.ShardQueues> shards(LocalCluster cluster)
+            throws IOException, InterruptedException {
+        var shards = new ArrayList<QueuesReport.ShardQueues>();
+        for (var shard = 0; shard < cluster.shardCount(); shard++) {
+            var leader = cluster.awaitLeader(shard, WAIT_MAX);
+            var count = (int) leader.metrics().ofShard(shard).sum(QUEUES_USED);
+            shards.add(new QueuesReport.ShardQueues(shard, leader.label(), count));
+        }
+        return shards;
+    }
+
+    /** Kills the node that is the leader of the most shards, and repeats the checks without it. */
+    private void failOver(LocalCluster cluster, Credential tenant) throws Exception {
+        var victim = Collections.max(cluster.nodes(), Comparator.comparingLong(node -> ledShards(cluster, node)));
+        var survivor = cluster.nodes().stream().filter(node -> node != victim).findFirst();
+        try (var cmq = cluster.cmq(survivor.orElseThrow(), tenant)) {
+            progress.accept("killing " + victim);
+            measure("failover", () -> {
+                victim.kill();
+                queues.send(cmq, "last-");
+            });
+            measure("receive after failover", () -> {
+                queues.receive(cmq, "kept-");
+                queues.receive(cmq, "last-");
+            });
+            measure("list after failover", () -> queues.requireListed(cmq));
+        }
+    }
+
+    private static long ledShards(LocalCluster cluster, LocalNode node) {
+        return IntStream.range(0, cluster.shardCount()).filter(node::isLeader).count();
+    }
+
+    private void measure(String name, Action action) throws Exception {
+        progress.accept(name);
+        var begun = System.nanoTime();
+        action.run();
+        steps.add(new QueuesReport.Step(name, Duration.ofNanos(System.nanoTime() - begun)));
+    }
+
+    /** The number of queues, the number at which a shard is split, and the settings of the cluster. */
+    record Settings(int queues, int shardQueues, LocalClusterOptions.Template clusters) {}
+
+    private interface Action {
+        void run() throws Exception;
+    }
+}

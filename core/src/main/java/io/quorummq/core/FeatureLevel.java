@@ -23,6 +23,9 @@ public interface FeatureLevel {
     /** The level at which a shard may have replicas on only some nodes, and a cluster more than nine nodes. */
     int PLACEMENT = 4;
 
+    /** The level at which a tenant's names may be spread over several shards. */
+    int SPREAD = 4;
+
     /** The level of a broker that does not share its data with nodes of another version. */
     FeatureLevel LATEST = needed -> true;
 

@@ -92,6 +92,20 @@ final class SplitTenant {
 
     /** Checks and consumes everything except the delayed message. */
     void verify() throws Exception {
+        commitPrepared();
+        verifyAfterCommit();
+    }
+
+    void commitPrepared() throws Exception {
+        try (var connection = xa(cluster, login)) {
+            var branches = connection.createXASession().getXAResource();
+            assertThat(branches.recover(XAResource.TMSTARTRSCAN)).contains(xid(name));
+            assertThat(attributes("xa").number("activeMsgNum")).isZero();
+            branches.commit(xid(name), false);
+        }
+    }
+
+    void verifyAfterCommit() throws Exception {
         call("SendMessage queueName=leases deduplicationId=once msgBody=repeated");
         assertThat(attributes("leases").number("activeMsgNum")).isZero();
         assertThat(call("QueryMessageTrace queueName=leases msgId=" + leased.text("msgId"))
@@ -100,10 +114,6 @@ final class SplitTenant {
         call("DeleteMessage queueName=leases receiptHandle=" + leased.text("receiptHandle"));
 
         try (var connection = xa(cluster, login)) {
-            var branches = connection.createXASession().getXAResource();
-            assertThat(branches.recover(XAResource.TMSTARTRSCAN)).contains(xid(name));
-            assertThat(attributes("xa").number("activeMsgNum")).isZero();
-            branches.commit(xid(name), false);
             var plain = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
             assertThat(plain.createConsumer(plain.createQueue(address("large")))
                             .receive(PATIENCE.toMillis())

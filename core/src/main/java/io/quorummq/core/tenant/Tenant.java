@@ -3,34 +3,67 @@ package io.quorummq.core.tenant;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * A tenant and the limits that were set for it.
  *
  * @param createdMillis the creation time on the cluster clock; older data under the same name belongs to a previous
  *     tenant
- * @param shard the number of the shard that owns the tenant
+ * @param shard the number of the tenant's home shard, which owns all of its names outside the ranges
+ * @param isSpread whether a split may move a range of the tenant's names; always true if there are ranges
+ * @param ranges the names that have left the home. A shard's own record is exact about which names are its own, but
+ *     may not know that another shard has passed a name on
  */
-public record Tenant(TenantName name, Map<Quota, Long> limits, long createdMillis, int shard) {
+public record Tenant(
+        TenantName name, Map<Quota, Long> limits, long createdMillis, int shard, boolean isSpread, NameRanges ranges) {
     public Tenant {
         limits = Map.copyOf(limits);
+        isSpread = isSpread || !ranges.isEmpty();
+    }
+
+    public Tenant(TenantName name, Map<Quota, Long> limits, long createdMillis, int shard) {
+        this(name, limits, createdMillis, shard, false, NameRanges.NONE);
     }
 
     public Tenant(TenantName name, Map<Quota, Long> limits) {
         this(name, limits, 0, 0);
     }
 
-    public Tenant withoutLimits() {
+    /** Returns a copy with only the name, the creation time and the home, which is what other shards need to know. */
+    public Tenant reference() {
         return new Tenant(name, Map.of(), createdMillis, shard);
     }
 
-    public Tenant createdAt(long millis) {
-        return new Tenant(name, limits, millis, shard);
+    public Tenant withoutLimits() {
+        return new Tenant(name, Map.of(), createdMillis, shard, isSpread, ranges);
     }
 
-    /** Returns a copy that the given shard owns. */
+    public Tenant createdAt(long millis) {
+        return new Tenant(name, limits, millis, shard, isSpread, ranges);
+    }
+
+    /** Returns a copy whose home is the given shard. */
     public Tenant onShard(int owner) {
-        return new Tenant(name, limits, createdMillis, owner);
+        return new Tenant(name, limits, createdMillis, owner, isSpread, ranges);
+    }
+
+    public Tenant withSpread(boolean isAllowed) {
+        return new Tenant(name, limits, createdMillis, shard, isAllowed, ranges);
+    }
+
+    public Tenant withRanges(NameRanges changed) {
+        return new Tenant(name, limits, createdMillis, shard, isSpread, changed);
+    }
+
+    /** Returns the shard that has a tenant-relative name. */
+    public int shardOf(String relativeName) {
+        return ranges.shardOf(relativeName, shard);
+    }
+
+    /** Returns the shards that own a part of the tenant, including its home, in ascending order. */
+    public Set<Integer> shards() {
+        return ranges.shards(shard);
     }
 
     /** Returns the limit for a quota, or {@link Quota#NONE} if none was set. */
@@ -44,6 +77,6 @@ public record Tenant(TenantName name, Map<Quota, Long> limits, long createdMilli
         var after = new HashMap<>(limits);
         after.putAll(changes);
         after.values().removeIf(limit -> limit == Quota.NONE);
-        return new Tenant(name, after, createdMillis, shard);
+        return new Tenant(name, after, createdMillis, shard, isSpread, ranges);
     }
 }

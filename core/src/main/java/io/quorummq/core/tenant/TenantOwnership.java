@@ -6,20 +6,26 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * One shard's records of which shard owns a tenant. A shard serves a tenant only if its own record names it as the
- * owner. Shard 0 has a record of every tenant. So has the shard that owns the default tenant, because that tenant owns
+ * One shard's records of which shard owns a tenant. A shard serves a name only if its own record names it as the
+ * owner. Shard 0 has a record of every tenant. So has each shard of the default tenant, because that tenant owns
  * every address that does not begin with the name of another one. Two tenants that had the same name at different times are
  * told apart by {@link Tenant#createdMillis()}. No method blocks, and a stage that completes normally means that the
  * effect is durable.
  */
 public interface TenantOwnership {
+    /** Returns the number of this shard. */
+    int shard();
+
     /** Returns all records, including those of the default tenant and of tenants that other shards own. */
     List<Tenant> records();
 
     Optional<Tenant> find(TenantName name);
 
-    /** Throws {@link MisroutedException} if the tenant lives on another shard, or is unknown on a data shard. */
+    /** Throws {@link MisroutedException} if this shard owns no part of the tenant, or is a data shard that does not know it. */
     void requireRoutedCorrectly(TenantName name);
+
+    /** Throws {@link MisroutedException} unless this shard owns the tenant-relative name. */
+    void requireRoutedCorrectly(TenantName tenant, String name);
 
     /**
      * Makes this data shard the owner of a new tenant, unless it already has a record of that tenant or has dropped it.
@@ -29,8 +35,11 @@ public interface TenantOwnership {
      */
     CompletionStage<Optional<Tenant>> adopt(Tenant tenant);
 
+    /** Fails as {@link #drop} would because of this shard's queues, topics or messages, without deleting anything. */
+    CompletionStage<Void> requireEmpty(Tenant tenant);
+
     /**
-     * Deletes a tenant from this data shard, and prevents it from being adopted again. The call may be repeated, and
+     * Deletes a tenant, or its part, from this data shard, and prevents it from being adopted again. The call may be repeated, and
      * may arrive late. Fails as {@link Tenants#delete} does, and with {@link MisroutedException} if the tenant has
      * moved.
      */
@@ -39,7 +48,7 @@ public interface TenantOwnership {
     /**
      * Takes the addresses that begin with a new tenant's name away from the default tenant on this data shard. The call
      * may be repeated, and may arrive late. Fails as {@link Tenants#create} does if such an address is in use, and with
-     * {@link MisroutedException} if this shard does not own the default tenant.
+     * {@link MisroutedException} if this shard owns no part of the default tenant.
      */
     CompletionStage<Void> reserveName(Tenant tenant);
 
@@ -48,6 +57,18 @@ public interface TenantOwnership {
      * arrive late. It has no effect on a tenant that this shard owns, or on a later tenant of the same name.
      */
     CompletionStage<Void> releaseName(Tenant tenant);
+
+    /**
+     * Records that other shards have split their parts of a tenant. Has no effect unless this shard owns a part of the
+     * same tenant, and never changes which names are its own.
+     */
+    CompletionStage<Void> mergeRanges(Tenant tenant);
+
+    /**
+     * Replaces the limits in the record of a part with those in the record of the tenant's home. Has no effect on the
+     * home itself, or unless this shard owns a part of the same tenant, and stores nothing if the limits are equal.
+     */
+    CompletionStage<Void> copyLimits(Tenant home);
 
     /** Completes normally only if no other leader of this shard can have changed its records before this call. */
     CompletionStage<Void> confirmCurrent();

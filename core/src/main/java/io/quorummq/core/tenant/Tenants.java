@@ -30,7 +30,7 @@ public interface Tenants {
     /** Returns the tenant, or fails with 4000/10110 if it does not exist. */
     Tenant get(TenantName name);
 
-    /** Returns the statistics of the matching tenants that this shard owns, including the default tenant, ordered by name. */
+    /** Returns the statistics of the matching tenants of which this shard owns a part, ordered by name. */
     List<TenantStatistics> statistics(Predicate<TenantName> wanted);
 
     /** Fails as {@link #create} would, without creating anything. Returns the tenant with its creation time. */
@@ -42,8 +42,14 @@ public interface Tenants {
      */
     CompletionStage<Void> create(Tenant tenant);
 
-    /** Changes the given limits and keeps the others. */
+    /** Changes the given limits and keeps the others. Fails with {@link MisroutedException} except on the tenant's home. */
     CompletionStage<Void> limit(TenantName name, Map<Quota, Long> changes);
+
+    /**
+     * Allows or forbids splits inside a tenant. They cannot be forbidden once one has happened. Fails with
+     * {@link MisroutedException} except on the tenant's home.
+     */
+    CompletionStage<Void> spread(TenantName name, boolean isAllowed);
 
     /** Deletes a tenant. Fails while it has credentials, queues, topics or dead letters. */
     CompletionStage<Void> delete(TenantName name);
@@ -52,6 +58,12 @@ public interface Tenants {
     void requireDeletable(TenantName name);
 
     TenantOwnership ownership();
+
+    /** Returns this shard's record of which logins consume which names. */
+    ConsumerLogins consumerLogins();
+
+    /** Returns this shard's side of the limits of tenants that have names on several shards. */
+    SharedLimits sharedLimits();
 
     /**
      * A tenant's current usage of every quota except the rates, and how many requests its rate limits have rejected

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cluster;
 
+import io.quorummq.core.tenant.NameRange;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,11 +19,18 @@ public record ShardListing(List<Entry> shards, @Nullable SplitStatus split) {
      *
      * @param leader the node that is its leader, or null if it has none
      * @param upToDate the number of replicas that vote and have caught up
-     * @param tenants the tenants on it; empty for shard 0, which has all tenants that no other shard has
+     * @param tenants the tenants of which it owns a part; empty for shard 0, which has everything that no other shard has
+     * @param ranges the names that it has of tenants whose home is another shard
      */
-    public record Entry(int shard, @Nullable String leader, int replicas, int upToDate, List<String> tenants) {
+    public record Entry(
+            int shard, @Nullable String leader, int replicas, int upToDate, List<String> tenants, List<Range> ranges) {
         public Entry {
             tenants = List.copyOf(tenants);
+            ranges = List.copyOf(ranges);
+        }
+
+        public Entry(int shard, @Nullable String leader, int replicas, int upToDate, List<String> tenants) {
+            this(shard, leader, replicas, upToDate, tenants, List.of());
         }
 
         private Map<String, Object> members() {
@@ -33,6 +42,9 @@ public record ShardListing(List<Entry> shards, @Nullable SplitStatus split) {
             if (shard > 0) {
                 members.put("tenants", tenants);
             }
+            if (!ranges.isEmpty()) {
+                members.put("ranges", ranges.stream().map(Range::members).toList());
+            }
             return members;
         }
 
@@ -42,7 +54,31 @@ public record ShardListing(List<Entry> shards, @Nullable SplitStatus split) {
                     json.textOrNull("leader"),
                     Math.toIntExact(json.number("replicas")),
                     Math.toIntExact(json.number("upToDate")),
-                    json.texts("tenants"));
+                    json.texts("tenants"),
+                    json.objects("ranges").stream()
+                            .map(range -> new Range(range.text("tenant"), Range.namesIn(range)))
+                            .toList());
+        }
+    }
+
+    /** A range of a tenant's names. */
+    public record Range(String tenant, NameRange names) {
+        private Map<String, Object> members() {
+            var members = new LinkedHashMap<String, Object>();
+            members.put("tenant", tenant);
+            members.putAll(bounds(names));
+            return members;
+        }
+
+        static Map<String, Object> bounds(NameRange names) {
+            var members = new LinkedHashMap<String, Object>();
+            members.put("from", names.from());
+            names.to().ifPresent(to -> members.put("to", to));
+            return members;
+        }
+
+        static NameRange namesIn(Json json) {
+            return new NameRange(json.text("from"), Optional.ofNullable(json.textOrNull("to")));
         }
     }
 

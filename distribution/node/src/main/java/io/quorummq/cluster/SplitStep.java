@@ -7,7 +7,7 @@ import java.util.Locale;
 public enum SplitStep {
     /** Nothing has started. This is the result of a dry run. */
     PLANNED,
-    /** Every node copies the tenant's files while the source shard serves. */
+    /** The new shard's nodes copy the files while the source shard serves. */
     COPYING,
     /** The source shard's engine is stopped, and the nodes complete their copies. */
     PREPARED,

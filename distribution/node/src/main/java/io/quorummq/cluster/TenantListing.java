@@ -3,6 +3,7 @@ package io.quorummq.cluster;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
+import io.quorummq.core.tenant.NameRanges;
 import io.quorummq.core.tenant.Quota;
 import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;
@@ -11,12 +12,13 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 
 /**
  * The tenant records that shards exchange.
  *
- * @param statistics the usage of the tenants that the sender owns, if it was requested
+ * @param statistics the usage of the tenants' parts that the sender owns, if it was requested
  */
 public record TenantListing(List<Tenant> records, List<TenantStatistics> statistics) {
     private static final String REJECTION = "rejection";
@@ -61,10 +63,12 @@ public record TenantListing(List<Tenant> records, List<TenantStatistics> statist
                 new TenantName(one.text("name")),
                 quotas(one, Quota::parameter),
                 one.number("created"),
-                Math.toIntExact(one.number("shard")));
+                Math.toIntExact(one.number("shard")),
+                one.number("spread", 0) == 1,
+                NameRanges.parse(Objects.requireNonNullElse(one.textOrNull("ranges"), "")));
     }
 
-    private static Map<Quota, Long> quotas(Json one, Function<Quota, String> member) {
+    static Map<Quota, Long> quotas(Json one, Function<Quota, String> member) {
         var values = new EnumMap<Quota, Long>(Quota.class);
         for (var quota : Quota.values()) {
             values.put(quota, one.number(member.apply(quota), Long.MIN_VALUE));
@@ -84,6 +88,10 @@ public record TenantListing(List<Tenant> records, List<TenantStatistics> statist
         members.put("name", tenant.name().value());
         members.put("created", tenant.createdMillis());
         members.put("shard", tenant.shard());
+        if (tenant.isSpread()) {
+            members.put("spread", 1);
+            members.put("ranges", tenant.ranges().text());
+        }
         tenant.limits().forEach((quota, limit) -> members.put(quota.parameter(), limit));
         return members;
     }

@@ -32,8 +32,11 @@ public final class TenantCommand implements Runnable {
     private static final String LIMITS =
             "Quotas: maxQps, maxBps, maxQueues, maxTopics, maxSubscriptions, maxConnections,"
                     + " maxLeased, maxDelayed; each takes a number or none";
-    private static final AttributeParser WORDS = new AttributeParser(
-            "a tenant", Stream.of(Quota.values()).map(Quota::parameter).toList(), List.of());
+    private static final List<String> QUOTAS =
+            Stream.of(Quota.values()).map(Quota::parameter).toList();
+    private static final AttributeParser WORDS = new AttributeParser("a tenant", QUOTAS, List.of());
+    private static final AttributeParser CHANGES = new AttributeParser(
+            "a tenant", Stream.concat(QUOTAS.stream(), Stream.of("spread")).toList(), List.of());
 
     @Mixin
     private CmqCommandSupport commands;
@@ -100,19 +103,26 @@ public final class TenantCommand implements Runnable {
                             description = "Shard for the tenant (default: the one with the fewest tenants)")
                     @Nullable
                     Integer shard) {
-        var parameters = parameters(tenant, limits == null ? List.of() : limits);
+        var parameters = parameters(WORDS, tenant, limits == null ? List.of() : limits);
         if (shard != null) {
             parameters.put("shard", shard.toString());
         }
         return call("CreateTenant", parameters);
     }
 
-    @Command(name = "set", mixinStandardHelpOptions = true, description = "Change limits of a tenant.")
+    @Command(
+            name = "set",
+            mixinStandardHelpOptions = true,
+            description = "Change limits of a tenant, or let it spread over shards.")
     int set(
             @Parameters(index = "0", paramLabel = "TENANT", description = "Tenant name") String tenant,
-            @Parameters(index = "1..*", arity = "1..*", paramLabel = "LIMIT=VALUE", description = LIMITS)
+            @Parameters(
+                            index = "1..*",
+                            arity = "1..*",
+                            paramLabel = "LIMIT=VALUE",
+                            description = LIMITS + ". spread=1 allows splits inside the tenant")
                     List<String> limits) {
-        return call("SetTenantAttributes", parameters(tenant, limits));
+        return call("SetTenantAttributes", parameters(CHANGES, tenant, limits));
     }
 
     @Command(
@@ -120,11 +130,11 @@ public final class TenantCommand implements Runnable {
             mixinStandardHelpOptions = true,
             description = "Delete a tenant that has no credentials, queues, topics or dead letters.")
     int delete(@Parameters(paramLabel = "TENANT", description = "Tenant name") String tenant) {
-        return call("DeleteTenant", parameters(tenant, List.of()));
+        return call("DeleteTenant", parameters(WORDS, tenant, List.of()));
     }
 
-    private Map<String, String> parameters(String tenant, List<String> limits) {
-        var parameters = new HashMap<>(WORDS.parse(spec.commandLine(), limits));
+    private Map<String, String> parameters(AttributeParser parser, String tenant, List<String> limits) {
+        var parameters = new HashMap<>(parser.parse(spec.commandLine(), limits));
         parameters.replaceAll((limit, value) -> value.isEmpty() ? "none" : value);
         parameters.put("tenantName", tenant);
         return parameters;

@@ -10,6 +10,7 @@ import io.quorummq.cli.output.TextTable;
 import io.quorummq.cluster.ClusterClient;
 import io.quorummq.cluster.ClusterConnector;
 import io.quorummq.cluster.ClusterRequest;
+import io.quorummq.cluster.OutboxListing;
 import io.quorummq.cluster.ShardAddedResponse;
 import io.quorummq.cluster.ShardListing;
 import io.quorummq.cluster.SplitStatus;
@@ -53,7 +54,7 @@ public final class ShardCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "missing subcommand: list, add or split");
+        throw new ParameterException(spec.commandLine(), "missing subcommand: list, add, split or outboxes");
     }
 
     @Command(
@@ -74,7 +75,7 @@ public final class ShardCommand implements Runnable {
                 new TextTable(rows).lines(column -> false).forEach(out::println);
                 var split = listing.split();
                 if (split != null && !split.step().hasEnded()) {
-                    out.println("Moving tenant " + split.tenant() + " from shard " + split.source() + " to shard "
+                    out.println("Moving tenant " + split.subject() + " from shard " + split.source() + " to shard "
                             + split.target() + ": " + split.step());
                 }
             }
@@ -91,7 +92,28 @@ public final class ShardCommand implements Runnable {
                 Integer.toString(shard.shard()),
                 Objects.requireNonNullElse(shard.leader(), "none"),
                 shard.upToDate() + " of " + shard.replicas(),
-                shard.shard() == 0 ? unlisted(all) : abbreviate(shard.tenants()));
+                shard.shard() == 0 ? unlisted(all) : abbreviate(tenantsOn(shard, all)));
+    }
+
+    private static List<String> tenantsOn(ShardListing.Entry shard, ShardListing all) {
+        return shard.tenants().stream()
+                .map(tenant -> {
+                    var here = rangesOf(tenant, shard);
+                    if (!here.isEmpty()) {
+                        return tenant + " (" + String.join("; ", here) + ")";
+                    }
+                    var isWhole = all.shards().stream()
+                            .allMatch(other -> rangesOf(tenant, other).isEmpty());
+                    return isWhole ? tenant : tenant + " (other names)";
+                })
+                .toList();
+    }
+
+    private static List<String> rangesOf(String tenant, ShardListing.Entry shard) {
+        return shard.ranges().stream()
+                .filter(range -> range.tenant().equals(tenant))
+                .map(range -> range.names().toString())
+                .toList();
     }
 
     private static String unlisted(ShardListing all) {
@@ -106,6 +128,25 @@ public final class ShardCommand implements Runnable {
                     + (tenants.size() - TENANTS_SHOWN_MAX) + " more";
         }
         return tenants.isEmpty() ? "-" : String.join(", ", tenants);
+    }
+
+    @Command(
+            name = "outboxes",
+            mixinStandardHelpOptions = true,
+            description =
+                    "Show the messages of spread tenants that wait to be forwarded to another shard. Exits with code 1 if a shard is unavailable.")
+    int outboxes(@Mixin HomeOption home, @Option(names = "--json", description = "Print JSON") boolean isJson) {
+        try (var session = connector.open(home.home())) {
+            var listing = session.client()
+                    .call(ClusterRequest.of(ClusterRequest.SHARD_OUTBOXES), RESPONSE_MAX, OutboxListing::parse);
+            var out = spec.commandLine().getOut();
+            if (isJson) {
+                out.println(new String(listing.bytes(), UTF_8));
+            } else {
+                new OutboxPrinter(out).print(listing);
+            }
+            return listing.unavailable().isEmpty() ? 0 : CliErrorHandler.FAILED;
+        }
     }
 
     @Command(
@@ -137,16 +178,26 @@ public final class ShardCommand implements Runnable {
             name = "split",
             mixinStandardHelpOptions = true,
             description =
-                    "Move a tenant with all its data to a new shard while it is in use. All nodes must be running. Exits with code 1 if the split is cancelled.")
+                    "Move a tenant, or a range of its names, with all its data to a new shard while it is in use. All nodes must be running. Exits with code 1 if the split is cancelled.")
     int split(
             @Mixin HomeOption home,
             @Option(names = "--tenant", required = true, paramLabel = "NAME", description = "The tenant to move")
                     String tenant,
+            @Mixin RangeOptions names,
+            @Option(names = "--yes", description = "Split even if that separates consumers from their queues")
+                    boolean isConfirmed,
             @Option(names = "--dry-run", description = "Check that the split is possible, and change nothing")
                     boolean isDryRun)
             throws InterruptedException {
         var out = spec.commandLine().getOut();
         var request = ClusterRequest.of(ClusterRequest.SHARD_SPLIT).with(ClusterRequest.TENANT, tenant);
+        var range = names.range(spec.commandLine());
+        if (range.isPresent()) {
+            request = request.with(ClusterRequest.RANGE, range.get().text());
+        }
+        if (isConfirmed) {
+            request = request.with(ClusterRequest.CONFIRMED, "true");
+        }
         try (var session = connector.open(home.home())) {
             var started = session.client()
                     .call(
@@ -159,14 +210,14 @@ public final class ShardCommand implements Runnable {
             }
             var ended = new SplitFollower(session.client(), pause, out).follow(started);
             if (ended.isPresent() && ended.get().step() == SplitStep.FINISHED) {
-                out.println("Tenant " + tenant + " is on shard " + started.target());
+                out.println("Tenant " + started.subject() + " is on shard " + started.target());
                 return 0;
             }
             spec.commandLine()
                     .getErr()
                     .println("quorummq: "
-                            + ended.map(split -> "the split was cancelled, and tenant " + tenant + " stays on shard "
-                                            + split.source() + ": " + split.reason())
+                            + ended.map(split -> "the split was cancelled, and tenant " + split.subject()
+                                            + " stays on shard " + split.source() + ": " + split.reason())
                                     .orElse("the split has ended and another has begun: see 'quorummq shard list'"));
             return CliErrorHandler.FAILED;
         }

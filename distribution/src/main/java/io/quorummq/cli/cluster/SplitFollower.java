@@ -26,8 +26,10 @@ record SplitFollower(ClusterClient client, RetrySleeper pause, PrintWriter out) 
                 .mapToLong(SplitCopyReport::totalBytes)
                 .max()
                 .orElse(0);
-        return "tenant " + split.tenant() + " from shard " + split.source() + " to the new shard " + split.target()
-                + "; each node copies " + ((bytes >> 20) + 1) + " MB";
+        var nodes = split.copies().stream().map(SplitCopyReport::node).toList();
+        return "tenant " + split.subject() + " from shard " + split.source() + " to the new shard " + split.target()
+                + "; " + ((bytes >> 20) + 1) + " MB will be copied on " + (nodes.size() > 1 ? "each of " : "")
+                + String.join(", ", nodes);
     }
 
     /** Returns the final state of the split, or empty if another split has replaced it before it was seen. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.core.artemis.split.JournalPruner;
 import io.quorummq.core.artemis.split.SplitSide;
+import io.quorummq.core.tenant.NameRange;
 import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.replication.leadership.HeldLog;
@@ -20,11 +21,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.activemq.artemis.core.journal.RecordInfo;
 import org.apache.activemq.artemis.core.journal.impl.JournalImpl;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,10 +74,19 @@ final class SplitFilesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"acme, false", "acme, true", "default, false", "default, true"})
-    void successorReachesTheSameResultAfterAnInterruptionAtAnyOperation(String tenant, boolean isNewShard)
-            throws Exception {
-        var pruner = new JournalPruner(new SplitSide(new TenantName(tenant), isNewShard), 1, Set.of());
+    @CsvSource({
+        "acme,, false",
+        "acme,, true",
+        "default,, false",
+        "default,, true",
+        "acme, mo, false",
+        "default, e, true"
+    })
+    void successorReachesTheSameResultAfterAnInterruptionAtAnyOperation(
+            String tenant, @Nullable String prefix, boolean isNewShard) throws Exception {
+        var range = Optional.ofNullable(prefix).map(NameRange::ofPrefix);
+        var pruner = new JournalPruner(new SplitSide(new TenantName(tenant), range, isNewShard), 1, Set.of());
+        var owner = range.map(names -> "ranges=" + names.text() + ":1").orElse("shard=1");
         var keepsAcme = tenant.equals(ACME.value()) == isNewShard;
         var pruning = new CopyOnWriteArrayList<FileOperation>();
         Map<String, String> expected;
@@ -96,7 +108,7 @@ final class SplitFilesTest {
 
         assertThat(expected.values())
                 .anyMatch(text -> text.contains("body of " + (keepsAcme ? "acme.moves" : "eu.stays")))
-                .anyMatch(text -> text.contains("shard=1"))
+                .anyMatch(text -> text.contains(owner))
                 .noneMatch(text -> text.contains(keepsAcme ? "stays" : "moves"));
         for (var done = 1; done <= pruning.size(); done++) {
             try (var log = replayed(pruning.subList(0, done))) {

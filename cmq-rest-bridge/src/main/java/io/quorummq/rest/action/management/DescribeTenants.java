@@ -29,6 +29,9 @@ public final class DescribeTenants implements Action {
         if (withShard) {
             members.put("shard", statistics.tenant().shard());
         }
+        if (statistics.tenant().isSpread()) {
+            members.put("spread", 1);
+        }
         members.put("messages", statistics.messages());
         statistics.used().forEach((quota, used) -> members.put(quota.noun(), used));
         members.put("throttledTotal", statistics.throttled());

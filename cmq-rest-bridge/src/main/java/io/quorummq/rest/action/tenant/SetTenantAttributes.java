@@ -9,13 +9,21 @@ import io.quorummq.rest.action.RequestParams;
 import io.quorummq.rest.action.ShardChoice;
 import java.util.concurrent.CompletionStage;
 
-/** Updates the tenant limits given in the request. Existing resources that exceed the new limits are kept. */
+/**
+ * Updates the tenant limits given in the request, and whether the tenant may be spread over shards. Existing resources
+ * that exceed the new limits are kept.
+ */
 public final class SetTenantAttributes implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
-        return queues.tenants()
-                .limit(TenantParams.name(params), TenantParams.limits(params))
-                .thenApply(done -> Reply.done());
+        var tenants = queues.tenants();
+        var name = TenantParams.name(params);
+        var limits = TenantParams.limits(params);
+        var spread = params.within("spread", 0, 1);
+        var changed = spread.isEmpty()
+                ? tenants.limit(name, limits)
+                : tenants.spread(name, spread.getAsLong() == 1).thenCompose(done -> tenants.limit(name, limits));
+        return changed.thenApply(done -> Reply.done());
     }
 
     @Override

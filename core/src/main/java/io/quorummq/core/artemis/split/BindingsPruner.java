@@ -151,7 +151,10 @@ final class BindingsPruner implements LoaderCallback {
         var key = pair.getKey();
         return switch (pair.getMapId()) {
             case TenantRecords.KIND -> side.keepsRecordOf(new TenantName(key));
-            case "quorummq.queue" -> side.keeps(QueueRecords.tenantOfKey(key));
+            case "quorummq.queue" ->
+                QueueRecords.nameOfKey(key)
+                        .map(name -> side.keeps(name.tenant(), name.address()))
+                        .orElse(side.keeps(TenantName.DEFAULT));
             case "quorummq.topic", "quorummq.spelling" -> keptAddresses.test(key);
             case "quorummq.subscription" ->
                 TopicEngine.topicOfStoredSubscription(pair.getValue())
@@ -171,11 +174,27 @@ final class BindingsPruner implements LoaderCallback {
         var changed = new HashMap<Long, PersistedKeyValuePair>();
         tenantRecords().forEach((id, pair) -> {
             if (pair.getKey().equals(side.tenant().value())) {
-                var value = TenantRecords.withOwner(pair.getValue(), owner);
-                changed.put(id, new PersistedKeyValuePair(pair.getMapId(), pair.getKey(), value));
+                changed.put(id, reassigned(pair.getValue(), owner));
             }
         });
         return changed;
+    }
+
+    /** Returns a record of the moving tenant in which the given shard owns the tenant or the range. */
+    PersistedKeyValuePair reassigned(String stored, int owner) {
+        var value = side.range()
+                .map(range -> TenantRecords.withOwner(stored, range, owner))
+                .orElseGet(() -> TenantRecords.withOwner(stored, owner));
+        return new PersistedKeyValuePair(TenantRecords.KIND, side.tenant().value(), value);
+    }
+
+    /** Returns a number that no id generated so far exceeds. */
+    long idCounter() {
+        return records.values().stream()
+                .filter(record -> record.getUserRecordType() == JournalRecordIds.ID_COUNTER_RECORD)
+                .mapToLong(record -> record.wrapData().readLong())
+                .max()
+                .orElse(0);
     }
 
     private Map<Long, PersistedKeyValuePair> tenantRecords() {

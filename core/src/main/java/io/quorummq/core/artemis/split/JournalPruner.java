@@ -3,16 +3,15 @@ package io.quorummq.core.artemis.split;
 
 import io.quorummq.core.artemis.feature.tenant.TenantRecords;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.apache.activemq.artemis.core.journal.impl.JournalImpl;
-import org.apache.activemq.artemis.core.persistence.config.PersistedKeyValuePair;
+import org.apache.activemq.artemis.core.persistence.impl.journal.BatchingIDGenerator;
 import org.apache.activemq.artemis.core.persistence.impl.journal.JournalRecordIds;
 
 /**
  * Deletes the other side's records from the journals of a shard that was split, and makes the new shard the owner in
- * the record of the tenant that moves. It runs while there is no engine, so nothing is delivered, pushed, traced or
+ * the record of the tenant or range that moves. It runs while there is no engine, so nothing is delivered, pushed, traced or
  * dead-lettered. If it is interrupted, it must run again before an engine starts.
  *
  * @param newShard the number of the shard that the split creates
@@ -24,6 +23,9 @@ public record JournalPruner(SplitSide side, int newShard, Set<Long> movingTransa
      * not running, counts up from 0 and never gets this far.
      */
     private static final long DEFAULT_TENANT_RECORD_ID = 1L << 62;
+
+    /** The new shard of a range generates ids from its number times 2^44. They remain exact in JavaScript. */
+    private static final int SHARD_ID_BITS = 44;
 
     public JournalPruner {
         movingTransactions = Set.copyOf(movingTransactions);
@@ -44,19 +46,34 @@ public record JournalPruner(SplitSide side, int newShard, Set<Long> movingTransa
         }
         delete(messageJournal, messages.droppedRecords());
         delete(bindingsJournal, bindings.droppedRecords(messages.keptBranches()));
-        reassignTenant(bindingsJournal, bindings.reassignedTenant(newShard));
+        reassignTenant(bindingsJournal, bindings);
+        if (side.isNewShard() && side.range().isPresent()) {
+            skipIds(bindingsJournal, bindings);
+        }
         return bindings.keptAddresses();
     }
 
-    private void reassignTenant(JournalImpl journal, Map<Long, PersistedKeyValuePair> records) throws Exception {
+    private void reassignTenant(JournalImpl journal, BindingsPruner bindings) throws Exception {
+        var records = bindings.reassignedTenant(newShard);
         for (var record : records.entrySet()) {
             journal.appendUpdateRecord(
                     record.getKey(), JournalRecordIds.KEY_VALUE_PAIR_RECORD, record.getValue(), true);
         }
         if (records.isEmpty() && side.tenant().isDefault()) {
-            var first = new PersistedKeyValuePair(
-                    TenantRecords.KIND, side.tenant().value(), TenantRecords.ofDefaultTenant(newShard));
+            var first = bindings.reassigned(TenantRecords.ofDefaultTenant(), newShard);
             journal.appendAddRecord(DEFAULT_TENANT_RECORD_ID, JournalRecordIds.KEY_VALUE_PAIR_RECORD, first, true);
+        }
+    }
+
+    /** Keeps two shards of one tenant from giving the same ids to different queues, topics and messages. */
+    private void skipIds(JournalImpl journal, BindingsPruner bindings) throws Exception {
+        var first = (long) newShard << SHARD_ID_BITS;
+        if (bindings.idCounter() < first) {
+            journal.appendAddRecord(
+                    first,
+                    JournalRecordIds.ID_COUNTER_RECORD,
+                    BatchingIDGenerator.createIDEncodingSupport(first + 1),
+                    true);
         }
     }
 

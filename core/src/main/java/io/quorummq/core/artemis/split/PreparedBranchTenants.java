@@ -83,6 +83,17 @@ final class PreparedBranchTenants implements ActiveMQServerResourcePlugin, Activ
                 .findAny();
     }
 
+    /**
+     * Returns a prepared transaction that involves, or may involve, the tenant. Its names are not tracked, because a
+     * topic passes copies to queues without routing them.
+     */
+    Optional<Xid> involving(TenantName tenant) {
+        return prepared.stream()
+                .filter(branch -> branch.isUnknown || branch.involved.contains(tenant))
+                .map(branch -> branch.xid)
+                .findAny();
+    }
+
     private final class Branch extends TransactionOperationAbstract {
         private final Xid xid;
         private final long id;

@@ -4,9 +4,11 @@ package io.quorummq.core.artemis.split;
 import io.quorummq.core.artemis.configuration.DataShardSettings;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.feature.tenant.MatchedNames;
 import io.quorummq.core.artemis.feature.tenant.TenantResolver;
 import io.quorummq.core.artemis.storage.commit.XaOwnerRegistry;
 import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.tenant.NameRange;
 import io.quorummq.core.tenant.TenantName;
 import java.util.Arrays;
 import java.util.List;
@@ -14,16 +16,18 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import javax.transaction.xa.Xid;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Divert;
+import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
 import org.apache.activemq.artemis.core.transaction.impl.XidImpl;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the reasons why a tenant cannot be separated from the other tenants of an engine. */
+/** Finds the reasons why a tenant, or a range of its names, cannot be separated from the rest of an engine. */
 public final class SplitCheck implements EnginePart {
     private static final Logger LOG = LoggerFactory.getLogger(SplitCheck.class);
 
@@ -45,11 +49,11 @@ public final class SplitCheck implements EnginePart {
     /** Warns about a feature that would have prevented the default tenant's split, but was configured after it. */
     @Override
     public void start() {
-        if (tenants.isForeign(TenantName.DEFAULT)) {
+        if (tenants.isForeign(TenantName.DEFAULT) || tenants.hasRanges(TenantName.DEFAULT)) {
             DataShardSettings.featureOfShardZero(server.getConfiguration())
                     .ifPresent(feature -> LOG.warn(
                             "broker.xml configures {}, which exists only on shard 0. It does not reach the default"
-                                    + " tenant, which is on another shard",
+                                    + " tenant's addresses on other shards",
                             feature));
         }
     }
@@ -67,6 +71,36 @@ public final class SplitCheck implements EnginePart {
                                 != owns(tenant, binding.getAddress().toString()))
                         .map(target -> describe(binding, target)))
                 .findAny();
+    }
+
+    /**
+     * Describes a route from the range into another tenant, or a durable wildcard subscription that matches names on
+     * both sides. Routes inside the tenant may cross, because outboxes serve them. The engine must be running.
+     */
+    public Optional<String> crossingRoute(TenantName tenant, NameRange range) {
+        var moving = new SplitSide(tenant, Optional.of(range), true);
+        return server.getPostOffice()
+                .getAllBindings()
+                .filter(binding -> owns(tenant, binding.getAddress().toString()))
+                .flatMap(binding -> Stream.concat(
+                        spanningWildcard(binding, tenant, range).stream(),
+                        moving.keeps(tenant, binding.getAddress().toString())
+                                ? targetsOf(binding)
+                                        .filter(target -> !owns(tenant, target))
+                                        .map(target -> describe(binding, target))
+                                : Stream.empty()))
+                .findAny();
+    }
+
+    private Optional<String> spanningWildcard(Binding binding, TenantName tenant, NameRange range) {
+        var wildcards = server.getConfiguration().getWildcardConfiguration();
+        var address = binding.getAddress().toString();
+        var isLasting = !(binding.getBindable() instanceof Queue queue) || queue.isDurable();
+        return isLasting && MatchedNames.of(tenant, address, wildcards).isCutBy(range)
+                ? Optional.of("subscription " + binding.getUniqueName() + " to " + address
+                        + " would miss the messages of the other shard; delete it, or choose a range that has all or"
+                        + " none of the names that it matches")
+                : Optional.empty();
     }
 
     private Stream<String> targetsOf(Binding binding) {
@@ -96,6 +130,40 @@ public final class SplitCheck implements EnginePart {
 
     /** Describes why the tenant cannot move at this moment. The answer is final once the engine has stopped. */
     public Optional<String> obstacle(TenantName tenant) {
+        if (tenants.hasRanges(tenant)) {
+            return Optional.of("tenant " + tenant + " is on several shards and cannot move as a whole; choose a range"
+                    + " of its names with --prefix, or with --from and --to");
+        }
+        return tenantObstacle(tenant)
+                .or(() -> branches.spanning(tenant)
+                        .map(xid -> describeBranch(xid, "both tenant " + tenant + " and another tenant")));
+    }
+
+    /** Works like {@link #obstacle(TenantName)} for a range of the tenant's names. */
+    public Optional<String> obstacle(TenantName tenant, NameRange range) {
+        return tenantObstacle(tenant)
+                .or(() -> rangeObstacle(tenant, range))
+                .or(() ->
+                        branches.involving(tenant).map(xid -> describeBranch(xid, "names on both sides of the split")));
+    }
+
+    private Optional<String> rangeObstacle(TenantName tenant, NameRange range) {
+        if (!tenants.isSpread(tenant)) {
+            return Optional.of("tenant " + tenant + " does not allow splits of its names; run 'quorummq tenant set "
+                    + tenant + " spread=1' first");
+        }
+        var own = tenants.ownRanges(tenant);
+        if (own.stream().noneMatch(part -> part.encloses(range))) {
+            return Optional.of("the " + range + " of tenant " + tenant + " are on several shards; allowed: a range"
+                    + " within one of those that shard " + tenants.shard() + " has: " + own);
+        }
+        return own.equals(List.of(range))
+                ? Optional.of("the range has all names of tenant " + tenant + " that are on shard " + tenants.shard()
+                        + "; allowed: a range that leaves some of them there")
+                : Optional.empty();
+    }
+
+    private Optional<String> tenantObstacle(TenantName tenant) {
         if (!owns(tenant, tenant.addressOf("")) || tenants.isForeign(tenant)) {
             return Optional.of("tenant " + tenant + " does not exist on shard " + tenants.shard());
         }
@@ -104,9 +172,12 @@ public final class SplitCheck implements EnginePart {
             return Optional.of("broker.xml configures " + feature.get()
                     + ", which exists only on shard 0 and would no longer reach the default tenant; remove it first");
         }
-        return branches.spanning(tenant)
-                .map(xid -> "the prepared XA transaction " + XidImpl.toBase64String(xid) + " may involve both tenant "
-                        + tenant + " and another tenant; commit it or roll it back first");
+        return Optional.empty();
+    }
+
+    private static String describeBranch(Xid xid, String involved) {
+        return "the prepared XA transaction " + XidImpl.toBase64String(xid) + " may involve " + involved
+                + "; commit it or roll it back first";
     }
 
     /** Returns the journal ids of the tenant's prepared transactions. The answer is final once the engine has stopped. */

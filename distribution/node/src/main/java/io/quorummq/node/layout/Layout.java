@@ -2,6 +2,7 @@
 package io.quorummq.node.layout;
 
 import io.quorummq.cluster.SplitStep;
+import io.quorummq.core.tenant.NameRanges;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.replication.identity.Member;
@@ -12,8 +13,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The shards of a cluster, their replicas and their tenants. Nodes route by it, but a node's copy may be outdated, so only a
@@ -21,18 +24,20 @@ import java.util.stream.IntStream;
  *
  * @param revision increases with every change
  * @param dataShards the shards after shard 0, in the order of their numbers
- * @param tenants the shard of each tenant; a tenant that is not listed is on shard 0
+ * @param tenants the home shard of each tenant; that of a tenant that is not listed is shard 0
+ * @param ranges the names that have left their tenant's home, for the tenants that have such names
  * @param lastSplit the split that is running, or else the one that ended last
  */
 public record Layout(
         long revision,
         List<DataShard> dataShards,
         Map<TenantName, Integer> tenants,
+        Map<TenantName, NameRanges> ranges,
         Optional<ShardSplit> lastSplit,
         PlacementPolicy policy) {
     /** The layout of a cluster that has not stored one. */
     public static final Layout SINGLE_SHARD =
-            new Layout(0, List.of(), Map.of(), Optional.empty(), PlacementPolicy.EVERY_NODE);
+            new Layout(0, List.of(), Map.of(), Map.of(), Optional.empty(), PlacementPolicy.EVERY_NODE);
 
     /**
      * A shard other than shard 0.
@@ -65,17 +70,21 @@ public record Layout(
     public Layout {
         dataShards = List.copyOf(dataShards);
         tenants = Map.copyOf(tenants);
+        ranges = Map.copyOf(ranges);
         var count = dataShards.size() + 1;
         if (count > ReplicationSettings.SHARDS_MAX) {
             throw new IllegalArgumentException(
                     "the cluster would have " + count + " shards; allowed: at most " + ReplicationSettings.SHARDS_MAX);
         }
-        tenants.forEach((tenant, shard) -> {
-            if (shard < 0 || shard >= count) {
-                throw new IllegalArgumentException(
-                        "the shard of tenant " + tenant + " is " + shard + "; allowed: 0 to " + (count - 1));
-            }
-        });
+        tenants.forEach((tenant, shard) -> requireShard(tenant, shard, count));
+        ranges.forEach((tenant, moved) -> moved.parts().forEach(part -> requireShard(tenant, part.shard(), count)));
+    }
+
+    private static void requireShard(TenantName tenant, int shard, int count) {
+        if (shard < 0 || shard >= count) {
+            throw new IllegalArgumentException(
+                    "the shard of tenant " + tenant + " is " + shard + "; allowed: 0 to " + (count - 1));
+        }
     }
 
     public int shardCount() {
@@ -100,17 +109,36 @@ public record Layout(
 
     public Layout withPolicy(UnaryOperator<PlacementPolicy> change) {
         var changed = change.apply(policy);
-        return changed.equals(policy) ? this : new Layout(revision + 1, dataShards, tenants, lastSplit, changed);
+        return changed.equals(policy)
+                ? this
+                : new Layout(revision + 1, dataShards, tenants, ranges, lastSplit, changed);
     }
 
     public Layout withDataShard(int number, UnaryOperator<DataShard> change) {
         var changed = new ArrayList<>(dataShards);
         changed.set(number - 1, change.apply(dataShard(number)));
-        return changed.equals(dataShards) ? this : new Layout(revision + 1, changed, tenants, lastSplit, policy);
+        return changed.equals(dataShards)
+                ? this
+                : new Layout(revision + 1, changed, tenants, ranges, lastSplit, policy);
     }
 
+    /** Returns the tenant's home shard. */
     public int shardOf(TenantName tenant) {
         return tenants.getOrDefault(tenant, 0);
+    }
+
+    /** Returns the shard that has a tenant-relative name. */
+    public int shardOf(TenantName tenant, String name) {
+        return rangesOf(tenant).shardOf(name, shardOf(tenant));
+    }
+
+    /** Returns the shards that own a part of the tenant, including its home, in ascending order. */
+    public Set<Integer> shardsOf(TenantName tenant) {
+        return rangesOf(tenant).shards(shardOf(tenant));
+    }
+
+    public NameRanges rangesOf(TenantName tenant) {
+        return ranges.getOrDefault(tenant, NameRanges.NONE);
     }
 
     /** Returns the shard with the given number, which must be at least 1. */
@@ -118,10 +146,11 @@ public record Layout(
         return dataShards.get(number - 1);
     }
 
-    /** Returns the listed tenants of a shard, sorted by name. */
+    /** Returns the tenants of which a data shard owns a part, sorted by name. Those of shard 0 are not listed. */
     public List<TenantName> tenantsOn(int shard) {
-        return tenants.keySet().stream()
-                .filter(tenant -> shardOf(tenant) == shard)
+        return Stream.concat(tenants.keySet().stream(), ranges.keySet().stream())
+                .distinct()
+                .filter(tenant -> shard != 0 && shardsOf(tenant).contains(shard))
                 .sorted(Comparator.comparing(TenantName::value))
                 .toList();
     }
@@ -138,7 +167,7 @@ public record Layout(
     private Layout with(DataShard added) {
         var more = new ArrayList<>(dataShards);
         more.add(added);
-        return new Layout(revision + 1, more, tenants, lastSplit, policy);
+        return new Layout(revision + 1, more, tenants, ranges, lastSplit, policy);
     }
 
     /** Returns the split that has not ended yet, if there is one. It has reserved the number of its new shard. */
@@ -150,23 +179,26 @@ public record Layout(
     public void requireNoRunningSplit() throws PeerRejectedException {
         var running = runningSplit();
         if (running.isPresent()) {
-            throw new PeerRejectedException("tenant " + running.get().tenant() + " is being moved to shard "
+            throw new PeerRejectedException(running.get().subject() + " is being moved to shard "
                     + running.get().target() + ": try again when 'quorummq shard list' no longer shows that split");
         }
     }
 
     public Layout withSplit(ShardSplit split) {
-        return new Layout(revision + 1, dataShards, tenants, Optional.of(split), policy);
+        return new Layout(revision + 1, dataShards, tenants, ranges, Optional.of(split), policy);
     }
 
-    /** Returns a layout in which the running split has created its shard and moved its tenant there. */
+    /** Returns a layout in which the running split has created its shard and moved its tenant or range there. */
     public Layout withSplitDone(String hash) {
         var split = runningSplit()
                 .filter(running -> running.target() == shardCount())
                 .orElseThrow(() ->
                         new IllegalStateException("no split has reserved shard " + shardCount() + ": " + lastSplit));
-        return with(new DataShard(split.founders(), Optional.of(hash)))
-                .withTenant(split.tenant(), split.target())
+        var grown = with(new DataShard(split.founders(), Optional.of(hash)));
+        var tenant = split.tenant();
+        return split.range()
+                .map(range -> grown.withRanges(tenant, rangesOf(tenant).with(range, split.target())))
+                .orElseGet(() -> grown.withTenant(tenant, split.target()))
                 .withSplit(split.at(SplitStep.DONE));
     }
 
@@ -183,17 +215,27 @@ public record Layout(
         return withShard(founders).withShardCount(count, nodes);
     }
 
-    /** Returns a layout in which the tenant is on the given shard, or this layout if it already is. */
+    /** Returns a layout in which the given shard is the tenant's home, or this layout if it already is. */
     public Layout withTenant(TenantName tenant, int shard) {
         if (shardOf(tenant) == shard) {
             return this;
         }
         var changed = new HashMap<>(tenants);
         changed.compute(tenant, (name, before) -> shard == 0 ? null : shard);
-        return new Layout(revision + 1, dataShards, changed, lastSplit, policy);
+        return new Layout(revision + 1, dataShards, changed, ranges, lastSplit, policy);
+    }
+
+    /** Returns a layout in which the tenant has the given ranges, or this layout if it already has. */
+    public Layout withRanges(TenantName tenant, NameRanges moved) {
+        if (rangesOf(tenant).equals(moved)) {
+            return this;
+        }
+        var changed = new HashMap<>(ranges);
+        changed.compute(tenant, (name, before) -> moved.isEmpty() ? null : moved);
+        return new Layout(revision + 1, dataShards, tenants, changed, lastSplit, policy);
     }
 
     public Layout withoutTenant(TenantName tenant) {
-        return withTenant(tenant, 0);
+        return withTenant(tenant, 0).withRanges(tenant, NameRanges.NONE);
     }
 }

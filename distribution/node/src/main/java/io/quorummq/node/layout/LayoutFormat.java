@@ -2,6 +2,7 @@
 package io.quorummq.node.layout;
 
 import io.quorummq.core.LineSanitizer;
+import io.quorummq.core.tenant.NameRanges;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.replication.identity.NodeLabel;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.function.UnaryOperator;
  * revision 2
  * copies 3
  * maintenance 1798761600000
+ * auto-split on 1 1798761900000 0
  * zone n1 rack-a
  * draining n3
  * stopped n2 UUID
@@ -28,6 +30,7 @@ import java.util.function.UnaryOperator;
  * replicas 1 n1 n3 n4
  * move 1 n3/UUID/10.0.0.3:17410 n5/UUID/10.0.0.5:7400 UUID n3 is being drained
  * tenant acme 1
+ * ranges default orders~ordert:1
  * split 1 acme 0 1 finished n1/UUID/10.0.0.1:7400,n2/UUID/10.0.0.2:7400,n3/UUID/10.0.0.3:7400
  * </pre>
  */
@@ -36,6 +39,7 @@ final class LayoutFormat {
 
     private final List<Layout.DataShard> shards = new ArrayList<>();
     private final Map<TenantName, Integer> tenants = new HashMap<>();
+    private final Map<TenantName, NameRanges> ranges = new HashMap<>();
     private long revision = -1;
     private Optional<ShardSplit> split = Optional.empty();
     private PlacementPolicy policy = PlacementPolicy.EVERY_NODE;
@@ -48,6 +52,11 @@ final class LayoutFormat {
         for (var number = 1; number < layout.shardCount(); number++) {
             addShard(layout, number, lines);
         }
+        layout.ranges().keySet().stream()
+                .map(tenant ->
+                        "ranges " + tenant + " " + layout.rangesOf(tenant).text())
+                .sorted()
+                .forEach(lines::add);
         layout.lastSplit().ifPresent(split -> lines.add("split " + split.text()));
         return String.join("\n", lines) + "\n";
     }
@@ -58,6 +67,9 @@ final class LayoutFormat {
         }
         if (policy.maintenanceEndMillis() != 0) {
             lines.add("maintenance " + policy.maintenanceEndMillis());
+        }
+        if (!policy.autoSplit().equals(AutoSplitState.OFF)) {
+            lines.add("auto-split " + policy.autoSplit().text());
         }
         new TreeMap<>(policy.zones()).forEach((node, zone) -> lines.add("zone " + node + " " + zone));
         policy.draining().stream().sorted().forEach(node -> lines.add("draining " + node));
@@ -72,7 +84,9 @@ final class LayoutFormat {
             lines.add("replicas " + number + " " + String.join(" ", shard.holders()));
         }
         shard.move().ifPresent(move -> lines.add("move " + move.text()));
-        layout.tenantsOn(number).forEach(tenant -> lines.add("tenant " + tenant + " " + number));
+        layout.tenantsOn(number).stream()
+                .filter(tenant -> layout.shardOf(tenant) == number)
+                .forEach(tenant -> lines.add("tenant " + tenant + " " + number));
     }
 
     /** Parses a stored layout, or throws {@link IllegalArgumentException} if the text is not one. */
@@ -94,7 +108,7 @@ final class LayoutFormat {
         if (read.revision < 0) {
             throw new IllegalArgumentException("the revision is missing");
         }
-        return new Layout(read.revision, read.shards, read.tenants, read.split, read.policy);
+        return new Layout(read.revision, read.shards, read.tenants, read.ranges, read.split, read.policy);
     }
 
     private void accept(String kind, String value) {
@@ -110,6 +124,7 @@ final class LayoutFormat {
     private void accept(String kind, String key, String value) {
         switch (kind) {
             case "zone" -> policy = policy.withZone(key, Optional.of(value));
+            case "auto-split" -> policy = policy.withAutoSplit(AutoSplitState.parse(key + " " + value));
             case "stopped" -> policy = policy.withStopped(key, Optional.of(UUID.fromString(value)));
             case "shard" -> {
                 shards.add(new Layout.DataShard(MemberListFormat.parse(value), Optional.empty()));
@@ -120,14 +135,17 @@ final class LayoutFormat {
             case "move" ->
                 changeLastShard(key, shard -> shard.withMove(Optional.of(ReplicaMove.parse(key + " " + value))));
             case "split" -> split = Optional.of(ShardSplit.parse(key + " " + value));
-            case "tenant" -> {
-                if (!TenantName.isValid(key)) {
-                    throw new IllegalArgumentException("invalid tenant");
-                }
-                tenants.put(new TenantName(key), Integer.parseInt(value));
-            }
+            case "tenant" -> tenants.put(tenant(key), Integer.parseInt(value));
+            case "ranges" -> ranges.put(tenant(key), NameRanges.parse(value));
             default -> throw new IllegalArgumentException("unknown entry");
         }
+    }
+
+    private static TenantName tenant(String name) {
+        if (!TenantName.isValid(name)) {
+            throw new IllegalArgumentException("invalid tenant");
+        }
+        return new TenantName(name);
     }
 
     private void changeLastShard(String number, UnaryOperator<Layout.DataShard> change) {

@@ -4,7 +4,6 @@ package io.quorummq.node.split;
 import io.quorummq.cluster.SplitCopyReport;
 import io.quorummq.cluster.SplitStep;
 import io.quorummq.core.artemis.split.SplitSide;
-import io.quorummq.core.tenant.TenantName;
 import io.quorummq.node.layout.ShardSplit;
 import io.quorummq.node.shard.Shard;
 import io.quorummq.replication.artemis.SplitFiles;
@@ -24,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * This node's copy of the source shard's files for one split. It leaves out the cluster's metadata and the pages of
- * other tenants. One thread advances it, and any thread may ask for its report.
+ * addresses that stay. One thread advances it, and any thread may ask for its report.
  */
 final class LocalCopy implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LocalCopy.class);
@@ -80,9 +79,9 @@ final class LocalCopy implements AutoCloseable {
         }
     }
 
-    /** Captures the files with which the tenant's new shard would begin. */
-    static StoreImage image(Store store, TenantName tenant) {
-        var pages = SplitFiles.withoutForeignPages(store, new SplitSide(tenant, true));
+    /** Captures the files with which the new shard would begin. */
+    static StoreImage image(Store store, ShardSplit split) {
+        var pages = SplitFiles.withoutForeignPages(store, new SplitSide(split.tenant(), split.range(), true));
         return store.image(
                 name -> name.value().startsWith("cluster/") ? name.equals(SplitRecord.FILE) : pages.test(name));
     }
@@ -125,7 +124,7 @@ final class LocalCopy implements AutoCloseable {
     }
 
     private void pass() throws IOException {
-        var image = image(source.state().store(), split.tenant());
+        var image = image(source.state().store(), split);
         var started = started(image);
         var behind = started.bytesBehind(image);
         isSourceReadable = true;
@@ -143,7 +142,7 @@ final class LocalCopy implements AutoCloseable {
     private void seal(SplitRecord prepared) throws IOException {
         var store = source.state().store();
         if (store.applied().term() > prepared.term()) {
-            var image = image(store, split.tenant());
+            var image = image(store, split);
             if (store == source.state().store()
                     && SplitRecord.committed(source, split).equals(Optional.of(prepared))) {
                 isSourceReadable = true;
@@ -180,9 +179,9 @@ final class LocalCopy implements AutoCloseable {
     /** Deletes the copy at once, because the disk may be full. Its hash was never reported. */
     private void fail(String reason) {
         LOG.warn(
-                "Failed to copy the files of shard {} for the split of tenant {}: {}",
+                "Failed to copy the files of shard {} for the split of {}: {}",
                 split.source(),
-                split.tenant(),
+                split.subject(),
                 reason);
         failure = reason;
         try {

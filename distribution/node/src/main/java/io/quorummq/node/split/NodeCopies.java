@@ -4,7 +4,6 @@ package io.quorummq.node.split;
 import io.quorummq.cluster.ClusterRequest;
 import io.quorummq.cluster.SplitCopyReport;
 import io.quorummq.cluster.SplitStep;
-import io.quorummq.core.tenant.TenantName;
 import io.quorummq.node.layout.Layout;
 import io.quorummq.node.layout.ReplicatedLayout;
 import io.quorummq.node.layout.ShardSplit;
@@ -27,10 +26,11 @@ final class NodeCopies implements AutoCloseable {
     /** Requests the report on a node's copy. Takes {@value #NUMBER}. */
     static final String REPORT = "split-copy";
 
-    /** Requests the size of the copy that a split would need, and is rejected if the disk has no room for it. */
+    /** Requests the size of the copy for the split in {@value #PLAN}, and is rejected if the disk has no room for it. */
     static final String ESTIMATE = "split-estimate";
 
     static final String NUMBER = "number";
+    static final String PLAN = "plan";
 
     /** The room for the new shard's Raft log and first journal files. */
     private static final long NEW_SHARD_BYTES = 64 << 20;
@@ -156,10 +156,10 @@ final class NodeCopies implements AutoCloseable {
     }
 
     CompletableFuture<byte[]> estimate(ClusterRequest request) throws PeerRejectedException {
-        var number = Integer.parseInt(request.argument(ClusterRequest.SHARD));
-        var tenant = new TenantName(request.argument(ClusterRequest.TENANT));
+        var split = ShardSplit.parse(request.argument(PLAN));
+        var number = split.source();
         var bytes = shards.find(number)
-                .flatMap(shard -> bytesToCopy(shard, tenant))
+                .flatMap(shard -> bytesToCopy(shard, split))
                 .orElseThrow(() -> new PeerRejectedException("its replica of shard " + number + " is not open"));
         var room = Math.max(0, LocalCopy.roomBytes(space));
         if (bytes + NEW_SHARD_BYTES > room) {
@@ -170,9 +170,9 @@ final class NodeCopies implements AutoCloseable {
         return CompletableFuture.completedFuture(new SplitCopyReport(node, 0, bytes, false, "", "").bytes());
     }
 
-    private static Optional<Long> bytesToCopy(Shard source, TenantName tenant) {
+    private static Optional<Long> bytesToCopy(Shard source, ShardSplit split) {
         try {
-            return Optional.of(LocalCopy.image(source.state().store(), tenant).bytes());
+            return Optional.of(LocalCopy.image(source.state().store(), split).bytes());
         } catch (IllegalStateException closedOrReplaying) {
             return Optional.empty();
         }

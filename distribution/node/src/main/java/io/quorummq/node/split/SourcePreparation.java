@@ -31,6 +31,8 @@ final class SourcePreparation {
     /** How long a majority that is ready waits for nodes that are not copying. Those get a snapshot later. */
     private static final Duration ABSENCE_MAX = Duration.ofSeconds(3);
 
+    private static final int LOGINS_SHOWN_MAX = 10;
+
     private final ShardSplit split;
     private final Shard source;
     private final LeaderContext leader;
@@ -58,7 +60,37 @@ final class SourcePreparation {
             return Optional.of("the nodes of shard " + source.name() + " are being changed");
         }
         var check = leader.broker().splitCheck();
-        return check.obstacle(split.tenant()).or(() -> check.crossingRoute(split.tenant()));
+        return lastingObstacle(split, leader)
+                .or(() -> split.range().isPresent()
+                        ? check.crossingRoute(split.tenant(), split.range().get())
+                        : check.crossingRoute(split.tenant()));
+    }
+
+    /** Describes an obstacle that can also be found after the engine has stopped, when the answer is final. */
+    private static Optional<String> lastingObstacle(ShardSplit split, LeaderContext leader) {
+        var check = leader.broker().splitCheck();
+        var found = split.range().isPresent()
+                ? check.obstacle(split.tenant(), split.range().get())
+                : check.obstacle(split.tenant());
+        return found.or(() -> separatedConsumers(split, leader));
+    }
+
+    /** A whole tenant takes its logins along. It leaves only operators behind, which a manual split accepts. */
+    private static Optional<String> separatedConsumers(ShardSplit split, LeaderContext leader) {
+        var consumers = leader.broker().broker().tenants().orElseThrow().consumerLogins();
+        var logins = split.range()
+                .map(range -> consumers.separatedBy(split.tenant(), range))
+                .orElseGet(() -> split.isAutomatic() ? consumers.separatedBy(split.tenant()) : List.of());
+        if (logins.isEmpty() || split.trigger() == ShardSplit.Trigger.CONFIRMED) {
+            return Optional.empty();
+        }
+        var shown = logins.stream().limit(LOGINS_SHOWN_MAX).collect(Collectors.joining(", "))
+                + (logins.size() > LOGINS_SHOWN_MAX ? " and " + (logins.size() - LOGINS_SHOWN_MAX) + " more" : "");
+        var advice = split.isAutomatic()
+                ? ""
+                : "; move the logins along with 'quorummq credential set ID --near NAME', or split anyway with --yes";
+        return Optional.of(
+                "the split would separate these logins from queues or topics that they consume: " + shown + advice);
     }
 
     /** Returns whether the shard has a replica on each founder of the split, and no others unless it is shard 0. */
@@ -111,7 +143,7 @@ final class SourcePreparation {
     }
 
     private void stopEngine() {
-        LOG.info("Stopping shard {} to move tenant {} to shard {}", source.name(), split.tenant(), split.target());
+        LOG.info("Stopping shard {} to move {} to shard {}", source.name(), split.subject(), split.target());
         leader.broker().afterClose(this::prepare);
         BackgroundTasks.logFailure(
                 source.raft().leaderRole().resign(), "stopping shard " + source.name() + " for a split");
@@ -120,7 +152,7 @@ final class SourcePreparation {
     private void prepare() {
         var check = leader.broker().splitCheck();
         try {
-            var obstacle = check.obstacle(split.tenant());
+            var obstacle = lastingObstacle(split, leader);
             if (obstacle.isPresent()) {
                 cancel(obstacle.get());
                 return;
@@ -141,7 +173,7 @@ final class SourcePreparation {
     }
 
     private void cancel(String reason) throws IOException {
-        LOG.warn("Cancelling the split of tenant {} from shard {}: {}", split.tenant(), source.name(), reason);
+        LOG.warn("Cancelling the split of {} from shard {}: {}", split.subject(), source.name(), reason);
         SplitRecord.cancelled(split, reason).write(leader.files());
     }
 }

@@ -57,14 +57,14 @@ record SplitActivation(
             layout.update(files, before -> SplitCoordinator.following(before, decided.split(), decided.hash()))
                     .get();
         }
-        var pruner =
-                new JournalPruner(new SplitSide(split.tenant(), isNewShard), split.target(), record.transactions());
+        var side = new SplitSide(split.tenant(), split.range(), isNewShard);
+        var pruner = new JournalPruner(side, split.target(), record.transactions());
         SplitFiles.prune(files, journalFileBytes, pruner);
         record.finished().write(files);
         LOG.info(
-                "Shard {} has deleted the data that the split of tenant {} left to the other shard",
+                "Shard {} has deleted the data that the split of {} left to the other shard",
                 shard.name(),
-                split.tenant());
+                split.subject());
     }
 
     private SplitRecord decide(Shard shard, LeaderFiles files, SplitRecord prepared) throws InterruptedException {
@@ -74,8 +74,8 @@ record SplitActivation(
         var confirmed = awaitCopies(split, files);
         if (confirmed.isPresent()) {
             LOG.info(
-                    "Moving tenant {} from shard {} to shard {}, because a majority has a complete copy",
-                    split.tenant(),
+                    "Moving {} from shard {} to shard {}, because a majority has a complete copy",
+                    split.subject(),
                     split.source(),
                     split.target());
             return prepared.done(confirmed.get());
@@ -83,7 +83,7 @@ record SplitActivation(
         var reason = "fewer than " + split.majority() + " nodes completed their copies within "
                 + CONFIRMATION_MAX.toSeconds() + " s";
         if (!files.isFenced()) {
-            LOG.warn("Cancelling the split of tenant {} from shard {}: {}", split.tenant(), split.source(), reason);
+            LOG.warn("Cancelling the split of {} from shard {}: {}", split.subject(), split.source(), reason);
         }
         return SplitRecord.cancelled(split, reason);
     }

@@ -8,12 +8,14 @@ import io.quorummq.cluster.SplitStatus;
 import io.quorummq.cluster.SplitStep;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.LineSanitizer;
+import io.quorummq.core.tenant.NameRange;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.core.thread.Futures;
 import io.quorummq.node.layout.Layout;
 import io.quorummq.node.layout.ReplicatedLayout;
 import io.quorummq.node.layout.ShardSplit;
+import io.quorummq.node.layout.ShardSplit.Trigger;
 import io.quorummq.node.shard.Shard;
 import io.quorummq.node.shard.Shards;
 import io.quorummq.node.sharding.FounderProvider;
@@ -30,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,12 +47,12 @@ public record SplitCommandHandler(
         PeerClient peers) {
     private static final Logger LOG = LoggerFactory.getLogger(SplitCommandHandler.class);
 
-    /** Asks a shard's leader whether the split in the argument {@value #PLAN} is possible. */
+    /** Asks a shard's leader whether the split in the argument {@link NodeCopies#PLAN} is possible. */
     private static final String CHECK = "split-check";
 
-    private static final String PLAN = "plan";
     private static final Duration ESTIMATE_MAX = Duration.ofSeconds(10);
     private static final int SHOWN_CHARACTERS_MAX = 80;
+    private static final int BOUND_CHARACTERS_MAX = 256;
 
     /** Registers the commands. Must be called before the node starts. */
     public void register() {
@@ -61,7 +64,8 @@ public record SplitCommandHandler(
 
     private static void registerCheck(Shard shard) {
         shard.commands().onLeader(CHECK, (request, serving) -> {
-            var obstacle = SourcePreparation.obstacle(ShardSplit.parse(request.argument(PLAN)), shard, serving);
+            var split = ShardSplit.parse(request.argument(NodeCopies.PLAN));
+            var obstacle = SourcePreparation.obstacle(split, shard, serving);
             if (obstacle.isPresent()) {
                 throw new PeerRejectedException(obstacle.get());
             }
@@ -70,39 +74,79 @@ public record SplitCommandHandler(
     }
 
     private CompletableFuture<byte[]> split(ClusterRequest request, LeaderFiles files) throws PeerRejectedException {
-        var tenant = tenantIn(request);
-        var planned = layout.current();
-        NewShardRules.requireAllowed(level, planned);
-        return founderProvider
-                .foundersFor(planned.shardOf(tenant))
-                .thenCompose(founders -> start(plan(tenant, planned, founders), planned, request, files));
+        var arguments = request.arguments();
+        var subject = new Subject(
+                tenantIn(request),
+                Optional.ofNullable(arguments.get(ClusterRequest.RANGE)).map(NameRange::parse),
+                arguments.containsKey(ClusterRequest.CONFIRMED) ? Trigger.CONFIRMED : Trigger.MANUAL);
+        return start(subject, arguments.containsKey(ClusterRequest.DRY_RUN), files)
+                .thenApply(SplitStatus::bytes);
     }
 
-    private CompletableFuture<byte[]> start(
-            ShardSplit split, Layout planned, ClusterRequest request, LeaderFiles files) {
-        requireNoMove(split, planned);
-        var checked = shards.execute(split.source(), ClusterRequest.of(CHECK).with(PLAN, split.text()))
+    /**
+     * Starts an automatic split on shard 0's leader. The future completes when all nodes know of the split, and fails
+     * with a {@link PeerRejectedException} if it is not possible.
+     *
+     * @param range the names to move, or null to move the whole tenant
+     */
+    public CompletableFuture<SplitStatus> startAutomatic(
+            TenantName tenant, @Nullable NameRange range, LeaderFiles files) {
+        try {
+            return start(new Subject(tenant, Optional.ofNullable(range), Trigger.AUTOMATIC), false, files);
+        } catch (PeerRejectedException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private CompletableFuture<SplitStatus> start(Subject subject, boolean isDryRun, LeaderFiles files)
+            throws PeerRejectedException {
+        var planned = layout.current();
+        NewShardRules.requireAllowed(level, planned);
+        subject.requireShortBounds();
+        return founderProvider.foundersFor(subject.sourceIn(planned)).thenCompose(founders -> {
+            var split = subject.plan(planned, founders);
+            requireNoMove(split, planned);
+            return check(split)
+                    .thenCompose(copies -> isDryRun
+                            ? CompletableFuture.completedFuture(statusOf(split, SplitStep.PLANNED, copies))
+                            : begin(split, planned, files)
+                                    .thenApply(known -> statusOf(split, SplitStep.COPYING, copies)));
+        });
+    }
+
+    private CompletableFuture<List<SplitCopyReport>> check(ShardSplit split) {
+        return shards.execute(split.source(), ClusterRequest.of(CHECK).with(NodeCopies.PLAN, split.text()))
                 .thenCompose(possible -> estimate(split))
                 .thenCompose(copies ->
                         newShardCheck.check(split.target(), split.founders()).thenApply(free -> copies));
-        if (request.arguments().containsKey(ClusterRequest.DRY_RUN)) {
-            return checked.thenApply(
-                    copies -> statusOf(split, SplitStep.PLANNED, copies).bytes());
-        }
-        return checked.thenCompose(copies -> layout.update(files, before -> {
+    }
+
+    private CompletableFuture<?> begin(ShardSplit split, Layout planned, LeaderFiles files) {
+        return layout.update(files, before -> {
                     NewShardRules.requireUnchanged(planned, before, shards.metadata(), split.founders());
                     requireNoMove(split, before);
+                    if (split.isAutomatic()) {
+                        requireAutomaticSplits(before);
+                    }
                     return before.withSplit(split);
                 })
                 .thenCompose(started -> {
                     LOG.info(
-                            "Starting to split tenant {} from shard {} into shard {}",
-                            split.tenant(),
+                            "Starting to split {} from shard {} into shard {}",
+                            split.subject(),
                             split.source(),
                             split.target());
                     return propagation.awaitAllNodes();
-                })
-                .thenApply(known -> statusOf(split, SplitStep.COPYING, copies).bytes()));
+                });
+    }
+
+    private void requireAutomaticSplits(Layout now) {
+        if (!now.policy().autoSplit().isOn()
+                || now.policy().isPausedAt(shards.metadata().clock().millis())
+                || !now.moves().isEmpty()) {
+            throw new CompletionException(new PeerRejectedException(
+                    "automatic splits have been turned off or paused, or a replica is being moved"));
+        }
     }
 
     private static void requireNoMove(ShardSplit split, Layout now) {
@@ -121,21 +165,8 @@ public record SplitCommandHandler(
         return new TenantName(name);
     }
 
-    private static ShardSplit plan(TenantName tenant, Layout now, List<Member> founders) {
-        return new ShardSplit(
-                now.lastSplit().map(ShardSplit::number).orElse(0L) + 1,
-                tenant,
-                now.shardOf(tenant),
-                now.shardCount(),
-                SplitStep.COPYING,
-                founders,
-                "");
-    }
-
     private CompletableFuture<List<SplitCopyReport>> estimate(ShardSplit split) {
-        var request = ClusterRequest.of(NodeCopies.ESTIMATE)
-                .with(ClusterRequest.SHARD, Integer.toString(split.source()))
-                .with(ClusterRequest.TENANT, split.tenant().value());
+        var request = ClusterRequest.of(NodeCopies.ESTIMATE).with(NodeCopies.PLAN, split.text());
         return Futures.allOf(
                 split.founders().stream().map(node -> estimate(node, request)).toList());
     }
@@ -175,6 +206,44 @@ public record SplitCommandHandler(
 
     private static SplitStatus statusOf(ShardSplit split, SplitStep step, List<SplitCopyReport> copies) {
         return new SplitStatus(
-                split.number(), split.tenant().value(), split.source(), split.target(), step, split.reason(), copies);
+                split.number(),
+                split.tenant().value(),
+                split.range(),
+                split.source(),
+                split.target(),
+                step,
+                split.reason(),
+                copies);
+    }
+
+    /** The tenant or range that is to move, and who has asked for that. */
+    private record Subject(TenantName tenant, Optional<NameRange> range, Trigger trigger) {
+        void requireShortBounds() throws PeerRejectedException {
+            var length = range.map(names -> Math.max(
+                            names.from().length(), names.to().orElse("").length()))
+                    .orElse(0);
+            if (length > BOUND_CHARACTERS_MAX) {
+                throw new PeerRejectedException(
+                        "a bound of the range has " + length + " characters; allowed: at most " + BOUND_CHARACTERS_MAX);
+            }
+        }
+
+        /** Returns the shard on which the range begins. That shard checks whether it has all of the range. */
+        int sourceIn(Layout now) {
+            return range.map(names -> now.shardOf(tenant, names.from())).orElseGet(() -> now.shardOf(tenant));
+        }
+
+        ShardSplit plan(Layout now, List<Member> founders) {
+            return new ShardSplit(
+                    now.lastSplit().map(ShardSplit::number).orElse(0L) + 1,
+                    tenant,
+                    sourceIn(now),
+                    now.shardCount(),
+                    SplitStep.COPYING,
+                    founders,
+                    "",
+                    range,
+                    trigger);
+        }
     }
 }

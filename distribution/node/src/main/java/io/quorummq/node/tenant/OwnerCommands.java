@@ -30,6 +30,8 @@ import java.util.function.BiFunction;
 final class OwnerCommands {
     private static final String ADOPT = "tenant-adopt";
     private static final String DROP = "tenant-drop";
+    private static final String REQUIRE_EMPTY = "tenant-require-empty";
+    private static final String MERGE_RANGES = "tenant-merge-ranges";
     private static final String RESERVE_NAME = "tenant-reserve-name";
     private static final String RELEASE_NAME = "tenant-release-name";
     private static final String RECORDS = "tenant-records";
@@ -57,12 +59,19 @@ final class OwnerCommands {
                         .adopt(recordIn(request))
                         .thenApply(known -> TenantListing.of(known.stream().toList()))));
         register(commands, DROP, TenantOwnership::drop);
+        register(commands, REQUIRE_EMPTY, TenantOwnership::requireEmpty);
+        register(commands, MERGE_RANGES, TenantOwnership::mergeRanges);
         register(commands, RESERVE_NAME, TenantOwnership::reserveName);
         register(commands, RELEASE_NAME, TenantOwnership::releaseName);
         commands.onLeader(
                 RECORDS,
                 (request, leader) -> CompletableFuture.completedFuture(
                         TenantListing.of(tenants(leader).ownership().records()).bytes()));
+        registerStatistics(commands);
+    }
+
+    /** Registers the only handler that shard 0 has too. */
+    static void registerStatistics(ShardCommands commands) {
         commands.onLeader(
                 STATISTICS,
                 (request, leader) -> CompletableFuture.completedFuture(
@@ -108,17 +117,25 @@ final class OwnerCommands {
                 .thenApply(listing -> listing.records().stream().findFirst());
     }
 
-    /** Calls {@link TenantOwnership#drop} on the shard that the record names. */
-    CompletableFuture<?> drop(Tenant tenant) {
-        return change(tenant.shard(), DROP, tenant);
+    /** Calls {@link TenantOwnership#drop} on a shard of the tenant. */
+    CompletableFuture<?> drop(int shard, Tenant tenant) {
+        return change(shard, DROP, tenant);
     }
 
-    /** Calls {@link TenantOwnership#reserveName} on the default tenant's shard. */
+    CompletableFuture<?> requireEmpty(int shard, Tenant tenant) {
+        return change(shard, REQUIRE_EMPTY, tenant);
+    }
+
+    CompletableFuture<?> mergeRanges(int shard, Tenant tenant) {
+        return change(shard, MERGE_RANGES, tenant);
+    }
+
+    /** Calls {@link TenantOwnership#reserveName} on a shard of the default tenant. */
     CompletableFuture<?> reserveName(int shard, Tenant tenant) {
         return change(shard, RESERVE_NAME, tenant);
     }
 
-    /** Calls {@link TenantOwnership#releaseName} on the default tenant's shard. */
+    /** Calls {@link TenantOwnership#releaseName} on a shard of the default tenant. */
     CompletableFuture<?> releaseName(int shard, Tenant tenant) {
         return change(shard, RELEASE_NAME, tenant);
     }

@@ -4,6 +4,7 @@ package io.quorummq.node.tenant;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.tenant.NameRanges;
 import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.tenant.Tenants;
@@ -17,10 +18,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -34,8 +38,11 @@ import org.slf4j.LoggerFactory;
  * <p>A creation is decided when shard 0 stores its record, and a deletion or a move when the owner changes its own. All
  * later steps can be derived from those records, so {@link #settle} finishes whatever was interrupted.
  *
- * <p>If the default tenant is on a data shard, that shard reserves a tenant's name before the creation and releases it
- * after the deletion. A reservation without a tenant is released during the next reconciliation.
+ * <p>Each data shard of the default tenant reserves a tenant's name before the creation and releases it after the
+ * deletion. A reservation without a tenant is released during the next reconciliation.
+ *
+ * <p>The home decides the deletion of a tenant that has ranges. Its other shards then drop their parts, at the latest
+ * during the next reconciliation. A part that is not empty is never dropped.
  */
 final class PlacementSteps {
     private static final Logger LOG = LoggerFactory.getLogger(PlacementSteps.class);
@@ -57,7 +64,12 @@ final class PlacementSteps {
 
     void create(Tenant tenant, OptionalInt shard) {
         var placed = tenant.onShard(shard.orElseGet(this::emptiestShard));
-        await(tenants.create(defaultTenantShard() == 0 ? placed : withReservedName(placed)));
+        if (!tenants.exists(tenant.name())) {
+            // An interrupted deletion may have left the ranges of a previous tenant.
+            changeLayout(now -> now.withRanges(tenant.name(), NameRanges.NONE));
+        }
+        var needsReservation = !tenants.get(TenantName.DEFAULT).shards().equals(Set.of(0));
+        await(tenants.create(needsReservation ? withReservedName(placed) : placed));
         if (settle(tenant.name()).isEmpty()) {
             throw new IllegalStateException("the owner of the new tenant " + tenant.name()
                     + " remembers the deletion of a later tenant with that name; check the clocks of the nodes");
@@ -68,12 +80,12 @@ final class PlacementSteps {
         return tenants.get(TenantName.DEFAULT).shard();
     }
 
-    /** Reserves the name of a new tenant on the default tenant's shard, and returns it with its creation time. */
+    /** Reserves the name of a new tenant on the default tenant's shards, and returns it with its creation time. */
     private Tenant withReservedName(Tenant tenant) {
         var prepared = tenants.prepare(tenant);
         try {
             settle(TenantName.DEFAULT);
-            await(owners.reserveName(defaultTenantShard(), prepared));
+            forEachDataShard(tenants.get(TenantName.DEFAULT), shard -> await(owners.reserveName(shard, prepared)));
             return prepared;
         } catch (ShardUnavailableException e) {
             throw CmqError.INTERNAL_ERROR.explained("tenant " + tenant.name()
@@ -82,14 +94,30 @@ final class PlacementSteps {
         }
     }
 
+    /**
+     * Runs a step for each data shard that owns a part of the tenant. A shard's record is read after its step, so a shard
+     * that is split off in the meantime is either found or has inherited the step's effect.
+     */
+    private void forEachDataShard(Tenant tenant, IntConsumer step) {
+        var found = new TreeSet<>(tenant.shards());
+        for (var shard = found.higher(0); shard != null; shard = found.higher(shard)) {
+            step.accept(shard);
+            await(owners.records(shard)).stream()
+                    .filter(record -> record.name().equals(tenant.name()))
+                    .forEach(record -> found.addAll(record.shards()));
+        }
+    }
+
     /** Returns the first of the shards with the fewest tenants. Shard 0 gets none after the default tenant has left it. */
     private int emptiestShard() {
         var records = tenants.ownership().records();
-        return IntStream.range(
-                        defaultTenantShard() == 0 ? 0 : 1, layout.current().shardCount())
+        var now = layout.current();
+        return IntStream.range(defaultTenantShard() == 0 ? 0 : 1, now.shardCount())
                 .boxed()
                 .min(Comparator.comparingLong(shard -> records.stream()
-                        .filter(tenant -> tenant.shard() == shard)
+                        .filter(tenant -> now.rangesOf(tenant.name())
+                                .shards(tenant.shard())
+                                .contains(shard))
                         .count()))
                 .orElseThrow();
     }
@@ -100,14 +128,34 @@ final class PlacementSteps {
         if (tenant.isEmpty()) {
             return; // An interrupted deletion has just been finished.
         }
-        if (tenant.get().shard() == 0) {
+        var deleted = tenant.get();
+        var parts = new TreeSet<Integer>();
+        forEachDataShard(deleted, shard -> {
+            await(owners.requireEmpty(shard, deleted));
+            parts.add(shard);
+        });
+        if (deleted.shard() == 0) {
             deleteRecord(name);
-            return;
+        } else {
+            await(owners.drop(deleted.shard(), deleted));
         }
-        await(owners.drop(tenant.get()));
         if (settle(name).isPresent()) {
             tenants.requireDeletable(name); // Reports the credential that was added in the meantime.
             throw new IllegalStateException("tenant " + name + " was kept, because it had a credential for a moment");
+        }
+        parts.tailSet(deleted.shard(), false).forEach(shard -> cleanUp(name, shard, owners.drop(shard, deleted)));
+    }
+
+    /** Waits for a step that follows a deletion. The reconciliation repeats it if it fails. */
+    private static void cleanUp(TenantName deleted, int shard, CompletionStage<?> step) {
+        try {
+            await(step);
+        } catch (ShardUnavailableException | CmqException e) {
+            LOG.warn(
+                    "Failed to remove the deleted tenant {} from shard {}: {}. Will retry in the background",
+                    deleted,
+                    shard,
+                    e.getMessage());
         }
     }
 
@@ -120,7 +168,7 @@ final class PlacementSteps {
         while (true) {
             var recorded = tenants.ownership().find(name);
             if (recorded.isEmpty() || recorded.get().shard() == 0) {
-                changeLayout(now -> now.withoutTenant(name));
+                changeLayout(now -> recorded.isEmpty() ? now.withoutTenant(name) : now.withTenant(name, 0));
                 return recorded;
             }
             var shard = recorded.get().shard();
@@ -155,6 +203,7 @@ final class PlacementSteps {
                     "Tenant {} is not deleted, because a credential was added during its deletion. Its limits are reset"
                             + " to those that it was created with",
                     name);
+            changeLayout(now -> now.withRanges(name, NameRanges.NONE));
             await(tenants.ownership().renew(name));
         } else {
             changeLayout(now -> now.withoutTenant(name));
@@ -165,14 +214,9 @@ final class PlacementSteps {
     private void deleteRecord(TenantName name) {
         var deleted = tenants.get(name);
         await(tenants.delete(name));
-        if (defaultTenantShard() != 0) {
-            try {
-                await(owners.releaseName(defaultTenantShard(), deleted));
-            } catch (ShardUnavailableException e) {
-                LOG.warn(
-                        "Failed to release the name of the deleted tenant {}: {}. Will retry in the background",
-                        name,
-                        e.getMessage());
+        for (var shard : layout.current().rangesOf(TenantName.DEFAULT).shards(defaultTenantShard())) {
+            if (shard != 0) {
+                cleanUp(name, shard, owners.releaseName(shard, deleted));
             }
         }
     }
@@ -191,7 +235,12 @@ final class PlacementSteps {
                 }
             }
             for (var name : obsolete) {
-                after = after.withoutTenant(name);
+                after = after.withTenant(name, 0);
+            }
+            for (var name : before.ranges().keySet()) {
+                if (!tenants.exists(name)) {
+                    after = after.withoutTenant(name);
+                }
             }
             return after;
         });
@@ -203,11 +252,11 @@ final class PlacementSteps {
      */
     List<TenantName> disagreements(int shard, List<Tenant> theirs) {
         var owned = new HashSet<Tenant>();
-        theirs.forEach(tenant -> owned.add(tenant.withoutLimits()));
+        theirs.forEach(tenant -> owned.add(tenant.reference()));
         return tenants.ownership().records().stream()
                 .filter(tenant -> tenant.shard() == shard)
-                .filter(tenant -> !owned.contains(tenant.withoutLimits())
-                        || layout.current().shardOf(tenant.name()) != shard)
+                .filter(tenant ->
+                        !owned.contains(tenant.reference()) || layout.current().shardOf(tenant.name()) != shard)
                 .map(Tenant::name)
                 .toList();
     }
@@ -234,20 +283,58 @@ final class PlacementSteps {
     List<Tenant> unreserved(int shard, List<Tenant> theirs) {
         var known = theirs.stream().map(Tenant::name).collect(Collectors.toSet());
         return tenants.ownership().records().stream()
-                .filter(tenant -> shard == defaultTenantShard() && !known.contains(tenant.name()))
+                .filter(tenant -> !known.contains(tenant.name()) && hasDefaultTenant(shard))
                 .toList();
     }
 
-    void reserveName(Tenant tenant) {
-        await(owners.reserveName(defaultTenantShard(), tenant));
+    private boolean hasDefaultTenant(int shard) {
+        return layout.current()
+                .rangesOf(TenantName.DEFAULT)
+                .shards(defaultTenantShard())
+                .contains(shard);
     }
 
-    /** Releases the names that the default tenant's shard has reserved for tenants that do not exist. */
+    void reserveName(int shard, Tenant tenant) {
+        await(owners.reserveName(shard, tenant));
+    }
+
+    /**
+     * Brings a shard's record of a tenant with ranges up to date: tells it about the splits of the tenant's other
+     * shards, or drops its part if the tenant has been deleted.
+     */
+    void updatePart(int shard, Tenant theirs) {
+        if (theirs.ranges().isEmpty() || !theirs.shards().contains(shard)) {
+            return;
+        }
+        var ownership = tenants.ownership();
+        var exists = ownership
+                .find(theirs.name())
+                .filter(recorded -> recorded.createdMillis() == theirs.createdMillis())
+                .isPresent();
+        var merged = theirs.withRanges(theirs.ranges().merge(layout.current().rangesOf(theirs.name())));
+        if (!exists && shard != theirs.shard()) {
+            await(ownership.confirmCurrent()); // A deposed leader would not know the newest tenants.
+            await(owners.drop(shard, theirs));
+        } else if (exists && !merged.equals(theirs)) {
+            if (shard == 0) {
+                await(ownership.mergeRanges(merged));
+            } else {
+                await(owners.mergeRanges(shard, merged));
+            }
+        }
+    }
+
+    /** Returns shard 0's own records. */
+    List<Tenant> records() {
+        return tenants.ownership().records();
+    }
+
+    /** Releases the names that a shard of the default tenant has reserved for tenants that do not exist. */
     void releaseUnusedNames(int shard, List<Tenant> theirs) {
         var obsolete = theirs.stream()
                 .filter(tenant -> tenant.shard() != shard && !tenants.exists(tenant.name()))
                 .toList();
-        if (shard == defaultTenantShard() && !obsolete.isEmpty()) {
+        if (hasDefaultTenant(shard) && !obsolete.isEmpty()) {
             // A deposed leader would not know the tenants that its successor has created.
             await(tenants.ownership().confirmCurrent());
             obsolete.forEach(tenant -> await(owners.releaseName(shard, tenant)));

@@ -3,7 +3,6 @@ package io.quorummq.node.tenant;
 
 import io.quorummq.cluster.ClusterRequest;
 import io.quorummq.cluster.Json;
-import io.quorummq.cluster.TenantListing;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.credential.Credentials;
@@ -19,11 +18,10 @@ import io.quorummq.node.layout.ReplicatedLayout;
 import io.quorummq.node.shard.LeaderBrokerLifecycle.LeaderContext;
 import io.quorummq.node.shard.Shards;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -56,6 +54,7 @@ public final class TenantPlacement implements TenantDirectory, AutoCloseable {
     private final Credentials credentials;
     private final LongSupplier nanoTime;
     private final OwnerCommands owners;
+    private final StatisticsCollector collector;
     private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
             0,
             1,
@@ -63,7 +62,7 @@ public final class TenantPlacement implements TenantDirectory, AutoCloseable {
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(WAITING_CHANGES_MAX),
             new DaemonThreadFactory("tenant-placement"));
-    private final AtomicBoolean hasFailed = new AtomicBoolean();
+    private final AtomicBoolean isDue = new AtomicBoolean();
     private volatile boolean isFailureLogged;
     private CompletableFuture<?> reconciliation = CompletableFuture.completedFuture(null);
     private @Nullable Object reconciledTerm;
@@ -76,9 +75,11 @@ public final class TenantPlacement implements TenantDirectory, AutoCloseable {
         this.credentials = credentials;
         this.nanoTime = nanoTime;
         this.owners = new OwnerCommands(shards);
+        this.collector = new StatisticsCollector(owners);
         shards.forEachCurrentAndFuture(shard -> {
             if (shard.number() == 0) {
                 shard.commands().onLeader(RECONCILE, (request, leader) -> settle(request));
+                OwnerCommands.registerStatistics(shard.commands());
             } else {
                 OwnerCommands.register(shard.commands());
             }
@@ -95,10 +96,13 @@ public final class TenantPlacement implements TenantDirectory, AutoCloseable {
     }
 
     private CompletableFuture<byte[]> settle(ClusterRequest request) {
-        var name = request.argument(ClusterRequest.TENANT);
+        var name = new TenantName(request.argument(ClusterRequest.TENANT));
         return run(steps -> {
                     steps.completeLayout();
-                    steps.settle(new TenantName(name));
+                    steps.settle(name);
+                    if (!layout.current().rangesOf(name).isEmpty()) {
+                        isDue.set(true); // The tenant's other shards have yet to hear of the split.
+                    }
                 })
                 .thenApply(done -> Json.bytes(Map.of()));
     }
@@ -124,50 +128,19 @@ public final class TenantPlacement implements TenantDirectory, AutoCloseable {
     @Override
     public CompletionStage<List<TenantStatistics>> statistics() {
         var own = OwnerCommands.statisticsOf(OwnerCommands.tenants(leader()));
-        var all = CompletableFuture.completedFuture(new ArrayList<>(List.of(own)));
-        for (int shard = 1; shard < shardCount(); shard++) {
-            all = all.thenCombine(owners.statistics(shard), (listings, next) -> {
-                listings.add(next);
-                return listings;
-            });
-        }
-        return explainUnavailability(all.thenApply(TenantPlacement::merge), "the tenants cannot be listed completely");
+        return explainUnavailability(collector.ofAll(own, shardCount()), "the tenants cannot be listed completely");
     }
 
+    /** Also works on a node that is not the leader of shard 0. */
     @Override
     public CompletionStage<List<TenantStatistics>> statistics(TenantName name) {
-        var tenants = OwnerCommands.tenants(leader());
-        var shard = tenants.get(name).shard();
-        if (shard == 0) {
-            return CompletableFuture.completedStage(tenants.statistics(name::equals));
+        var local = shards.metadata().serving().map(OwnerCommands::tenants);
+        var recorded = local.map(tenants -> tenants.get(name));
+        if (recorded.filter(tenant -> tenant.shards().equals(Set.of(0))).isPresent()) {
+            return CompletableFuture.completedStage(local.orElseThrow().statistics(name::equals));
         }
-        return explainUnavailability(statisticsOn(shard, name), "the usage of tenant " + name + " cannot be read");
-    }
-
-    /** Follows a tenant that has moved to a newer shard since shard 0 recorded its owner. */
-    private CompletableFuture<List<TenantStatistics>> statisticsOn(int shard, TenantName name) {
-        return owners.statistics(shard)
-                .thenCompose(listing -> listing.records().stream()
-                        .filter(tenant -> tenant.name().equals(name) && tenant.shard() > shard)
-                        .findAny()
-                        .map(moved -> statisticsOn(moved.shard(), name))
-                        .orElseGet(() -> CompletableFuture.completedFuture(listing.statistics().stream()
-                                .filter(one -> one.tenant().name().equals(name))
-                                .toList())));
-    }
-
-    /** Merges the listings of shards 0 to n. A tenant that has moved meanwhile may be in two of them. */
-    private static List<TenantStatistics> merge(List<TenantListing> listings) {
-        var byName = new TreeMap<String, TenantStatistics>();
-        for (var listing : listings) {
-            listing.statistics().forEach(one -> byName.put(one.tenant().name().value(), one));
-            for (var tenant : listing.records()) {
-                if (tenant.shard() >= listings.size()) {
-                    throw new ShardUnavailableException(tenant.shard(), "it is being created");
-                }
-            }
-        }
-        return List.copyOf(byName.values());
+        var home = recorded.map(Tenant::shard).orElseGet(() -> layout.current().shardOf(name));
+        return explainUnavailability(collector.of(name, home), "the usage of tenant " + name + " cannot be read");
     }
 
     /**
@@ -192,7 +165,7 @@ public final class TenantPlacement implements TenantDirectory, AutoCloseable {
             return;
         }
         var now = nanoTime.getAsLong();
-        if (hasFailed.getAndSet(false)
+        if (isDue.getAndSet(false)
                 || !term.equals(reconciledTerm)
                 || now - reconciledNanos >= RECONCILE_PERIOD.toNanos()) {
             reconciledTerm = term;
@@ -204,7 +177,10 @@ public final class TenantPlacement implements TenantDirectory, AutoCloseable {
 
     /** Asks the data shards outside the thread, so that one that is unavailable does not hold up other changes. */
     private CompletableFuture<?> reconcileAll() {
-        return run(PlacementSteps::completeLayout)
+        return run(steps -> {
+                    steps.completeLayout();
+                    steps.records().forEach(tenant -> steps.updatePart(0, tenant));
+                })
                 .thenCompose(completed -> CompletableFuture.allOf(IntStream.range(1, shardCount())
                         .mapToObj(shard -> owners.records(shard).thenCompose(theirs -> reconcile(shard, theirs)))
                         .toArray(CompletableFuture[]::new)));
@@ -216,7 +192,8 @@ public final class TenantPlacement implements TenantDirectory, AutoCloseable {
             theirs.stream()
                     .filter(tenant -> tenant.shard() == shard)
                     .forEach(tenant -> attempt(() -> steps.restoreIfUnrecorded(tenant)));
-            steps.unreserved(shard, theirs).forEach(tenant -> attempt(() -> steps.reserveName(tenant)));
+            steps.unreserved(shard, theirs).forEach(tenant -> attempt(() -> steps.reserveName(shard, tenant)));
+            theirs.forEach(tenant -> attempt(() -> steps.updatePart(shard, tenant)));
             steps.releaseUnusedNames(shard, theirs);
         });
     }
@@ -235,7 +212,7 @@ public final class TenantPlacement implements TenantDirectory, AutoCloseable {
 
     private void report(@Nullable Throwable failure) {
         if (failure != null) {
-            hasFailed.set(true);
+            isDue.set(true);
             if (!isFailureLogged && shards.metadata().serving().isPresent()) {
                 LOG.warn(
                         "Failed to reconcile the tenants of all shards: {}. Will keep retrying",
@@ -258,7 +235,7 @@ public final class TenantPlacement implements TenantDirectory, AutoCloseable {
         try {
             change.accept(new PlacementSteps(leader(), layout, credentials, owners));
         } catch (ShardUnavailableException | IllegalStateException e) {
-            hasFailed.set(true);
+            isDue.set(true);
             throw e;
         }
     }

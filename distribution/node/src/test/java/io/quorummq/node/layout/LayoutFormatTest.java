@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorummq.cluster.SplitStep;
+import io.quorummq.core.tenant.NameRange;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.replication.identity.Member;
 import java.util.List;
@@ -45,6 +46,23 @@ final class LayoutFormatTest {
         assertThat(List.of(copying, done, cancelled))
                 .allSatisfy(layout -> assertThat(LayoutFormat.parse(LayoutFormat.text(layout)))
                         .isEqualTo(layout));
+    }
+
+    @Test
+    void splitOfARangeLeavesTheHomeAndIsStored() {
+        var range = Optional.of(NameRange.ofPrefix("eu/a b"));
+        var split = new ShardSplit(1, ACME, 1, 2, SplitStep.COPYING, FOUNDERS, "", range, ShardSplit.Trigger.AUTOMATIC);
+        var done = Layout.SINGLE_SHARD
+                .withShard(FOUNDERS)
+                .withTenant(ACME, 1)
+                .withSplit(split)
+                .withSplitDone("c0ffee");
+
+        assertThat(done.shardOf(ACME, "EU/a bc")).isEqualTo(2);
+        assertThat(done.shardOf(ACME, "us")).isEqualTo(1);
+        assertThat(done.tenantsOn(2)).containsExactly(ACME);
+        assertThat(done.withoutTenant(ACME).shardsOf(ACME)).containsExactly(0);
+        assertThat(LayoutFormat.parse(LayoutFormat.text(done))).isEqualTo(done);
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.quorummq.core.thread.FutureExecutor;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 
 /**
  * Changes which tenants an engine owns.
@@ -18,19 +19,32 @@ import java.util.concurrent.CompletionStage;
 record ArtemisTenantOwnership(ArtemisTenants tenants, TenantEngine engine, FutureExecutor control)
         implements TenantOwnership {
     @Override
+    public int shard() {
+        return engine.owners().shard();
+    }
+
+    @Override
     public List<Tenant> records() {
         return engine.usages().values().stream().map(TenantUsage::tenant).toList();
     }
 
     @Override
     public Optional<Tenant> find(TenantName name) {
-        return Optional.ofNullable(engine.usages().get(name)).map(TenantUsage::tenant);
+        return engine.find(name);
     }
 
     @Override
     public void requireRoutedCorrectly(TenantName name) {
         if (engine.owners().isForeign(name)) {
-            throw new MisroutedException(name, engine.owners().shard());
+            throw new MisroutedException(name, shard());
+        }
+    }
+
+    @Override
+    public void requireRoutedCorrectly(TenantName tenant, String name) {
+        requireRoutedCorrectly(tenant);
+        if (engine.owners().hasRanges(tenant) && engine.of(tenant).tenant().shardOf(name) != shard()) {
+            throw new MisroutedException(tenant, name, shard());
         }
     }
 
@@ -51,17 +65,17 @@ record ArtemisTenantOwnership(ArtemisTenants tenants, TenantEngine engine, Futur
             requireNoPredecessor(tenant);
             // A split leaves records of other shards' tenants behind, which may have been deleted since.
             tenants.removeAddresses(tenant.name());
-            store(tenant.onShard(engine.owners().shard()));
+            store(tenant.onShard(shard()));
             var queues = new TenantDeadLetterQueues(tenants.server(), tenant.name());
             queues.configureFor(queues.match());
-            queues.create();
+            queues.create(engine.owners());
             return find(tenant.name());
         });
     }
 
     /** A tenant only ever moves to a new shard, so a record that names an older one does not report a move. */
     private boolean isReservation(Tenant stored) {
-        return stored.shard() < engine.owners().shard();
+        return isForeign(stored) && stored.shard() < shard();
     }
 
     /** Stores a record, unless its tenant would take over addresses that the default tenant uses on this shard. */
@@ -91,6 +105,16 @@ record ArtemisTenantOwnership(ArtemisTenants tenants, TenantEngine engine, Futur
     }
 
     @Override
+    public CompletionStage<Void> requireEmpty(Tenant tenant) {
+        return control.call(() -> {
+            if (!isObsolete(tenant) && find(tenant.name()).isPresent()) {
+                tenants.requireEmpty(tenant.name());
+            }
+            return null;
+        });
+    }
+
+    @Override
     public CompletionStage<Void> drop(Tenant tenant) {
         return control.call(() -> {
             if (isObsolete(tenant)) {
@@ -116,16 +140,16 @@ record ArtemisTenantOwnership(ArtemisTenants tenants, TenantEngine engine, Futur
             var isNeeded = find(tenant.name())
                     .map(known -> isForeign(known) && known.createdMillis() < tenant.createdMillis())
                     // The reservation must not replace the tombstone that keeps this shard from adopting the tenant.
-                    .orElseGet(() -> tenant.shard() != engine.owners().shard() || !engine.wasDropped(tenant));
+                    .orElseGet(() -> tenant.shard() != shard() || !engine.wasDropped(tenant));
             if (isNeeded) {
-                store(tenant.withoutLimits().onShard(0));
+                store(tenant.reference().onShard(0));
             }
             return null;
         });
     }
 
     private boolean isForeign(Tenant stored) {
-        return stored.shard() != engine.owners().shard();
+        return !stored.shards().contains(shard());
     }
 
     @Override
@@ -137,6 +161,37 @@ record ArtemisTenantOwnership(ArtemisTenants tenants, TenantEngine engine, Futur
             if (isReserved && !tenant.name().isDefault()) {
                 tenants.removeAddresses(tenant.name());
                 engine.drop(tenant);
+            }
+            return null;
+        });
+    }
+
+    @Override
+    public CompletionStage<Void> mergeRanges(Tenant tenant) {
+        return changePart(tenant, known -> {
+            var merged = known.ranges().merge(tenant.ranges());
+            return merged.of(shard(), known.shard()).equals(known.ranges().of(shard(), known.shard()))
+                    ? known.withRanges(merged)
+                    : known;
+        });
+    }
+
+    @Override
+    public CompletionStage<Void> copyLimits(Tenant home) {
+        return changePart(
+                home,
+                known ->
+                        known.shard() == shard() ? known : known.withoutLimits().with(home.limits()));
+    }
+
+    private CompletionStage<Void> changePart(Tenant tenant, UnaryOperator<Tenant> change) {
+        return control.call(() -> {
+            var known = find(tenant.name()).filter(stored -> stored.createdMillis() == tenant.createdMillis());
+            if (known.isPresent() && engine.owners().hasRanges(tenant.name())) {
+                var changed = change.apply(known.get());
+                if (!changed.equals(known.get())) {
+                    engine.store(changed);
+                }
             }
             return null;
         });

@@ -4,8 +4,10 @@ package io.quorummq.core.artemis.feature.tenant;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.tenant.ConsumerLogins;
 import io.quorummq.core.tenant.MisroutedException;
 import io.quorummq.core.tenant.Quota;
+import io.quorummq.core.tenant.SharedLimits;
 import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.tenant.TenantOwnership;
@@ -41,7 +43,8 @@ public record ArtemisTenants(
         Function<TenantName, Optional<String>> references,
         FeatureLevel level,
         FutureExecutor control,
-        InstantSource clock)
+        InstantSource clock,
+        ConsumerLogins consumerLogins)
         implements Tenants {
     private static final int TENANTS_MAX = 1000;
 
@@ -129,9 +132,7 @@ public record ArtemisTenants(
                 engine.store(prepare(tenant));
                 queues.configureFor(queues.match());
             }
-            if (!engine.owners().isForeign(tenant.name())) {
-                queues.create();
-            }
+            queues.create(engine.owners());
             return null;
         });
     }
@@ -177,10 +178,41 @@ public record ArtemisTenants(
     public CompletionStage<Void> limit(TenantName name, Map<Quota, Long> changes) {
         return control.call(() -> {
             requireUpgrade(name);
-            ownership().requireRoutedCorrectly(name);
-            engine.store(engine.of(name).tenant().with(changes));
+            engine.store(atHome(name).with(changes));
             return null;
         });
+    }
+
+    @Override
+    public CompletionStage<Void> spread(TenantName name, boolean isAllowed) {
+        return control.call(() -> {
+            var tenant = atHome(name);
+            if (isAllowed && !level.allows(FeatureLevel.SPREAD)) {
+                throw CmqError.PARAMETERS_ERROR.because(
+                        "spread",
+                        1,
+                        "0 until every node has been upgraded to support spread tenants; 'quorummq cluster status'"
+                                + " lists the older nodes");
+            }
+            if (!isAllowed && !tenant.ranges().isEmpty()) {
+                throw CmqError.PARAMETERS_ERROR.because(
+                        "spread", 0, "1, because tenant " + name + " is already on the shards " + tenant.shards());
+            }
+            if (tenant.isSpread() != isAllowed) {
+                engine.store(tenant.withSpread(isAllowed));
+            }
+            return null;
+        });
+    }
+
+    /** Returns the record of a tenant whose home is this shard. */
+    private Tenant atHome(TenantName name) {
+        ownership().requireRoutedCorrectly(name);
+        var tenant = get(name);
+        if (tenant.shard() != engine.owners().shard()) {
+            throw new MisroutedException(name, engine.owners().shard());
+        }
+        return tenant;
     }
 
     @Override
@@ -209,7 +241,10 @@ public record ArtemisTenants(
                 left.queues() + left.topics() + left.messages() == 0,
                 name,
                 "an empty tenant; this one has " + left.queues() + " queues, " + left.topics() + " topics and "
-                        + left.messages() + " messages");
+                        + left.messages() + " messages"
+                        + (engine.owners().hasRanges(name)
+                                ? " on shard " + engine.owners().shard()
+                                : ""));
     }
 
     void removeAddresses(TenantName name) throws Exception {
@@ -223,6 +258,11 @@ public record ArtemisTenants(
     @Override
     public TenantOwnership ownership() {
         return new ArtemisTenantOwnership(this, engine, control);
+    }
+
+    @Override
+    public SharedLimits sharedLimits() {
+        return new ArtemisSharedLimits(engine, ownership());
     }
 
     private void requireUpgrade(TenantName name) {

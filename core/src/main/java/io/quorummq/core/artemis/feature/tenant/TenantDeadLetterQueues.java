@@ -44,9 +44,12 @@ record TenantDeadLetterQueues(ActiveMQServer server, TenantName tenant) {
         server.getAddressSettingsRepository().addMatch(match, settings);
     }
 
-    void create() throws Exception {
+    /** Creates the queues whose names this shard owns. */
+    void create(TenantResolver owners) throws Exception {
         for (var name : List.of(deadLetterAddress(), expiryAddress())) {
-            server.createQueue(QueueAddress.queue(name), true);
+            if (!owners.isForeign(name.toString(), server.getConfiguration())) {
+                server.createQueue(QueueAddress.queue(name), true);
+            }
         }
     }
 }

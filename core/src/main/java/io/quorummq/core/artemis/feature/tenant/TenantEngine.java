@@ -11,6 +11,7 @@ import io.quorummq.core.visibility.HiddenMessageTotals;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
@@ -80,9 +81,7 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
     public void start() {
         try {
             for (var queues : deadLetterQueues()) {
-                if (!owners.isForeign(queues.tenant())) {
-                    queues.create();
-                }
+                queues.create(owners);
             }
         } catch (Exception e) {
             throw new IllegalStateException(
@@ -103,6 +102,11 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
 
     Map<TenantName, TenantUsage> usages() {
         return usages;
+    }
+
+    /** Returns this shard's record of a tenant. The records remain readable after the engine has stopped. */
+    public Optional<Tenant> find(TenantName name) {
+        return Optional.ofNullable(usages.get(name)).map(TenantUsage::tenant);
     }
 
     /** Returns the tenant's usage, or fails with error 4000/10110 if the tenant does not exist. */

@@ -2,6 +2,8 @@
 package io.quorummq.core.artemis.feature.tenant;
 
 import io.quorummq.core.artemis.extension.KeyValueRecords;
+import io.quorummq.core.tenant.NameRange;
+import io.quorummq.core.tenant.NameRanges;
 import io.quorummq.core.tenant.Quota;
 import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;
@@ -9,14 +11,17 @@ import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.StringJoiner;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
 
 /**
  * Stores tenants as text records. A record consists of the format number, {@code created=MILLIS} and one entry such as
- * {@code maxQps=100} per limit, separated by spaces. It includes {@code shard=NUMBER} unless shard 0 owns the tenant.
+ * {@code maxQps=100} per limit, separated by spaces. It includes {@code shard=NUMBER} unless shard 0 is the tenant's
+ * home, and {@code spread=1} and {@code ranges=TEXT} if they apply.
  */
 public final class TenantRecords {
     /** The kind under which the records are stored, keyed by tenant name. */
@@ -25,6 +30,8 @@ public final class TenantRecords {
     private static final String FORMAT = "1";
     private static final String CREATED = "created";
     private static final String SHARD = "shard";
+    private static final String SPREAD = "spread";
+    private static final String RANGES = "ranges";
     private static final String ENDED = "ended";
 
     /** The number of dropped tenants that a data shard remembers. */
@@ -55,13 +62,23 @@ public final class TenantRecords {
             number(words, quota.parameter()).ifPresent(limit -> limits.put(quota, limit));
         }
         var shard = Math.toIntExact(number(words, SHARD).orElse(0));
-        return new Tenant(name, limits, number(words, CREATED).orElse(0), shard);
+        return new Tenant(
+                name,
+                limits,
+                number(words, CREATED).orElse(0),
+                shard,
+                value(words, SPREAD).isPresent(),
+                NameRanges.parse(value(words, RANGES).orElse("")));
     }
 
     private static OptionalLong number(List<String> words, String key) {
+        return value(words, key).stream().mapToLong(Long::parseLong).findFirst();
+    }
+
+    private static Optional<String> value(List<String> words, String key) {
         return words.stream()
                 .filter(word -> word.startsWith(key + "="))
-                .mapToLong(word -> Long.parseLong(word.substring(key.length() + 1)))
+                .map(word -> word.substring(key.length() + 1))
                 .findFirst();
     }
 
@@ -70,17 +87,25 @@ public final class TenantRecords {
         return stored.startsWith(ENDED);
     }
 
-    /** Returns the text of the default tenant's first record, which is not stored until it has limits or moves. */
-    public static String ofDefaultTenant(int shard) {
-        return format(new Tenant(TenantName.DEFAULT, Map.of()).onShard(shard));
+    /** Returns the text of the default tenant's first record, which is not stored until something is changed. */
+    public static String ofDefaultTenant() {
+        return format(new Tenant(TenantName.DEFAULT, Map.of()));
     }
 
     /** Returns the text of a stored record with another owner, for changing a journal that no engine is using. */
     public static String withOwner(String stored, int shard) {
+        return changed(stored, tenant -> tenant.onShard(shard));
+    }
+
+    /** Works like {@link #withOwner(String, int)} for a range of the tenant's names. */
+    public static String withOwner(String stored, NameRange range, int shard) {
+        return changed(stored, tenant -> tenant.withRanges(tenant.ranges().with(range, shard)));
+    }
+
+    private static String changed(String stored, UnaryOperator<Tenant> change) {
         return isTombstone(stored)
                 ? stored
-                : format(
-                        read(TenantName.DEFAULT, List.of(stored.split(" ", -1))).onShard(shard));
+                : format(change.apply(read(TenantName.DEFAULT, List.of(stored.split(" ", -1)))));
     }
 
     void store(Tenant tenant) throws Exception {
@@ -92,6 +117,12 @@ public final class TenantRecords {
         tenant.limits().forEach((quota, limit) -> words.add(quota.parameter() + "=" + limit));
         if (tenant.shard() != 0) {
             words.add(SHARD + "=" + tenant.shard());
+        }
+        if (tenant.isSpread()) {
+            words.add(SPREAD + "=1");
+        }
+        if (!tenant.ranges().isEmpty()) {
+            words.add(RANGES + "=" + tenant.ranges().text());
         }
         return words.toString();
     }

@@ -1,0 +1,187 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.node;
+
+import static io.quorummq.cli.ShardedCluster.OPERATOR;
+import static io.quorummq.cli.ShardedCluster.PATIENCE;
+import static io.quorummq.node.ShardSplitTest.leader;
+import static io.quorummq.node.ShardSplitTest.pagedAddresses;
+import static io.quorummq.node.ShardSplitTest.queuesOn;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorummq.cli.ShardedCluster;
+import io.quorummq.cli.SpreadTenant;
+import io.quorummq.config.Port;
+import io.quorummq.core.tenant.TenantName;
+import io.quorummq.core.tenant.Tenants;
+import io.quorummq.localcluster.BrokerXmlEditor;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.eclipse.paho.client.mqttv3.MqttClient;
+import org.eclipse.paho.client.mqttv3.MqttConnectOptions;
+import org.eclipse.paho.client.mqttv3.MqttException;
+import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests splits that move a range of a tenant's names. One node is enough for that. */
+@Tag("slow")
+final class RangeSplitTest {
+    private static final TenantName ACME = new TenantName("acme");
+
+    @Test
+    void rangesMoveWithEverythingAndTenantsCanStillBeManaged(@TempDir Path directory) throws Exception {
+        try (var cluster = new ShardedCluster(directory, 1, 1)) {
+            new BrokerXmlEditor(cluster.home("n1").directory()).replace("protocols=CORE,AMQP", "$0,MQTT");
+            cluster.start("n1");
+            cluster.command("tenant", "create", "acme");
+            assertThat(failure(cluster, "shard split --tenant=acme --prefix=h")).contains("acme spread=1");
+            SpreadTenant.allow(cluster, "acme");
+            var acme = new SplitTenant(cluster, "acme");
+            acme.fill();
+
+            splitNeedsTransactionsToEndAndConsumersToBeConfirmed(cluster, acme);
+            partIsSplitAgain(cluster);
+            impossibleChangesAreRejected(cluster);
+            acme.verifyAfterCommit();
+            cluster.node("n1").advanceClock(Duration.ofSeconds(901));
+            assertThat(acme.drain("delays")).containsExactly("acme");
+
+            defaultTenantIsSplit(cluster);
+            tenantIsDeletedOnlyIfAllOfItsShardsAreEmpty(cluster, acme);
+        }
+    }
+
+    private static void splitNeedsTransactionsToEndAndConsumersToBeConfirmed(ShardedCluster cluster, SplitTenant acme)
+            throws Exception {
+        var split = "shard split --tenant=acme --from=Delays --to=o";
+        assertThat(failure(cluster, split)).contains("prepared XA transaction");
+        acme.commitPrepared();
+        cluster.command("credential", "set", "AKIDacme", "--near=large");
+        assertThat(failure(cluster, split)).contains("AKIDacme", "--yes");
+
+        assertThat(cluster.command((split + " --yes").split(" ", -1)))
+                .contains("MB will be copied on n1", "Tenant acme (names from delays to o) is on shard 1");
+
+        assertThat(queuesOn(cluster, 0).stream().filter(queue -> queue.startsWith("acme.")))
+                .containsExactlyInAnyOrder("acme.copies", "acme.xa");
+        assertThat(queuesOn(cluster, 1)).contains("acme.DLQ", "acme.leases").doesNotContain("acme.copies", "DLQ");
+        assertThat(pagedAddresses(cluster, 0)).doesNotContain("acme.history");
+        assertThat(pagedAddresses(cluster, 1)).contains("acme.history");
+        assertThat(Long.parseLong(acme.call("SendMessage queueName=ExpiryQueue msgBody=new")
+                        .text("msgId")))
+                .as("the new shard has its own ids")
+                .isGreaterThan(1L << 44);
+        acme.drain("ExpiryQueue");
+    }
+
+    private static void partIsSplitAgain(ShardedCluster cluster) {
+        assertThat(SpreadTenant.splitOff(cluster, "acme", "h")).isEqualTo(2);
+
+        assertThat(queuesOn(cluster, 2)).containsExactlyInAnyOrder("acme.halves", "acme.history");
+        assertThat(cluster.command("shard", "list"))
+                .contains("acme (names from delays to h; names from i to o)", "acme (names with prefix h)");
+        await("the home to hear of the second split")
+                .atMost(PATIENCE)
+                .until(() -> tenants(cluster, 0).get(ACME).shardOf("history") == 2);
+        assertThat(cluster.command("tenant", "show", "acme", "--json").replaceAll("\\s", ""))
+                .contains("\"spread\":1", "\"queues\":7", "\"topics\":1");
+    }
+
+    private static void impossibleChangesAreRejected(ShardedCluster cluster) {
+        assertThat(failure(cluster, "shard split --tenant=acme")).contains("cannot move as a whole");
+        assertThat(failure(cluster, "shard split --tenant=acme --to=e")).contains("are on several shards");
+        assertThat(failure(cluster, "shard split --tenant=acme --prefix=h")).contains("leaves some of them");
+        assertThat(failure(cluster, "shard split --tenant=acme --from=z --to=y"))
+                .contains("invalid --to");
+        assertThat(failure(cluster, "tenant set acme spread=0")).contains("already on the shards [0, 1, 2]");
+    }
+
+    private static void defaultTenantIsSplit(ShardedCluster cluster) throws Exception {
+        cluster.command("queue", "create", "plant.orders");
+        SpreadTenant.allow(cluster, "default");
+        useMqtt(cluster, "device", false, client -> {
+            client.publish("plant/state", "moves".getBytes(UTF_8), 1, true);
+            client.publish("yard/state", "stays".getBytes(UTF_8), 1, true);
+            client.subscribe("plant/+/alarm", 1);
+        });
+        assertThat(failure(cluster, "shard split --tenant=default --prefix=plant.o --yes"))
+                .contains("would miss the messages");
+
+        assertThat(SpreadTenant.splitOff(cluster, "default", "plant")).isEqualTo(3);
+
+        assertThat(queuesOn(cluster, 3)).containsExactly("plant.orders");
+        assertThat(queuesOn(cluster, 0)).contains("DLQ").doesNotContain("plant.orders");
+        assertThat(retained(cluster, "yard/state")).isEqualTo("stays");
+        cluster.command("credential", "set", OPERATOR.secretId(), "--near=plant");
+        assertThat(retained(cluster, "plant/state")).isEqualTo("moves");
+        assertThat(failure(cluster, "tenant create plant")).contains("conflicts with");
+        cluster.command("tenant", "create", "plants", "--shard=0");
+        assertThat(failure(cluster, "queue create plants.stray")).contains("CreateQueue rejected");
+        cluster.command("tenant", "delete", "plants");
+        cluster.command("queue", "create", "plants.stray");
+    }
+
+    private static void tenantIsDeletedOnlyIfAllOfItsShardsAreEmpty(ShardedCluster cluster, SplitTenant acme) {
+        acme.call("Unsubscribe topicName=news subscriptionName=all");
+        acme.call("DeleteTopic topicName=news");
+        List.of("copies", "delays", "halves", "large", "leases", "xa")
+                .forEach(queue -> acme.call("DeleteQueue queueName=" + queue));
+        cluster.command("credential", "remove", "AKIDacme");
+        assertThat(failure(cluster, "tenant delete acme")).contains("1 queues", "on shard 2");
+        cluster.command("queue", "delete", "history", "--tenant=acme");
+
+        cluster.command("tenant", "delete", "acme");
+
+        assertThat(IntStream.range(0, 4))
+                .noneMatch(shard -> tenants(cluster, shard).exists(ACME));
+        cluster.command("tenant", "create", "acme", "--shard=1");
+        cluster.command("queue", "create", "history", "--tenant=acme");
+        assertThat(queuesOn(cluster, 1)).contains("acme.history");
+    }
+
+    private static String retained(ShardedCluster cluster, String topic) throws Exception {
+        var received = new CompletableFuture<String>();
+        useMqtt(cluster, "reader", true, client -> {
+            client.subscribe(topic, 1, (same, message) -> received.complete(new String(message.getPayload(), UTF_8)));
+            await().atMost(PATIENCE).until(received::isDone);
+        });
+        return received.get();
+    }
+
+    private static void useMqtt(ShardedCluster cluster, String clientId, boolean isClean, MqttSteps steps)
+            throws MqttException {
+        var options = new MqttConnectOptions();
+        options.setUserName(OPERATOR.secretId());
+        options.setPassword(OPERATOR.secretKey().toCharArray());
+        options.setCleanSession(isClean);
+        var url = "tcp://127.0.0.1:" + cluster.port("n1", Port.CORE);
+        try (var client = new MqttClient(url, clientId, new MemoryPersistence())) {
+            client.connect(options);
+            try {
+                steps.run(client);
+            } finally {
+                client.disconnect(0);
+            }
+        }
+    }
+
+    private static String failure(ShardedCluster cluster, String command) {
+        var result = cluster.commandOn("n1", command.split(" ", -1));
+        assertThat(result.exitCode()).as(result.output()).isNotZero();
+        return result.output();
+    }
+
+    private static Tenants tenants(ShardedCluster cluster, int shard) {
+        return leader(cluster, shard).broker().broker().tenants().orElseThrow();
+    }
+
+    private interface MqttSteps {
+        void run(MqttClient client) throws MqttException;
+    }
+}

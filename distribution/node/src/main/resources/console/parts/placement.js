@@ -40,8 +40,10 @@ const MOVE_COLUMNS = [
   { title: "Reason", cell: ({ reason }) => reason, look: "text" },
 ];
 
-/** Shows which nodes have the data shards, and the planner's moves and obstacles. */
-export function Placement({ placement: { copies, maintenanceSeconds, nodes, running, planned, obstacles } }) {
+/** Shows which nodes have the data shards, the planner's moves and obstacles, and the next automatic split. */
+export function Placement({ placement }) {
+  const { copies, maintenanceSeconds, nodes, running, planned, autoSplit } = placement;
+  const obstacles = [...placement.obstacles, ...(autoSplit?.obstacles ?? [])];
   const moves = [...running.map((move) => ({ ...move, isRunning: true })), ...planned];
   const maintenance = html`
     <p class="notice warn">Maintenance ends in ${duration(maintenanceSeconds)}. No new move starts until then.</p>`;
@@ -52,6 +54,7 @@ export function Placement({ placement: { copies, maintenanceSeconds, nodes, runn
     </section>`;
   return html`
     ${maintenanceSeconds > 0 && maintenance}
+    ${autoSplit?.planned.map((step) => html`<p class="notice warn">Planned: ${step}</p>`)}
     ${obstacles.length > 0 && blocked}
     <${Card} title="Nodes">
       <p class="muted">Replicas of each data shard: ${copies || "one on every node"}. Every node has shard 0.</p>

@@ -33,7 +33,8 @@ public record ReplicationSettings(
         Duration leaderBalanceDelay,
         Duration healAfter,
         long copyBytesPerSecond,
-        int copyDiskPercentMax) {
+        int copyDiskPercentMax,
+        AutoSplitSettings autoSplit) {
     /** The maximum number of shards, each of which has a replica on every node. */
     public static final int SHARDS_MAX = LoginRouting.SHARDS_MAX;
 
@@ -78,6 +79,7 @@ public record ReplicationSettings(
         var healAfter = read.seconds("heal-after-seconds", Duration.ofMinutes(10), 0, 604_800);
         var copyRate = read.number("copy-megabytes-per-second", 50, 0, 10_000) * MEGABYTE;
         var copyDiskPercentMax = read.integer("copy-disk-percent-max", 80, 1, 100);
+        var autoSplit = AutoSplitSettings.of(read);
         read.rejectUnknownKeys();
         return new ReplicationSettings(
                 raft,
@@ -89,7 +91,8 @@ public record ReplicationSettings(
                 balanceDelay,
                 healAfter,
                 copyRate,
-                copyDiskPercentMax);
+                copyDiskPercentMax,
+                autoSplit);
     }
 
     /** Returns the relay port of a node that has the given peer port and does not set its relay port. */

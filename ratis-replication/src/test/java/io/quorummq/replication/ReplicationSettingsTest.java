@@ -36,6 +36,9 @@ final class ReplicationSettingsTest {
         assertThat(settings.healAfter()).hasMinutes(10);
         assertThat(settings.copyBytesPerSecond()).isEqualTo(50L << 20);
         assertThat(settings.copyDiskPercentMax()).isEqualTo(80);
+        assertThat(settings.autoSplit())
+                .isEqualTo(new AutoSplitSettings(
+                        10_000, Duration.ofMinutes(10), 80, 50, Duration.ofMinutes(5), Duration.ofSeconds(30)));
     }
 
     @Test

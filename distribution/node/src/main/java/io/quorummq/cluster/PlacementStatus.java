@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param planned the moves that will follow if nothing else changes
  * @param obstacles why something that should happen does not, or not yet
  * @param underReplicated the shards that have fewer working replicas than they should
+ * @param autoSplit null if the status covers only the replicas
  */
 public record PlacementStatus(
         int copies,
@@ -23,7 +24,8 @@ public record PlacementStatus(
         List<MoveEntry> running,
         List<MoveEntry> planned,
         List<String> obstacles,
-        List<Integer> underReplicated) {
+        List<Integer> underReplicated,
+        @Nullable AutoSplitStatus autoSplit) {
     public static final int ALL_NODES = 0;
 
     /**
@@ -107,6 +109,23 @@ public record PlacementStatus(
         underReplicated = List.copyOf(underReplicated);
     }
 
+    /** Creates a status that covers only the replicas. */
+    public PlacementStatus(
+            int copies,
+            long maintenanceSeconds,
+            List<NodeEntry> nodes,
+            List<MoveEntry> running,
+            List<MoveEntry> planned,
+            List<String> obstacles,
+            List<Integer> underReplicated) {
+        this(copies, maintenanceSeconds, nodes, running, planned, obstacles, underReplicated, null);
+    }
+
+    public PlacementStatus withAutoSplit(AutoSplitStatus status) {
+        return new PlacementStatus(
+                copies, maintenanceSeconds, nodes, running, planned, obstacles, underReplicated, status);
+    }
+
     /** Returns whether no replica is moving or about to. */
     public boolean isSettled() {
         return running.isEmpty() && planned.isEmpty();
@@ -119,6 +138,7 @@ public record PlacementStatus(
      */
     public static PlacementStatus parse(byte[] bytes) {
         var json = Json.of(Json.parse(bytes));
+        var autoSplit = json.objectOrNull("autoSplit");
         return new PlacementStatus(
                 Math.toIntExact(json.number("copies")),
                 json.number("maintenanceSeconds"),
@@ -126,7 +146,8 @@ public record PlacementStatus(
                 json.objects("running").stream().map(MoveEntry::of).toList(),
                 json.objects("planned").stream().map(MoveEntry::of).toList(),
                 json.texts("obstacles"),
-                integers(json, "underReplicated"));
+                integers(json, "underReplicated"),
+                autoSplit == null ? null : AutoSplitStatus.of(autoSplit));
     }
 
     private static List<Integer> integers(Json json, String name) {
@@ -143,6 +164,9 @@ public record PlacementStatus(
         members.put("planned", planned.stream().map(MoveEntry::members).toList());
         members.put("obstacles", obstacles);
         members.put("underReplicated", underReplicated);
+        if (autoSplit != null) {
+            members.put("autoSplit", autoSplit.members());
+        }
         return members;
     }
 

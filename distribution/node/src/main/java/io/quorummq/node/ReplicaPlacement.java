@@ -2,7 +2,13 @@
 package io.quorummq.node;
 
 import io.quorummq.admin.Metrics;
+import io.quorummq.core.artemis.QueuePlugin;
+import io.quorummq.core.artemis.configuration.EngineSettings;
+import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.node.PeriodicTaskRunner.PeriodicTask;
+import io.quorummq.node.autosplit.AutoSplitCoordinator;
+import io.quorummq.node.autosplit.AutoSplitMeters;
+import io.quorummq.node.autosplit.LoadReporter;
 import io.quorummq.node.placement.MoveExecutor;
 import io.quorummq.node.placement.NodeChanges;
 import io.quorummq.node.placement.NodeReporter;
@@ -15,10 +21,19 @@ import io.quorummq.node.sharding.FounderProvider;
 import io.quorummq.node.sharding.LeaderDirectory;
 import io.quorummq.node.sharding.MetadataPropagation;
 import io.quorummq.node.sharding.NewShardCheck;
+import io.quorummq.node.split.SplitCommandHandler;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
-/** Assembles the components that place the replicas of the data shards on the nodes, and that find their leaders. */
+/**
+ * Assembles the components that place the replicas of the data shards on the nodes, find their leaders, and split shards
+ * automatically.
+ */
 final class ReplicaPlacement {
+    private final NodeResources node;
+    private final Shards shards;
     private final String self;
     private final LeaderDirectory leaders;
     private final NodeReporter reporter;
@@ -26,6 +41,7 @@ final class ReplicaPlacement {
     private final PlacementCommandHandler commands;
     private final MoveExecutor moves;
     private final NodeChanges nodeChanges;
+    private @Nullable AutoSplitCoordinator autoSplits;
     private volatile boolean isStopped;
 
     /** Creates the components and registers their commands. */
@@ -35,6 +51,8 @@ final class ReplicaPlacement {
             Shards shards,
             DataReplicas replicas,
             MetadataPropagation propagation) {
+        this.node = node;
+        this.shards = shards;
         self = node.cluster().self();
         var metadata = shards.metadata();
         var layout = shared.layout();
@@ -55,10 +73,37 @@ final class ReplicaPlacement {
                 settings.healAfter(), settings.copyDiskPercentMax(), settings.copyBytesPerSecond());
         coordinator =
                 new PlacementCoordinator(self, metadata, layout, propagation, node.peers(), limits, System::nanoTime);
-        commands = new PlacementCommandHandler(metadata, layout, shared.level(), coordinator);
+        commands = new PlacementCommandHandler(
+                metadata,
+                layout,
+                shared.level(),
+                coordinator,
+                known -> autoSplits().status(known));
         commands.register();
         moves = new MoveExecutor(self, shards, layout, node.peers());
         nodeChanges = new NodeChanges(layout, shared.level(), coordinator);
+    }
+
+    /** Adds the automatic splits. Must be called before the node starts. */
+    void splitAutomatically(SplitCommandHandler splits, BooleanSupplier isBackingUp) {
+        var properties = node.configuration().pluginSettings(new QueuePlugin());
+        new LoadReporter(shards, node.budget().heapBytes(), isBackingUp, System::nanoTime).register();
+        autoSplits = new AutoSplitCoordinator(
+                shards,
+                commands.layout(),
+                coordinator,
+                splits,
+                node.peers(),
+                node.settings(),
+                bytes -> EngineSettings.of(
+                                properties,
+                                new MemoryBudget(bytes, node.budget().heapBytes()))
+                        .limits(),
+                System::nanoTime);
+    }
+
+    private AutoSplitCoordinator autoSplits() {
+        return Objects.requireNonNull(autoSplits, "splitAutomatically was not called");
     }
 
     LeaderDirectory leaders() {
@@ -77,11 +122,13 @@ final class ReplicaPlacement {
         return List.of(
                 new PeriodicTask("find the leaders of data shards", leaders::check),
                 new PeriodicTask("plan the placement of replicas", coordinator::check),
-                new PeriodicTask("move replicas", moves::check));
+                new PeriodicTask("move replicas", moves::check),
+                new PeriodicTask("split shards automatically", autoSplits()::check));
     }
 
     void bindTo(Metrics metrics) {
         metrics.beforeScrape(new PlacementMeters(coordinator, metrics.registry())::refresh);
+        new AutoSplitMeters(autoSplits()).bindTo(metrics.registry());
     }
 
     /** Announces this node's shutdown. Must be called while its replica of shard 0 is still open. */

@@ -101,8 +101,8 @@ public final class ClusterCommand implements Runnable {
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "missing subcommand: status, plan, add, drain, remove, replace, copies, zone, maintenance, transfer,"
-                        + " verify or renew-certificates");
+                "missing subcommand: status, plan, add, drain, remove, replace, copies, zone, maintenance, auto-split,"
+                        + " transfer, verify or renew-certificates");
     }
 
     @Command(
@@ -165,8 +165,8 @@ public final class ClusterCommand implements Runnable {
     @Command(
             name = "plan",
             mixinStandardHelpOptions = true,
-            description = "Show which nodes have the replicas of the shards, the running and planned moves, and the"
-                    + " obstacles.")
+            description = "Show which nodes have the replicas of the shards, the running and planned moves, the"
+                    + " next automatic split, and the obstacles.")
     int plan(
             @Mixin HomeOption home,
             @Option(names = "--json", description = "Print JSON") boolean isJson,
@@ -277,8 +277,8 @@ public final class ClusterCommand implements Runnable {
     @Command(
             name = "maintenance",
             mixinStandardHelpOptions = true,
-            description = "Pause replica moves, self-healing and leader balancing for a limited time. Running moves"
-                    + " finish.")
+            description = "Pause replica moves, self-healing, leader balancing and automatic splits for a limited"
+                    + " time. Running moves finish.")
     void maintenance(
             @Mixin HomeOption home,
             @Parameters(
@@ -291,6 +291,24 @@ public final class ClusterCommand implements Runnable {
                 ClusterRequest.of(ClusterRequest.MAINTENANCE)
                         .with(ClusterRequest.SECONDS, Long.toString(duration.toSeconds())),
                 duration.isZero() ? "Maintenance is off" : "Maintenance is on and ends " + new TimeLeft(duration));
+    }
+
+    @Command(
+            name = "auto-split",
+            mixinStandardHelpOptions = true,
+            description = "Turn the automatic splitting of large and busy shards on or off. A running split finishes.")
+    void autoSplit(
+            @Mixin HomeOption home,
+            @Parameters(paramLabel = "on|off", description = "New clusters begin with on, and upgraded ones with off")
+                    String state) {
+        if (!state.matches("on|off")) {
+            throw new ConfigurationException("cluster auto-split " + state + "; allowed: on or off");
+        }
+        var request = ClusterRequest.of(ClusterRequest.AUTO_SPLIT);
+        changePlacement(
+                home,
+                state.equals("on") ? request : request.with(ClusterRequest.CANCEL, "true"),
+                "Automatic splits are " + state);
     }
 
     private void changePlacement(HomeOption home, ClusterRequest request, String confirmation) {

@@ -30,6 +30,12 @@ record PlacementPrinter(PlacementStatus placement, PrintWriter out) {
         if (placement.isSettled()) {
             out.println("no moves are running or planned");
         }
+        var splits = placement.autoSplit();
+        if (splits != null) {
+            out.println("automatic splits: " + (splits.isOn() ? "on" : "off"));
+            splits.planned().forEach(step -> out.println("planned: " + step));
+            splits.obstacles().forEach(obstacle -> out.println("obstacle: " + obstacle));
+        }
     }
 
     /** Prints the lines that {@code cluster status} adds, which are none while nothing needs attention. */

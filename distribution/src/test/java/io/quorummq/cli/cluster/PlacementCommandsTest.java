@@ -130,6 +130,8 @@ final class PlacementCommandsTest {
             maintenance 2h     | maintenance | {seconds=7200}
             maintenance 7d     | maintenance | {seconds=604800}
             maintenance off    | maintenance | {seconds=0}
+            auto-split on      | auto-split  | {}
+            auto-split off     | auto-split  | {cancel=true}
             """)
     void commandSendsOneRequest(String words, String command, String arguments) {
         respond(command, BUSY.bytes());
@@ -150,7 +152,8 @@ final class PlacementCommandsTest {
                 "zone n2 east --clear",
                 "maintenance 169h",
                 "maintenance 0s",
-                "maintenance 2"
+                "maintenance 2",
+                "auto-split yes"
             })
     void invalidCommandSendsNothing(String words) {
         assertThat(run(words)).isEqualTo(2);

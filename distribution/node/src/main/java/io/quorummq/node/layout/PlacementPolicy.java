@@ -21,13 +21,14 @@ public record PlacementPolicy(
         Map<String, String> zones,
         Set<String> draining,
         Map<String, UUID> stopped,
-        long maintenanceEndMillis) {
+        long maintenanceEndMillis,
+        AutoSplitState autoSplit) {
     /** The number of copies in a new cluster, and the smallest that can be set. */
     public static final int COPIES_MIN = 3;
 
     /** The policy of a cluster that was created before shards could be placed. */
     public static final PlacementPolicy EVERY_NODE =
-            new PlacementPolicy(PlacementStatus.ALL_NODES, Map.of(), Set.of(), Map.of(), 0);
+            new PlacementPolicy(PlacementStatus.ALL_NODES, Map.of(), Set.of(), Map.of(), 0, AutoSplitState.OFF);
 
     public PlacementPolicy {
         zones = Map.copyOf(zones);
@@ -50,11 +51,11 @@ public record PlacementPolicy(
     }
 
     public PlacementPolicy withCopies(int count) {
-        return new PlacementPolicy(count, zones, draining, stopped, maintenanceEndMillis);
+        return new PlacementPolicy(count, zones, draining, stopped, maintenanceEndMillis, autoSplit);
     }
 
     public PlacementPolicy withZone(String node, Optional<String> zone) {
-        return new PlacementPolicy(copies, with(zones, node, zone), draining, stopped, maintenanceEndMillis);
+        return new PlacementPolicy(copies, with(zones, node, zone), draining, stopped, maintenanceEndMillis, autoSplit);
     }
 
     public PlacementPolicy withDraining(String node, boolean isDraining) {
@@ -63,15 +64,20 @@ public record PlacementPolicy(
         if (isDraining) {
             changed.add(node);
         }
-        return new PlacementPolicy(copies, zones, changed, stopped, maintenanceEndMillis);
+        return new PlacementPolicy(copies, zones, changed, stopped, maintenanceEndMillis, autoSplit);
     }
 
     public PlacementPolicy withStopped(String node, Optional<UUID> process) {
-        return new PlacementPolicy(copies, zones, draining, with(stopped, node, process), maintenanceEndMillis);
+        return new PlacementPolicy(
+                copies, zones, draining, with(stopped, node, process), maintenanceEndMillis, autoSplit);
     }
 
     public PlacementPolicy withMaintenanceEnd(long clusterMillis) {
-        return new PlacementPolicy(copies, zones, draining, stopped, clusterMillis);
+        return new PlacementPolicy(copies, zones, draining, stopped, clusterMillis, autoSplit);
+    }
+
+    public PlacementPolicy withAutoSplit(AutoSplitState state) {
+        return new PlacementPolicy(copies, zones, draining, stopped, maintenanceEndMillis, state);
     }
 
     /** Returns a policy that says nothing about the node. */

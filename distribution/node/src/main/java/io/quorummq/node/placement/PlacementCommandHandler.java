@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node.placement;
 
+import io.quorummq.cluster.AutoSplitStatus;
 import io.quorummq.cluster.ClusterRequest;
 import io.quorummq.cluster.Json;
 import io.quorummq.cluster.PlacementStatus;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.LineSanitizer;
+import io.quorummq.node.layout.Layout;
 import io.quorummq.node.layout.PlacementPolicy;
 import io.quorummq.node.layout.ReplicatedLayout;
 import io.quorummq.node.shard.Shard;
@@ -21,6 +23,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -28,7 +31,11 @@ import org.slf4j.LoggerFactory;
 
 /** Executes the commands with which operators and stopping nodes instruct the planner. */
 public record PlacementCommandHandler(
-        Shard metadata, ReplicatedLayout layout, FeatureLevel level, PlacementCoordinator coordinator) {
+        Shard metadata,
+        ReplicatedLayout layout,
+        FeatureLevel level,
+        PlacementCoordinator coordinator,
+        Function<Layout, AutoSplitStatus> autoSplit) {
     private static final Logger LOG = LoggerFactory.getLogger(PlacementCommandHandler.class);
     private static final String STOPPING = "node-stopping";
     private static final String PROCESS = "process";
@@ -52,6 +59,10 @@ public record PlacementCommandHandler(
         register(ClusterRequest.ZONE, this::zone);
         register(ClusterRequest.DRAIN, this::drain);
         register(ClusterRequest.MAINTENANCE, this::maintenance);
+        register(ClusterRequest.AUTO_SPLIT, request -> {
+            var isOn = !request.arguments().containsKey(ClusterRequest.CANCEL);
+            return policy -> policy.withAutoSplit(policy.autoSplit().turned(isOn));
+        });
         metadata.commands().onLeader(STOPPING, (request, serving) -> {
             var node = nodeIn(request);
             var process = Optional.of(UUID.fromString(request.argument(PROCESS)));
@@ -75,7 +86,11 @@ public record PlacementCommandHandler(
     }
 
     private CompletableFuture<byte[]> status() {
-        return coordinator.assess().thenApply(assessed -> assessed.status().bytes());
+        return coordinator
+                .assess()
+                .thenApply(assessed -> assessed.status()
+                        .withAutoSplit(autoSplit.apply(assessed.survey().layout()))
+                        .bytes());
     }
 
     static void requireLevel(FeatureLevel level) throws PeerRejectedException {

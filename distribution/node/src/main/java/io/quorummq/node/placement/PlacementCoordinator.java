@@ -131,6 +131,11 @@ public final class PlacementCoordinator implements FounderProvider {
                         new PeerRejectedException("the cluster currently has no leader: try again in a moment")));
     }
 
+    /** Returns the planner's input at this moment. The future fails unless this node is the leader of shard 0. */
+    public CompletableFuture<ClusterState> survey() {
+        return assess().thenApply(Assessment::state);
+    }
+
     private CompletableFuture<Assessment> assess(Term current) {
         return layout.latest(current.leader().files())
                 .thenCompose(known -> ClusterSurvey.take(known, metadata.members(), peers))

@@ -1,0 +1,88 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.node;
+
+import static io.quorummq.cli.ShardedCluster.OPERATOR;
+import static io.quorummq.cli.ShardedCluster.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.quorummq.cli.ShardedCluster;
+import io.quorummq.localcluster.BrokerXmlEditor;
+import jakarta.jms.JMSException;
+import jakarta.jms.Session;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class AutoSplitTest {
+    /** Without their consumer, the second half of the names would move. */
+    private static final List<String> CONSUMED = List.of("q36", "q49");
+
+    @Test
+    void aShardWithTooManyQueuesIsSplitAndAConsumerKeepsItsQueues(@TempDir Path directory) throws Exception {
+        try (var cluster = new ShardedCluster(directory, 1, 1)) {
+            new BrokerXmlEditor(cluster.home("n1").directory())
+                    .replace(
+                            "ReplicationPlugin\">",
+                            "$0<property key='split-queues' value='40'/><property key='split-check-seconds' value='1'/>");
+            cluster.start("n1");
+            assertThat(cluster.command("cluster", "plan")).contains("automatic splits: on");
+            send(cluster, IntStream.range(10, 50).mapToObj(n -> "q" + n).toList());
+            awaitPlan(cluster, "quorummq tenant set default spread=1");
+            assertThat(cluster.metrics("n1")).contains("quorummq_auto_split_obstacles 1.0");
+
+            cluster.command("cluster", "maintenance", "1h");
+            cluster.command("tenant", "set", "default", "spread=1");
+            receive(cluster, CONSUMED);
+            send(cluster, CONSUMED);
+            awaitPlan(cluster, "nothing is split while the cluster is in maintenance");
+            cluster.command("cluster", "maintenance", "off");
+            await().atMost(PATIENCE)
+                    .until(() -> cluster.commandOn("n1", "shard", "list", "--json")
+                            .output()
+                            .contains("\"finished\""));
+
+            receive(cluster, CONSUMED);
+            assertThatThrownBy(() -> receive(cluster, List.of("q25"))).hasMessageContaining("shard 1");
+            assertThat(cluster.metrics("n1")).contains("quorummq_auto_splits_total{cause=\"queue_count\"} 1.0");
+
+            send(cluster, IntStream.range(10, 50).mapToObj(n -> "r" + n).toList());
+            awaitPlan(cluster, "Automatic splits pause for another");
+            cluster.stop("n1");
+            cluster.start("n1");
+            assertThat(awaitPlan(cluster, "Automatic splits pause for another"))
+                    .contains("planned: split tenant default (names from r");
+
+            cluster.command("cluster", "auto-split", "off");
+            assertThat(cluster.command("cluster", "plan")).endsWith("automatic splits: off\n");
+            assertThat(cluster.status().shards()).hasSize(2);
+        }
+    }
+
+    private static String awaitPlan(ShardedCluster cluster, String expected) {
+        return await().atMost(PATIENCE)
+                .until(() -> cluster.commandOn("n1", "cluster", "plan").output(), plan -> plan.contains(expected));
+    }
+
+    private static void send(ShardedCluster cluster, List<String> queues) throws JMSException {
+        try (var connection = cluster.amqp("n1", OPERATOR)) {
+            var session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
+            for (var queue : queues) {
+                session.createProducer(session.createQueue(queue)).send(session.createTextMessage(queue));
+            }
+        }
+    }
+
+    private static void receive(ShardedCluster cluster, List<String> queues) throws JMSException {
+        try (var connection = cluster.amqp("n1", OPERATOR)) {
+            var session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
+            for (var queue : queues) {
+                var message = session.createConsumer(session.createQueue(queue)).receive(PATIENCE.toMillis());
+                assertThat(message.getBody(String.class)).isEqualTo(queue);
+            }
+        }
+    }
+}

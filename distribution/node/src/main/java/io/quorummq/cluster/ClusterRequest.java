@@ -46,14 +46,17 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
 
     /**
      * Starts moving a tenant to a new shard, or with {@value #DRY_RUN} only checks that this is possible. Takes
-     * {@value #TENANT}; the response is a {@link SplitStatus}.
+     * {@value #TENANT}, and optionally {@value #RANGE} and {@value #CONFIRMED}; the response is a {@link SplitStatus}.
      */
     public static final String SHARD_SPLIT = "shard-split";
+
+    /** Lists the messages that wait to be forwarded between shards. The response is an {@link OutboxListing}. */
+    public static final String SHARD_OUTBOXES = "shard-outboxes";
 
     /** Requests the {@link SplitStatus} of the split that is running or ended last. */
     public static final String SHARD_SPLIT_STATUS = "shard-split-status";
 
-    /** Requests the {@link PlacementStatus}. The four commands that follow respond with it too. */
+    /** Requests the {@link PlacementStatus}. The five commands that follow respond with it too. */
     public static final String PLAN = "plan";
 
     /** Sets the number of replicas of each data shard. Takes {@value #COUNT}, which may be {@value #ALL}. */
@@ -67,6 +70,9 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
 
     /** Pauses the planner for {@value #SECONDS}, or ends the pause if that is 0. */
     public static final String MAINTENANCE = "maintenance";
+
+    /** Turns automatic splits on, or with {@value #CANCEL} off. */
+    public static final String AUTO_SPLIT = "auto-split";
 
     /** Verifies the replicas. The response is a {@link VerifyReport}. */
     public static final String VERIFY = "verify";
@@ -101,6 +107,15 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
      * response is an empty object.
      */
     public static final String CREDENTIAL_SET = "credential-set";
+    /**
+     * Works like {@link #CREDENTIAL_ADD_TO_TENANT} and also takes {@value #NEAR}. This command and the next are separate
+     * because earlier versions would ignore that argument.
+     */
+    public static final String CREDENTIAL_ADD_NEAR = "credential-add-near";
+
+    /** Works like {@link #CREDENTIAL_SET} and also takes {@value #NEAR}, which is empty to remove the name. */
+    public static final String CREDENTIAL_SET_NEAR = "credential-set-near";
+
     /** Removes a credential. Takes {@value #SECRET_ID}; the response is an empty object. */
     public static final String CREDENTIAL_REMOVE = "credential-remove";
 
@@ -122,6 +137,7 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
     public static final String SECRET_ID = "secretId";
     public static final String TENANT = "tenant";
     public static final String SECRET_KEY = "secretKey";
+    public static final String NEAR = "near";
     /** The argument that holds comma-separated role names. */
     public static final String ROLES = "roles";
     /** The argument that describes the requester for the audit log. Any request may include it. */
@@ -135,6 +151,12 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
 
     /** A flag argument; its value is ignored. */
     public static final String CANCEL = "cancel";
+
+    /** The argument that holds the stored form of a range of names. */
+    public static final String RANGE = "range";
+
+    /** A flag argument that allows a split to separate consumers from their queues; its value is ignored. */
+    public static final String CONFIRMED = "confirmed";
 
     public static final String CERTIFICATE = "certificate";
     public static final String AUTHORITY = "authority";
@@ -162,6 +184,11 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
         var request = added.tenant().isDefault()
                 ? of(roles == null ? CREDENTIAL_ADD : CREDENTIAL_ADD_WITH_ROLES)
                 : of(CREDENTIAL_ADD_TO_TENANT).with(TENANT, added.tenant().value());
+        if (added.near().isPresent()) {
+            request = of(CREDENTIAL_ADD_NEAR)
+                    .with(TENANT, added.tenant().value())
+                    .with(NEAR, added.near().get());
+        }
         return (roles == null ? request : request.with(ROLES, String.join(",", roles)))
                 .with(SECRET_ID, added.secretId())
                 .with(SECRET_KEY, added.secretKey());
@@ -192,6 +219,7 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
         return command.equals(STATUS)
                 || command.equals(PLAN)
                 || command.equals(SHARD_LIST)
+                || command.equals(SHARD_OUTBOXES)
                 || command.equals(SHARD_SPLIT_STATUS)
                 || command.equals(CREDENTIAL_LIST)
                 || command.equals(VERIFY);

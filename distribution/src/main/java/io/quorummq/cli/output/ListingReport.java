@@ -56,6 +56,7 @@ public record ListingReport(
             List.of(
                     text("TENANT", "tenantName"),
                     TableColumn.optional("SHARD", "shard"),
+                    TableColumn.optional("SPREAD", "spread"),
                     count("QUEUES", "queues"),
                     count("TOPICS", "topics"),
                     count("SUBSCRIPTIONS", "subscriptions"),

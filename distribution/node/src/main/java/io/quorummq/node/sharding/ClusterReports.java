@@ -10,6 +10,7 @@ import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.thread.Futures;
 import io.quorummq.node.administration.ClusterStatusCollector;
 import io.quorummq.node.administration.ReplicaVerifier;
+import io.quorummq.node.layout.Layout;
 import io.quorummq.node.layout.ReplicatedLayout;
 import io.quorummq.node.shard.Shard;
 import io.quorummq.node.shard.ShardCommands;
@@ -127,11 +128,20 @@ public final class ClusterReports {
                                             shard.leader(),
                                             shard.replicas().size(),
                                             (int) upToDate,
-                                            tenants);
+                                            tenants,
+                                            rangesOn(number, now));
                                 })
                                 .toList(),
                         split)
                 .bytes();
+    }
+
+    private static List<ShardListing.Range> rangesOn(int shard, Layout now) {
+        return now.tenantsOn(shard).stream()
+                .flatMap(tenant -> now.rangesOf(tenant).parts().stream()
+                        .filter(part -> part.shard() == shard)
+                        .map(part -> new ShardListing.Range(tenant.value(), part.range())))
+                .toList();
     }
 
     private CompletableFuture<byte[]> verify() {

@@ -93,12 +93,8 @@ public final class QueueRecords implements EnginePart, ActiveMQServerQueuePlugin
         return name.isCmqName() ? name.address() : name.tenant() + TENANT_SEPARATOR + name.value();
     }
 
-    /** Returns the tenant of the queue whose record has this key. */
-    public static TenantName tenantOfKey(String key) {
-        return nameOfKey(key).map(QueueName::tenant).orElse(TenantName.DEFAULT);
-    }
-
-    private static Optional<QueueName> nameOfKey(String key) {
+    /** Returns the name of the queue whose record has this key. */
+    public static Optional<QueueName> nameOfKey(String key) {
         var parts = key.split(TENANT_SEPARATOR, 2);
         return parts.length == 1
                 ? QueueName.fromAddress(TenantName.namedBy(key), key)

@@ -177,6 +177,12 @@ groups:
         annotations:
           summary: 'A message has waited in {{ $labels.queue }} for {{ $value | humanizeDuration }}'
           description: 'The consumers of the queue are too slow or disconnected.'
+      - alert: QuorumMQForwardingStalled
+        expr: max by (job, shard) (quorummq_outbox_oldest_age_seconds) > 300
+        labels: {severity: warning}
+        annotations:
+          summary: 'A message has waited {{ $value | humanizeDuration }} to leave shard {{ $labels.shard }}'
+          description: 'Its queue is full, or the shard of that queue is unavailable. Run "quorummq shard outboxes".'
       - alert: QuorumMQQueueNotConsumed
         expr: >-
           max by (job, queue) (quorummq_queue_messages{state="visible", queue!~"DLQ|ExpiryQueue"}) > 0

@@ -159,6 +159,11 @@ public interface Broker {
      */
     TimingStatistics timeFigures();
 
+    /** Returns the addresses of other shards for which messages are waiting on this one, in no particular order. */
+    default List<OutboxStatus> outboxes() {
+        return List.of();
+    }
+
     /** Returns the current usage of the broker's resource limits. */
     default List<LimitUsage> limits() {
         return List.of();

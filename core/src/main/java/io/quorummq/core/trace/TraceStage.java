@@ -16,7 +16,9 @@ public enum TraceStage {
     DEAD_LETTERED,
     PUSHED,
     /** A rewind, which applies to all messages of a queue that were produced since a given time. */
-    REWOUND;
+    REWOUND,
+    /** The arrival of a message that was sent on another shard of a spread tenant. */
+    FORWARDED;
 
     /** Returns the name of the stage as it is shown to users. */
     public String displayName() {

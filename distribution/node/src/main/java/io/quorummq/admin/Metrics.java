@@ -52,6 +52,7 @@ public final class Metrics implements AutoCloseable {
         this.shards = shards;
         beforeScrape(new PerShardMeters(shards, labels -> new DelayAndLeaseMeters(registry, labels))::refresh);
         beforeScrape(new PerShardMeters(shards, labels -> new LimitMeters(registry, labels))::refresh);
+        beforeScrape(new PerShardMeters(shards, labels -> new OutboxMeters(registry, labels))::refresh);
         allQueues = new PerShardMeters(
                 shards, labels -> new QueueMetrics(ofAllTenants, labels, broker -> broker.inventory(""), any -> true));
     }

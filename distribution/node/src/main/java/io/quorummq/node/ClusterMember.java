@@ -22,6 +22,8 @@ import io.quorummq.node.administration.CredentialCommandHandler;
 import io.quorummq.node.administration.IdentityService;
 import io.quorummq.node.administration.JoinCoordinator;
 import io.quorummq.node.administration.LocalNodeIdentity;
+import io.quorummq.node.forwarding.OutboxCommandHandler;
+import io.quorummq.node.forwarding.PeerShardTransport;
 import io.quorummq.node.layout.LayoutLoginRouting;
 import io.quorummq.node.layout.PlacementPolicy;
 import io.quorummq.node.layout.ReplicaMove;
@@ -51,6 +53,7 @@ import io.quorummq.node.sharding.NewShardCheck;
 import io.quorummq.node.sharding.ShardCommandHandler;
 import io.quorummq.node.split.SplitCommandHandler;
 import io.quorummq.node.split.Splits;
+import io.quorummq.node.tenant.UsageExchange;
 import io.quorummq.node.warmup.LeaderWarmup;
 import io.quorummq.replication.ReplicationPlugin;
 import io.quorummq.replication.consensus.HaltHandler;
@@ -180,6 +183,7 @@ public final class ClusterMember implements AutoCloseable {
                 .add(new AdmissionService(cluster.clusterId(), joinCoordinator))
                 .add(new IdentityService(identity::uuid))
                 .add(cmqEndpoints);
+        shared.transport().register();
         registerClusterCommands(shard.commands());
         nodeTasks = nodeTasks();
     }
@@ -220,6 +224,7 @@ public final class ClusterMember implements AutoCloseable {
                 layout,
                 duties,
                 splits,
+                new PeerShardTransport(shards, layout, node.peers()),
                 gateway,
                 router,
                 acceptors,
@@ -252,6 +257,8 @@ public final class ClusterMember implements AutoCloseable {
         var splitCommands = new SplitCommandHandler(
                 shards, layout, level, newShardCheck, placement.founders(), propagation, node.peers());
         splitCommands.register();
+        placement.splitAutomatically(splitCommands, backups::isRunning);
+        new OutboxCommandHandler(shards, layout).register();
         splits.register(dataReplicas::update, backups::isRunning);
         reports.register(commands, splitCommands::lastSplit);
         new ClusterCommandHandler(
@@ -414,6 +421,7 @@ public final class ClusterMember implements AutoCloseable {
                 new PeriodicTask("refresh CMQ endpoints", cmqEndpoints::check),
                 new PeriodicTask("process pending admissions", joinCoordinator::advanceAdmissions),
                 new PeriodicTask("update cluster member list", nodes::check),
+                new PeriodicTask("exchange tenant usage", new UsageExchange(shards, layout)::send),
                 new PeriodicTask("save the layout", layout::saveCopy),
                 new PeriodicTask("continue a shard split", splits::check),
                 new PeriodicTask("open and delete replicas", dataReplicas::update),

@@ -12,6 +12,8 @@ import io.quorummq.node.administration.LocalNodeIdentity;
 import io.quorummq.node.administration.LocalStatusProvider;
 import io.quorummq.node.administration.ReplicaVerifier;
 import io.quorummq.node.administration.TransferHandler;
+import io.quorummq.node.forwarding.PeerShardTransport;
+import io.quorummq.node.layout.AutoSplitState;
 import io.quorummq.node.layout.PlacementPolicy;
 import io.quorummq.node.layout.ReplicatedLayout;
 import io.quorummq.node.metadata.ClusterCredentials;
@@ -69,6 +71,7 @@ final class ShardReplica {
             ReplicatedLayout layout,
             LeaderInitializer initializer,
             Splits splits,
+            PeerShardTransport transport,
             Gateway gateway,
             ClientRouter router,
             AcceptorMonitor acceptors,
@@ -196,6 +199,7 @@ final class ShardReplica {
                 node.random(),
                 featureLevel());
         broker.serveBehind(shared.gateway(), shard.number());
+        broker.outboxes().connect(shared.transport());
         broker.pushTo(shared.pushers().apply(shard));
         return broker;
     }
@@ -204,11 +208,11 @@ final class ShardReplica {
         var initialShards = node.settings().initialShards();
         if (LeaderInitializer.isNewCluster(files)) {
             var founders = shared.identity().initialMembers();
+            var policy = PlacementPolicy.EVERY_NODE
+                    .withCopies(PlacementPolicy.COPIES_MIN)
+                    .withAutoSplit(AutoSplitState.OFF.turned(true));
             shared.layout()
-                    .update(
-                            files,
-                            layout -> layout.withPolicy(policy -> policy.withCopies(PlacementPolicy.COPIES_MIN))
-                                    .withShardCount(initialShards, founders))
+                    .update(files, layout -> layout.withPolicy(none -> policy).withShardCount(initialShards, founders))
                     .get();
         }
         shared.initializer().prepare(files);

@@ -189,19 +189,32 @@ public final class Backup {
         }
     }
 
-    /** Returns the index of a current entry of each shard. No tenant was placed or removed between these entries. */
+    /**
+     * Returns the index of a current entry of each shard. No tenant was placed or removed between these entries, and no
+     * message left an outbox.
+     */
     private List<Long> chooseLastEntries(int count, Set<Integer> localShards) throws IOException, InterruptedException {
         barrier(0, true);
+        var wasPaused = false;
         for (var attempt = 0; attempt < CUT_ATTEMPTS_MAX; attempt++) {
             var revision = source.layoutRevision();
             var indexes = new ArrayList<Long>();
-            for (var shard = 1; shard < count; shard++) {
-                indexes.add(barrier(shard, localShards.contains(shard)));
+            var pause = source.pauseForwarding();
+            try {
+                for (var shard = 1; shard < count; shard++) {
+                    indexes.add(barrier(shard, localShards.contains(shard)));
+                }
+                indexes.add(0, barrier(0, true));
+            } finally {
+                wasPaused = pause.release();
             }
-            indexes.add(0, barrier(0, true));
-            if (revision == source.layoutRevision()) {
+            if (wasPaused && revision == source.layoutRevision()) {
                 return indexes;
             }
+        }
+        if (!wasPaused) {
+            throw new IOException("forwarding between the shards did not stay paused in the last of " + CUT_ATTEMPTS_MAX
+                    + " attempts to complete the backup; start it again when all shards have stable leaders");
         }
         throw new IOException("tenants were created or deleted during each of " + CUT_ATTEMPTS_MAX
                 + " attempts to complete the backup; start it again when fewer tenants change");

@@ -39,4 +39,15 @@ public interface BackupSource {
 
     /** Returns the log of the currently open Raft group; see {@link RaftMember#committedLog}. */
     CommittedLog log(int shard) throws IOException;
+
+    /** Stops the shards from forwarding messages to each other, until the result is released. */
+    default ForwardingHold pauseForwarding() {
+        return () -> true;
+    }
+
+    /** A pause of the forwarding between shards. */
+    interface ForwardingHold {
+        /** Resumes forwarding, and returns whether it was paused on all shards for the whole time. */
+        boolean release();
+    }
 }

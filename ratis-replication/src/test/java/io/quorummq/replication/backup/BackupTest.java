@@ -216,6 +216,10 @@ final class BackupTest {
             assertThatThrownBy(() -> source.write(backup)).hasMessageContaining("tenants were created or deleted");
             assertThat(backup).doesNotExist();
 
+            source.afterBarrier = shard -> source.staysPaused = false;
+            assertThatThrownBy(() -> source.write(backup)).hasMessageContaining("did not stay paused");
+            source.staysPaused = true;
+
             source.barriers.clear();
             source.afterBarrier = shard -> source.shardCount = source.barriers.size() > 2 ? 3 : 2;
             assertThatThrownBy(() -> source.write(backup)).hasMessageContaining("a shard was added");
@@ -499,6 +503,7 @@ final class BackupTest {
         int shardCount;
         long layoutRevision;
         long endedSplits;
+        boolean staysPaused = true;
         IntConsumer afterBarrier = shard -> {};
         private final List<Replica> replicas;
 
@@ -524,6 +529,11 @@ final class BackupTest {
         @Override
         public long endedSplits() {
             return endedSplits;
+        }
+
+        @Override
+        public ForwardingHold pauseForwarding() {
+            return () -> staysPaused;
         }
 
         @Override

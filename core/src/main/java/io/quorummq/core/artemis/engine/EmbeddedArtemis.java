@@ -11,8 +11,10 @@ import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.feature.delay.DelayEngine;
 import io.quorummq.core.artemis.feature.half.HalfMessageEngine;
 import io.quorummq.core.artemis.feature.management.ManagementEngine;
+import io.quorummq.core.artemis.feature.outbox.OutboxEngine;
 import io.quorummq.core.artemis.feature.push.PushQueues;
 import io.quorummq.core.artemis.feature.rewind.RewindEngine;
+import io.quorummq.core.artemis.feature.tenant.ConsumerTracker;
 import io.quorummq.core.artemis.feature.tenant.ForeignAddressGuard;
 import io.quorummq.core.artemis.feature.tenant.TenantEngine;
 import io.quorummq.core.artemis.feature.topic.TopicEngine;
@@ -53,11 +55,13 @@ import io.quorummq.core.artemis.security.CallerPermissions;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.security.RevokedConnectionCloser;
 import io.quorummq.core.artemis.security.SessionlessCreateQueueBlocker;
+import io.quorummq.core.artemis.split.LoadSampler;
 import io.quorummq.core.artemis.split.SplitCheck;
 import io.quorummq.core.artemis.storage.PageTransactionCleaner;
 import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.core.artemis.storage.message.BodySizeLimit;
 import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.limit.ResourceLimit;
 import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.push.PushListener;
 import io.quorummq.core.queue.Broker;
@@ -139,7 +143,9 @@ public final class EmbeddedArtemis implements AutoCloseable {
         return List.of(
                 limits,
                 tenants,
+                new ConsumerTracker(server, tenants, credentials, context.clock(), context.level()),
                 new SplitCheck(server, security.owners(), server.owners(), credentials),
+                new LoadSampler(server, security.owners(), System::nanoTime),
                 creationTimes,
                 new QueueAliases(server, queues),
                 new CaseConflicts(server, queues, context.level()),
@@ -157,6 +163,14 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new ClientStateLimits(server, context.budget()),
                 new BlockedGroupMonitor(server, queues::all),
                 new MessageAgeScanner(server, queues, settings.ageScan()),
+                new OutboxEngine(
+                        server,
+                        context,
+                        tenants,
+                        security,
+                        sendPolicy,
+                        server.repeatedSends(),
+                        settings.limits().max(ResourceLimit.QUEUES)),
                 new ForeignAddressGuard(server, security.owners()));
     }
 
@@ -286,6 +300,16 @@ public final class EmbeddedArtemis implements AutoCloseable {
     /** Returns the check of whether a tenant can be moved to a new shard. */
     public SplitCheck splitCheck() {
         return context.part(SplitCheck.class);
+    }
+
+    /** Returns the component that measures the load for automatic splits. */
+    public LoadSampler loadSampler() {
+        return context.part(LoadSampler.class);
+    }
+
+    /** Returns the component that forwards messages between the shards of spread tenants. */
+    public OutboxEngine outboxes() {
+        return context.part(OutboxEngine.class);
     }
 
     /** Returns whether clients can connect. */

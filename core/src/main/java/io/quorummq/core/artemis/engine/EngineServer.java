@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
+import io.quorummq.core.artemis.feature.outbox.RemoteQueries;
 import io.quorummq.core.artemis.feature.rewind.RewindEngine;
 import io.quorummq.core.artemis.feature.tenant.ForeignAddressGuard;
 import io.quorummq.core.artemis.feature.tenant.TenantEngine;
@@ -42,6 +43,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -55,6 +57,7 @@ import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.apache.activemq.artemis.core.security.SecurityAuth;
 import org.apache.activemq.artemis.core.server.ActivateCallback;
 import org.apache.activemq.artemis.core.server.ActiveMQMessageBundle;
+import org.apache.activemq.artemis.core.server.AddressQueryResult;
 import org.apache.activemq.artemis.core.server.BindingQueryResult;
 import org.apache.activemq.artemis.core.server.Divert;
 import org.apache.activemq.artemis.core.server.MessageReference;
@@ -114,7 +117,8 @@ final class EngineServer extends TenantSessionServer {
         this.returning = new SuspendedConsumers(this, security::tenantOf);
         this.security = security;
         this.context = context;
-        this.repeatedSends = new DuplicateSendHandler(this, answers, context.budget(), context.clock());
+        this.repeatedSends =
+                new DuplicateSendHandler(this, answers, context.budget(), context.clock(), security.owners()::isRemote);
         this.conversions =
                 new LargeConversionLimiter(new BodySizeLimit(context.budget()).convertedBytesMax(), BodySizeLimit::of);
         this.duplicates = new OpenWireDuplicateBypass(
@@ -227,9 +231,17 @@ final class EngineServer extends TenantSessionServer {
      * Creates a queue, with two adjustments. Non-Latin identifiers in the filter are stored in a form that Artemis
      * accepts. The queue of a temporary topic is made multicast: a core client leaves its routing type unset, and if
      * {@code broker.xml} defaults to anycast, producers would be rejected until there is a subscriber.
+     *
+     * @return null for an automatic dead-letter or expiry queue on another shard, whose owner creates it on demand
      */
     @Override
-    public Queue createQueue(QueueConfiguration queue, boolean ignoreIfExists) throws Exception {
+    public @Nullable Queue createQueue(QueueConfiguration queue, boolean ignoreIfExists) throws Exception {
+        if (ignoreIfExists
+                && queue.getFilterString() != null
+                && queue.getFilterString().startsWith(Message.HDR_ORIGINAL_ADDRESS)
+                && isRemote(queue.getAddress())) {
+            return null;
+        }
         if (queue.getRoutingType() == null && queue.isTemporary() && TEMPORARY_TOPIC.equals(queue.getFilterString())) {
             queue.setRoutingType(RoutingType.MULTICAST);
         }
@@ -242,7 +254,18 @@ final class EngineServer extends TenantSessionServer {
 
     @Override
     public BindingQueryResult bindingQuery(SimpleString address, boolean newNames) throws Exception {
-        return SharedAddressRouter.withBothRoutingTypes(super.bindingQuery(address, newNames));
+        return isRemote(address)
+                ? RemoteQueries.bindings(address)
+                : SharedAddressRouter.withBothRoutingTypes(super.bindingQuery(address, newNames));
+    }
+
+    @Override
+    public AddressQueryResult addressQuery(SimpleString name) throws Exception {
+        return isRemote(name) ? RemoteQueries.address(name) : super.addressQuery(name);
+    }
+
+    private boolean isRemote(@Nullable SimpleString address) {
+        return address != null && security.owners().isRemote(address.toString());
     }
 
     /**
@@ -283,7 +306,19 @@ final class EngineServer extends TenantSessionServer {
         if (client != null && queue != null && !security.isVisibleTo(client.getUsername(), queue.getAddress())) {
             throw ActiveMQMessageBundle.BUNDLE.noSuchQueue(name);
         }
+        if (client != null && queue == null) {
+            security.requireLocal(client.getUsername(), name);
+        }
         super.destroyQueue(name, client);
+    }
+
+    /** Removes an address. OpenWire would ignore that a topic of another shard is missing here. */
+    @Override
+    public void removeAddressInfo(SimpleString name, @Nullable SecurityAuth client, boolean force) throws Exception {
+        if (client != null && getAddressInfo(name) == null) {
+            security.requireLocal(client.getUsername(), name);
+        }
+        super.removeAddressInfo(name, client, force);
     }
 
     /** Removes an address. Artemis passes no client for a temporary address only when its owner has disconnected. */
@@ -322,7 +357,7 @@ final class EngineServer extends TenantSessionServer {
         return super.addOrUpdateAddressInfo(address);
     }
 
-    /** Deploys a divert, whether it is declared, stored or new, unless it involves another shard. */
+    /** Deploys a divert, whether it is declared, stored or new, unless it belongs to another shard. */
     @Override
     public @Nullable Divert deployDivert(DivertConfiguration divert) throws Exception {
         return context.part(ForeignAddressGuard.class).admits(divert) ? super.deployDivert(divert) : null;
@@ -331,6 +366,10 @@ final class EngineServer extends TenantSessionServer {
     @Override
     public QueueQueryResult queueQuery(SimpleString name) {
         var found = super.queueQuery(name);
+        if (!found.isExists() && isRemote(name)) {
+            return RemoteQueries.missingQueue(
+                    name, getAddressSettingsRepository().getMatch(name.toString()));
+        }
         var filter = SelectorRewriter.asSent(found.getFilterString());
         var queue = locateQueue(name);
         if (queue == null || Objects.equals(filter, found.getFilterString())) {

@@ -12,7 +12,8 @@ import org.apache.activemq.artemis.api.core.SimpleString;
  */
 public enum InternalQueues {
     DELAY("delay", "delayed messages"),
-    PUSH("push", "messages that are pushed to the endpoint of a subscription");
+    PUSH("push", "messages that are pushed to the endpoint of a subscription"),
+    OUTBOX("outbox", "messages that are forwarded to another shard");
 
     /** The prefix of the names that the broker reserves for its own queues and bindings. */
     public static final String PREFIX = "quorummq.";

@@ -185,10 +185,12 @@ public final class QueueLimit implements ActiveMQServerAddressPlugin, ActiveMQSe
 
     /**
      * Updates the count. Delay buckets and the MQTT session store are excluded, because their number is fixed and they
-     * can be created at any time.
+     * can be created at any time. Outboxes have their own limit.
      */
     private synchronized void count(SimpleString address, int change) {
-        if (InternalQueues.DELAY.include(address) || MQTT_SESSION_STORE.equals(address)) {
+        if (InternalQueues.DELAY.include(address)
+                || InternalQueues.OUTBOX.include(address)
+                || MQTT_SESSION_STORE.equals(address)) {
             return;
         }
         var before = bindings.get(address);

@@ -4,6 +4,7 @@ package io.quorummq.node.administration;
 import io.quorummq.cluster.BackupResponse;
 import io.quorummq.cluster.ClusterRequest;
 import io.quorummq.core.file.FileFailure;
+import io.quorummq.node.forwarding.ClusterForwardingPause;
 import io.quorummq.node.layout.ReplicatedLayout;
 import io.quorummq.node.shard.Shards;
 import io.quorummq.replication.backup.Backup;
@@ -43,11 +44,12 @@ public final class BackupHandler {
         this.threads = threads;
     }
 
-    /** Registers the backup command on shard 0, and the barrier command on every shard. */
+    /** Registers the backup command on shard 0, and the commands that a backup needs on every shard. */
     public void register() {
         shards.metadata().commands().onReplica(ClusterRequest.BACKUP, this::write);
         shards.forEachCurrentAndFuture(shard -> shard.commands()
                 .onLeader(ClusterRequest.BARRIER, (request, serving) -> LocalBackupSource.appendBarrier(shard)));
+        ClusterForwardingPause.register(shards);
     }
 
     /** Returns whether this node is writing a backup. */

@@ -4,6 +4,7 @@ package io.quorummq.node.administration;
 import io.quorummq.cluster.BackupResponse;
 import io.quorummq.cluster.ClusterRequest;
 import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.node.forwarding.ClusterForwardingPause;
 import io.quorummq.node.layout.ReplicatedLayout;
 import io.quorummq.node.layout.ShardSplit;
 import io.quorummq.node.shard.Shard;
@@ -57,6 +58,11 @@ record LocalBackupSource(Shards shards, ReplicatedLayout layout, PeerClient peer
             throw new IOException("a shard is being split; start the backup again when the split has ended");
         }
         return now.lastSplit().map(ShardSplit::number).orElse(0L);
+    }
+
+    @Override
+    public ForwardingHold pauseForwarding() {
+        return ClusterForwardingPause.begin(shards, layout.current());
     }
 
     @Override

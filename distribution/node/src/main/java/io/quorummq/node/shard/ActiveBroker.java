@@ -6,7 +6,9 @@ import io.quorummq.core.artemis.QueuePlugin;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.artemis.engine.EmbeddedArtemis;
+import io.quorummq.core.artemis.feature.outbox.OutboxEngine;
 import io.quorummq.core.artemis.gateway.Gateway;
+import io.quorummq.core.artemis.split.LoadSampler;
 import io.quorummq.core.artemis.split.SplitCheck;
 import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.core.credential.Credentials;
@@ -85,8 +87,16 @@ public final class ActiveBroker implements AutoCloseable {
         return engine.broker();
     }
 
+    public OutboxEngine outboxes() {
+        return engine.outboxes();
+    }
+
     public SplitCheck splitCheck() {
         return engine.splitCheck();
+    }
+
+    public LoadSampler loadSampler() {
+        return engine.loadSampler();
     }
 
     /** Sets an action that runs after a graceful stop, while the leader can still write to the log. */

@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps an engine from creating the addresses, queues, diverts and bridges of tenants that other shards own. Their
+ * Keeps an engine from creating the addresses, queues, diverts and bridges that other shards own. Their
  * declarations in {@code broker.xml} are skipped, and all other attempts are rejected.
  */
 public final class ForeignAddressGuard implements EnginePart, ActiveMQServerAddressPlugin, ActiveMQServerQueuePlugin {
@@ -64,12 +64,16 @@ public final class ForeignAddressGuard implements EnginePart, ActiveMQServerAddr
     }
 
     private boolean isForeign(String address) {
+        return isOfForeignTenant(address) || owners.isRemote(address);
+    }
+
+    private boolean isOfForeignTenant(String address) {
         return owners.isForeign(owners.of(address));
     }
 
     /**
-     * Returns whether a divert is to be deployed on this shard. A divert to another shard would lose its messages, so
-     * it is never deployed.
+     * Returns whether a divert is to be deployed on this shard. A divert to a tenant of another shard would lose its
+     * messages, so it is never deployed. One to a remote name of a spread tenant sends to an outbox.
      *
      * @throws ActiveMQException if a client asks for a divert that involves another shard
      */
@@ -78,10 +82,10 @@ public final class ForeignAddressGuard implements EnginePart, ActiveMQServerAddr
             return owners.shard() == 0; // Shard 0 reports the mistake.
         }
         var foreign = Stream.concat(
-                        Stream.of(divert.getAddress()),
-                        Arrays.stream(divert.getForwardingAddress().split(",", -1)))
-                .map(String::strip)
-                .filter(this::isForeign)
+                        Stream.of(divert.getAddress().strip()).filter(this::isForeign),
+                        Arrays.stream(divert.getForwardingAddress().split(",", -1))
+                                .map(String::strip)
+                                .filter(this::isOfForeignTenant))
                 .findFirst();
         if (foreign.isEmpty()) {
             return true;
@@ -118,8 +122,10 @@ public final class ForeignAddressGuard implements EnginePart, ActiveMQServerAddr
         }
     }
 
-    private static ActiveMQException rejection(String created, String address) {
-        return new ActiveMQIllegalStateException(
-                "Cannot create " + created + ": address " + address + " belongs to a tenant on another shard");
+    private ActiveMQException rejection(String created, String address) {
+        return new ActiveMQIllegalStateException("Cannot create " + created + ": address " + address
+                + (owners.isRemote(address)
+                        ? " is on shard " + owners.shardOf(address)
+                        : " belongs to a tenant on another shard"));
     }
 }

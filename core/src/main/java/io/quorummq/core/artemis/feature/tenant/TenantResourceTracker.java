@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.tenant;
 
+import io.quorummq.core.artemis.extension.OutboxName;
 import io.quorummq.core.tenant.TenantName;
 import java.util.Map;
 import java.util.Objects;
@@ -55,6 +56,13 @@ final class TenantResourceTracker implements ActiveMQServerAddressPlugin, Active
         return of(owners.of(address.toString()));
     }
 
+    /** Attributes an outbox to the tenant whose messages it holds. */
+    private TenantResources holderOf(Binding binding) {
+        return OutboxName.parse(binding.getAddress())
+                .map(outbox -> of(outbox.tenant()))
+                .orElseGet(() -> at(binding.getAddress()));
+    }
+
     @Override
     public void afterAddAddress(AddressInfo address, boolean isLoaded) {
         afterUpdateAddress(address);
@@ -74,7 +82,7 @@ final class TenantResourceTracker implements ActiveMQServerAddressPlugin, Active
 
     @Override
     public void afterAddBinding(Binding binding) {
-        at(binding.getAddress()).add(binding);
+        holderOf(binding).add(binding);
     }
 
     void afterUpdateQueue(Queue queue) {
@@ -83,6 +91,6 @@ final class TenantResourceTracker implements ActiveMQServerAddressPlugin, Active
 
     @Override
     public void afterRemoveBinding(Binding binding, @Nullable Transaction tx, boolean deletesData) {
-        at(binding.getAddress()).remove(binding);
+        holderOf(binding).remove(binding);
     }
 }

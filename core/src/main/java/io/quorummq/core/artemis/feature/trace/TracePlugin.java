@@ -103,6 +103,9 @@ final class TracePlugin implements ActiveMQServerMessagePlugin {
         var now = recorder.now();
         events.add(new TraceEvent(
                 now, TraceStage.PRODUCED, topic, "", traced, TraceClientContext.current(), origin(message)));
+        ForwardOrigin.of(message)
+                .ifPresent(from -> events.add(
+                        new TraceEvent(now, TraceStage.FORWARDED, topic, "", traced, from.user(), from.detail())));
         engine.topics()
                 .queuesFor(address, message)
                 .forEach((subscription, queue) -> events.add(
@@ -117,6 +120,9 @@ final class TracePlugin implements ActiveMQServerMessagePlugin {
         if (queue.getRoutingType() == RoutingType.ANYCAST) {
             events.add(
                     target.trace().event(TraceStage.PRODUCED, traced, TraceClientContext.current(), origin(message)));
+            ForwardOrigin.of(message)
+                    .ifPresent(from ->
+                            events.add(target.trace().event(TraceStage.FORWARDED, traced, from.user(), from.detail())));
         }
         if (queue.getPagingStore() instanceof EnginePagingStore pages && pages.dropsMessages()) {
             events.add(target.trace().event(TraceStage.DELETED, traced, "", "dropped by a full address"));

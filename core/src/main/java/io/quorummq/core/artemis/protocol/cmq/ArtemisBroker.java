@@ -7,8 +7,10 @@ import io.quorummq.core.Permission;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.feature.half.HalfMessageEngine;
 import io.quorummq.core.artemis.feature.management.ManagementEngine;
+import io.quorummq.core.artemis.feature.outbox.OutboxEngine;
 import io.quorummq.core.artemis.feature.rewind.RewindEngine;
 import io.quorummq.core.artemis.feature.tenant.ArtemisTenants;
+import io.quorummq.core.artemis.feature.tenant.ConsumerTracker;
 import io.quorummq.core.artemis.feature.tenant.TenantEngine;
 import io.quorummq.core.artemis.feature.topic.ArtemisTopics;
 import io.quorummq.core.artemis.feature.topic.TopicEngine;
@@ -44,6 +46,7 @@ import io.quorummq.core.queue.Broker;
 import io.quorummq.core.queue.HalfMessages;
 import io.quorummq.core.queue.LeaseControl;
 import io.quorummq.core.queue.NonCmqQueue;
+import io.quorummq.core.queue.OutboxStatus;
 import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueCounts;
@@ -122,7 +125,8 @@ public final class ArtemisBroker implements Broker {
                 new StoredReferences(records, context.part(TopicEngine.class))::conflictWith,
                 context.level(),
                 control,
-                context.clock());
+                context.clock(),
+                context.part(ConsumerTracker.class));
         this.topics = new ArtemisTopics(
                 server, context.part(TopicEngine.class), permissions, policy, repeatedSends, context.clock(), control);
     }
@@ -358,6 +362,11 @@ public final class ArtemisBroker implements Broker {
     @Override
     public HalfMessages halfMessages(QueueRecord queue) {
         return context.part(HalfMessageEngine.class).of(gate(queue.name()));
+    }
+
+    @Override
+    public List<OutboxStatus> outboxes() {
+        return context.part(OutboxEngine.class).waiting();
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.memory.MemoryBudget.Share;
 import java.time.InstantSource;
 import java.util.concurrent.ConcurrentMap;
+import java.util.function.Predicate;
 import org.apache.activemq.artemis.api.core.ActiveMQDuplicateIdException;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
@@ -35,10 +36,26 @@ public final class DuplicateSendHandler implements ActiveMQServerMessagePlugin, 
     private final ActiveMQServer server;
     private final DeferredResponses answers;
     private final DuplicateIdMemoryLimiter memory;
+    private final Predicate<String> isRemote;
     private final PendingDuplicateIds pending = new PendingDuplicateIds();
 
     public DuplicateSendHandler(
             ActiveMQServer server, DeferredResponses answers, MemoryBudget budget, InstantSource clock) {
+        this(server, answers, budget, clock, address -> false);
+    }
+
+    /**
+     * Creates the handler of a shard.
+     *
+     * @param isRemote tests whether another shard owns an address, and therefore remembers its duplicate ids
+     */
+    public DuplicateSendHandler(
+            ActiveMQServer server,
+            DeferredResponses answers,
+            MemoryBudget budget,
+            InstantSource clock,
+            Predicate<String> isRemote) {
+        this.isRemote = isRemote;
         this.memory = new DuplicateIdMemoryLimiter(budget.bytes(Share.DUPLICATE_IDS), clock);
         this.server = server;
         this.answers = answers;
@@ -78,6 +95,9 @@ public final class DuplicateSendHandler implements ActiveMQServerMessagePlugin, 
     }
 
     private DuplicateIDCache window(SimpleString address) {
+        if (isRemote.test(address.toString())) {
+            return DuplicateIDCaches.inMemory(address, 0);
+        }
         var configuration = server.getConfiguration();
         var own = server.getAddressSettingsRepository()
                 .getMatch(address.toString())
@@ -166,13 +186,23 @@ public final class DuplicateSendHandler implements ActiveMQServerMessagePlugin, 
         if (tx == null) {
             awaitFirst(address, id);
         } else if (!isRepeated) {
-            var claim = new ClaimOnCompletion(address, id);
-            tx.afterStore(claim);
-            tx.addOperation(claim);
+            claimOnCommit(tx, address, id);
         } else if (pending.find(address, id).isPresent()) {
             // Do not report "duplicate", which would tell the client that the message is stored.
             tx.markAsRollbackOnly(PendingDuplicateIds.outcomeUnknown(address, id));
         }
+    }
+
+    /** Makes the transaction fail to prepare or commit if another message with this id gets there first. */
+    public void claimOnCommit(Transaction tx, SimpleString address, byte[] id) {
+        var claim = new ClaimOnCompletion(address, id);
+        tx.afterStore(claim);
+        tx.addOperation(claim);
+    }
+
+    /** Returns whether a message with this id is being stored, so that its outcome is not known yet. */
+    public boolean isPending(SimpleString address, byte[] id) {
+        return pending.find(address, id).isPresent();
     }
 
     @Override

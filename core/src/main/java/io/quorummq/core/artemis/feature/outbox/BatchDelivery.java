@@ -1,0 +1,296 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.outbox;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.CmqException;
+import io.quorummq.core.artemis.extension.ForwardMode;
+import io.quorummq.core.artemis.feature.deadletter.DeadLetterMover;
+import io.quorummq.core.artemis.feature.topic.TopicEngine;
+import io.quorummq.core.artemis.feature.trace.ForwardOrigin;
+import io.quorummq.core.artemis.protocol.mqtt.MqttEngine;
+import io.quorummq.core.artemis.queue.EngineContext;
+import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.send.ApiSend;
+import io.quorummq.core.artemis.queue.send.BodySizeRule;
+import io.quorummq.core.artemis.queue.send.DeletedQueueSendGuard;
+import io.quorummq.core.artemis.queue.send.DurabilityUpgrade;
+import io.quorummq.core.artemis.queue.send.SendPath;
+import io.quorummq.core.artemis.queue.send.SendPolicy;
+import io.quorummq.core.artemis.storage.commit.DuplicateSendHandler;
+import io.quorummq.core.artemis.storage.message.DeadLetterHistory;
+import io.quorummq.core.artemis.storage.message.MessageMapper;
+import io.quorummq.core.message.DeadLetter;
+import io.quorummq.core.message.DeadLetterEvent;
+import io.quorummq.core.queue.QueueRecord;
+import io.quorummq.core.queue.SendRules;
+import io.quorummq.core.tenant.TrafficClass;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.persistence.impl.journal.LargeServerMessageImpl;
+import org.apache.activemq.artemis.core.postoffice.Binding;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
+import org.apache.activemq.artemis.core.settings.impl.AddressFullMessagePolicy;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.utils.CompositeAddress;
+import org.jspecify.annotations.Nullable;
+
+/** Stores the messages of one forwarded batch in one transaction, under the rules of their queue or topic. */
+final class BatchDelivery {
+    private final ActiveMQServer server;
+    private final EngineContext context;
+    private final SendPolicy policy;
+    private final DuplicateSendHandler repeatedSends;
+    private final DestinationResolver destinations;
+    private final int source;
+    private final Transaction tx;
+    private final Set<DuplicateId> duplicateIds = new HashSet<>();
+
+    /** The number of messages in the transaction, which their queue does not count yet. */
+    private int routed;
+
+    private BatchDelivery(Factory engine, int source, Transaction tx) {
+        this.server = engine.server();
+        this.context = engine.context();
+        this.policy = engine.policy();
+        this.repeatedSends = engine.repeatedSends();
+        this.destinations = engine.destinations();
+        this.source = source;
+        this.tx = tx;
+    }
+
+    /**
+     * Stores a message, skips it as a duplicate, or dead-letters it.
+     *
+     * @throws NotStoredException if the message has to wait; the transaction is still usable, unlike after other failures
+     */
+    void deliver(Envelope envelope) throws Exception {
+        try {
+            var destination = destinations.resolve(envelope);
+            requireCapacity(envelope, destination);
+            var message = envelope.message().decode(server.getStorageManager());
+            try {
+                store(envelope, destination, message);
+            } catch (NotStoredException e) {
+                EncodedMessage.discard(message);
+                throw e;
+            }
+        } catch (NotStoredException e) {
+            if (!e.isPermanent()) {
+                throw e;
+            }
+            deadLetter(envelope, e.reason());
+        }
+    }
+
+    private void requireCapacity(Envelope envelope, DestinationResolver.Destination destination) throws Exception {
+        var queue = destination.queue();
+        var pages = server.getPagingManager().getPageStore(CompositeAddress.extractAddressName(destination.address()));
+        if (queue != null && !queue.isEnabled()) {
+            throw NotStoredException.temporary("queue " + queue.getName() + " is disabled");
+        }
+        if (queue != null || envelope.isDeadLetter()) {
+            requireNotDropping(destination.address());
+        }
+        if (pages != null && pages.getAddressFullMessagePolicy() == AddressFullMessagePolicy.FAIL && pages.isFull()) {
+            throw NotStoredException.temporary("address " + destination.address() + " is full");
+        }
+        if (envelope.isDeadLetter()) {
+            return;
+        }
+        LongSupplier bytes = envelope.message()::size;
+        var isDelayed = envelope.dueMillis() > context.now();
+        try {
+            policy.check(
+                    SendPath.SUBSCRIBED_QUEUE,
+                    new ApiSend(
+                            destination.address(),
+                            queue,
+                            pages,
+                            rulesOf(queue),
+                            routed + 1,
+                            List.of(),
+                            isDelayed,
+                            bytes));
+            if (envelope.mode().isClient() && queue instanceof GateQueue gate) {
+                gate.rules().rate().admit(TrafficClass.SEND, Duration.ZERO);
+                gate.rules().rate().sent(bytes);
+            }
+        } catch (CmqException full) {
+            throw NotStoredException.temporary(full.message());
+        }
+    }
+
+    private void requireNotDropping(SimpleString address) throws Exception {
+        if (new DeadLetterMover(server, context.clock()).wouldDrop(CompositeAddress.extractAddressName(address))) {
+            throw NotStoredException.temporary("address " + address + " is full");
+        }
+    }
+
+    private static @Nullable SendRules rulesOf(@Nullable Queue queue) {
+        return queue instanceof GateQueue gate
+                ? gate.rules()
+                        .record()
+                        .filter(QueueRecord::governed)
+                        .map(SendRules::of)
+                        .orElse(null)
+                : null;
+    }
+
+    private void store(Envelope envelope, DestinationResolver.Destination destination, Message message)
+            throws Exception {
+        var address = destination.address();
+        var id = envelope.deduplicates() ? message.getDuplicateIDBytes() : null;
+        if (id != null && isDuplicate(address, id)) {
+            EncodedMessage.discard(message);
+            return;
+        }
+        if (envelope.mode() == ForwardMode.UNDELIVERABLE) {
+            storeUndeliverable(destination, message);
+            return;
+        }
+        if (!envelope.isDeadLetter()) {
+            applyRules(destination, message);
+        } else if (!destinations.accepts(address, message)) {
+            throw NotStoredException.permanent("no queue of the address accepts the message");
+        }
+        if (envelope.mode() == ForwardMode.MQTT) {
+            message.setRoutingType(destination.routing());
+            context.part(MqttEngine.class).retain(message, tx);
+        }
+        route(destination, message, envelope.mark().user(), envelope.deduplicates());
+        if (id != null) {
+            duplicateIds.add(new DuplicateId(address, ByteBuffer.wrap(id)));
+            repeatedSends.claimOnCommit(tx, address, id);
+        }
+    }
+
+    private boolean isDuplicate(SimpleString address, byte[] id) throws NotStoredException {
+        // An id is in the cache before its message is durable, and may leave the pending ones at any moment.
+        var isKnown = repeatedSends.ids(address).contains(id);
+        if (repeatedSends.isPending(address, id)) {
+            throw NotStoredException.temporary("another message with the same duplicate id is being stored");
+        }
+        return isKnown
+                || repeatedSends.ids(address).contains(id)
+                || duplicateIds.contains(new DuplicateId(address, ByteBuffer.wrap(id)));
+    }
+
+    private void applyRules(DestinationResolver.Destination destination, Message message) throws Exception {
+        var queue = destination.queue();
+        var rules = rulesOf(queue);
+        try {
+            if (rules != null) {
+                BodySizeRule.check(rules, message);
+            }
+            if (!destination.isDirect()) {
+                context.part(TopicEngine.class).prepareForwarded(destination.address(), message, destination.routing());
+            }
+        } catch (CmqException e) {
+            throw e.error() == CmqError.MESSAGE_TOO_LARGE
+                    ? NotStoredException.permanent(e.message())
+                    : NotStoredException.temporary(e.message());
+        }
+        if (queue != null
+                && queue.getRoutingType() == RoutingType.ANYCAST
+                && !queue.isTemporary()
+                && !message.isDurable()
+                && !policy.limits().storesAsSent(queue.getAddress().toString())) {
+            DurabilityUpgrade.makeDurable(message);
+            message.reencode();
+        }
+    }
+
+    /** Sends a message that cannot be stored to the dead-letter address, which may be on yet another shard. */
+    void deadLetter(Envelope envelope, String cause) throws Exception {
+        var target = destinations.deadLetterAddress(envelope.address());
+        var isRemote = destinations.tenants().owners().isRemote(target.toString());
+        if (!isRemote) {
+            requireNotDropping(target);
+        }
+        var message = envelope.message().decode(server.getStorageManager());
+        var reason = "undeliverable to " + envelope.address() + ": " + cause;
+        // A rejected dead letter keeps its source queue, so that a redrive returns it there.
+        var earlier = MessageMapper.deadLetter(message).filter(letter -> envelope.isDeadLetter());
+        var queue = earlier.map(DeadLetter::sourceQueue)
+                .orElse(CompositeAddress.extractQueueName(envelope.address()).toString());
+        DeadLetterHistory.add(message, message, new DeadLetterEvent(context.now(), new DeadLetter(queue, reason), 0));
+        if (earlier.isEmpty()) {
+            message.referenceOriginalMessage(message, SimpleString.of(queue));
+        }
+        if (!message.isDurable()) {
+            DurabilityUpgrade.makeDurable(message);
+        }
+        message.setAddress(target);
+        message.setExpiration(0);
+        message.setScheduledDeliveryTime(0L);
+        message.setRoutingType(null);
+        MessageMapper.setDeadLetterReason(message, reason);
+        message.reencode();
+        var destination = new DestinationResolver.Destination(target, null, null, false);
+        if (isRemote) {
+            var stored = LargeServerMessageImpl.checkLargeMessage(message, server.getStorageManager());
+            ForwardMode.UNDELIVERABLE.applyTo(stored);
+            route(destination, stored, "", false);
+        } else {
+            storeUndeliverable(destination, message);
+        }
+    }
+
+    private void storeUndeliverable(DestinationResolver.Destination destination, Message message) throws Exception {
+        var address = destination.address();
+        route(
+                destinations.accepts(address, message) ? destination : destinations.lastResort(address),
+                message,
+                "",
+                false);
+    }
+
+    private void route(DestinationResolver.Destination destination, Message message, String user, boolean deduplicates)
+            throws Exception {
+        // Retention begins now, or a message that has waited long in its outbox would be deleted on arrival.
+        MessageMapper.stamp(message, context.now());
+        var queue = destination.queue();
+        Binding binding = null;
+        if (queue != null && destination.isDirect()) {
+            binding = Objects.requireNonNull(server.getPostOffice().getBinding(queue.getName()), "deleted queue");
+            message.setAddress(queue.getAddress());
+            message.setRoutingType(queue.getRoutingType());
+            message.reencode();
+        }
+        var stored = LargeServerMessageImpl.checkLargeMessage(message, server.getStorageManager());
+        new ForwardOrigin(source, user).applyTo(stored);
+        var routing = new RoutingContextImpl(tx).setRoutingType(destination.routing());
+        routing.setAddress(destination.address());
+        routing.setDuplicateDetection(deduplicates);
+        server.getPostOffice().route(stored, routing, false, false, binding);
+        routed++;
+        if (queue != null) {
+            DeletedQueueSendGuard.requireOpen(queue);
+        }
+    }
+
+    private record DuplicateId(SimpleString address, ByteBuffer id) {}
+
+    /** Holds the components of the engine that a delivery needs. */
+    record Factory(
+            ActiveMQServer server,
+            EngineContext context,
+            SendPolicy policy,
+            DuplicateSendHandler repeatedSends,
+            DestinationResolver destinations) {
+        /** Begins the delivery of a batch from the given shard. */
+        BatchDelivery begin(int source, Transaction tx) {
+            return new BatchDelivery(this, source, tx);
+        }
+    }
+}

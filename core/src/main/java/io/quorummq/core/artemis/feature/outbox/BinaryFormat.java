@@ -1,0 +1,85 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.outbox;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Writes and reads the records that forwarding stores and sends. Each begins with the version of its format. */
+final class BinaryFormat {
+    private static final byte VERSION = 1;
+
+    private BinaryFormat() {}
+
+    static byte[] write(int expectedBytes, Encoder fields) {
+        var bytes = new ByteArrayOutputStream(expectedBytes);
+        try (var out = new DataOutputStream(bytes)) {
+            out.writeByte(VERSION);
+            fields.encode(out);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes.toByteArray();
+    }
+
+    /** Reads a record, or throws {@link IllegalArgumentException} if it is malformed or of a later version. */
+    static <T> T read(byte[] bytes, Decoder<T> fields) {
+        try (var in = new DataInputStream(new ByteArrayInputStream(bytes))) {
+            var version = in.readByte();
+            if (version != VERSION) {
+                throw new IllegalArgumentException(
+                        "unsupported forwarding record version " + version + "; supported: " + VERSION);
+            }
+            return fields.decode(in);
+        } catch (IOException e) {
+            throw new IllegalArgumentException("malformed forwarding record of " + bytes.length + " bytes", e);
+        }
+    }
+
+    static void writeBytes(DataOutputStream out, byte[] bytes) throws IOException {
+        out.writeInt(bytes.length);
+        out.write(bytes);
+    }
+
+    static byte[] readBytes(DataInputStream in) throws IOException {
+        var bytes = new byte[readCount(in)];
+        in.readFully(bytes);
+        return bytes;
+    }
+
+    static void writeIds(DataOutputStream out, List<Long> ids) throws IOException {
+        out.writeInt(ids.size());
+        for (var id : ids) {
+            out.writeLong(id);
+        }
+    }
+
+    static List<Long> readIds(DataInputStream in) throws IOException {
+        var ids = new ArrayList<Long>();
+        for (var left = readCount(in); left > 0; left--) {
+            ids.add(in.readLong());
+        }
+        return ids;
+    }
+
+    static int readCount(DataInputStream in) throws IOException {
+        var count = in.readInt();
+        if (count < 0 || count > in.available()) {
+            throw new IOException("invalid length " + count + " with " + in.available() + " bytes left");
+        }
+        return count;
+    }
+
+    interface Encoder {
+        void encode(DataOutputStream out) throws IOException;
+    }
+
+    interface Decoder<T> {
+        T decode(DataInputStream in) throws IOException;
+    }
+}

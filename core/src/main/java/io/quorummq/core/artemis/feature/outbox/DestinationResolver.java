@@ -1,0 +1,236 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.outbox;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.CmqException;
+import io.quorummq.core.artemis.extension.ForwardMode;
+import io.quorummq.core.artemis.extension.QueueAddress;
+import io.quorummq.core.artemis.feature.tenant.TenantEngine;
+import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.postoffice.Binding;
+import org.apache.activemq.artemis.core.security.CheckType;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.impl.AddressInfo;
+import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
+import org.apache.activemq.artemis.protocol.amqp.exceptions.ActiveMQAMQPNotFoundException;
+import org.apache.activemq.artemis.utils.CompositeAddress;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the queue or topic of a forwarded message, and auto-creates it as a send on this shard would. */
+record DestinationResolver(ActiveMQServer server, TenantEngine tenants, CredentialSecurityManager security) {
+    Destination resolve(Envelope envelope) throws Exception {
+        var address = envelope.address();
+        return switch (envelope.mode()) {
+            case MOVE -> Destination.exactly(existingQueue(address));
+            case SUBSCRIPTION -> {
+                if (at(address, RoutingType.ANYCAST).queue() == null) {
+                    create(QueueAddress.queue(address));
+                }
+                yield at(address, RoutingType.ANYCAST);
+            }
+            case UNDELIVERABLE -> at(address, null);
+            case CLIENT, MQTT, BROKER -> resolveAddress(envelope);
+        };
+    }
+
+    private Queue existingQueue(SimpleString address) throws NotStoredException {
+        var queue = server.locateQueue(CompositeAddress.extractQueueName(address));
+        var owners = tenants.owners();
+        if (queue == null || !owners.of(queue.getAddress().toString()).equals(owners.of(address.toString()))) {
+            throw NotStoredException.permanent("the queue does not exist");
+        }
+        return queue;
+    }
+
+    /** Returns the queue that is named after a dead-letter address, for a message that nothing else there accepts. */
+    Destination lastResort(SimpleString address) throws Exception {
+        var name = CompositeAddress.extractQueueName(address);
+        if (server.locateQueue(name) == null) {
+            server.createQueue(QueueAddress.queue(name).setAddress(CompositeAddress.extractAddressName(address)), true);
+        }
+        return Destination.exactly(Objects.requireNonNull(server.locateQueue(name)));
+    }
+
+    private Destination resolveAddress(Envelope envelope) throws Exception {
+        if (envelope.isDeadLetter()) {
+            createQueueOfOrigin(envelope);
+        }
+        var address = envelope.address();
+        var known = server.getAddressInfo(CompositeAddress.extractAddressName(address));
+        var routing = routingOf(envelope, known);
+        var needsQueue = CompositeAddress.isFullyQualified(address)
+                ? server.locateQueue(CompositeAddress.extractQueueName(address)) == null
+                : routing == RoutingType.ANYCAST && !hasQueue(address);
+        if (needsQueue || known == null) {
+            autoCreate(envelope, routing, known, needsQueue);
+        }
+        return at(address, routing);
+    }
+
+    private @Nullable RoutingType routingOf(Envelope envelope, @Nullable AddressInfo known) {
+        var type = envelope.routing().type();
+        if (known == null || known.getRoutingTypes().isEmpty()) {
+            return type != null ? type : settingsOf(envelope.address()).getDefaultAddressRoutingType();
+        }
+        var isWrongGuess = !envelope.routing().isStated()
+                && type != null
+                && !known.getRoutingTypes().contains(type);
+        return isWrongGuess || envelope.mode() == ForwardMode.MQTT ? known.getRoutingType() : type;
+    }
+
+    /** Returns whether the address has a queue, or an exclusive divert in its place. */
+    private boolean hasQueue(SimpleString address) throws Exception {
+        return bindings(address).stream()
+                .anyMatch(binding -> binding.getBindable() instanceof Queue queue
+                        ? queue.getRoutingType() == RoutingType.ANYCAST
+                        : binding.isExclusive());
+    }
+
+    /** Returns whether any queue or divert of the address accepts the message. */
+    boolean accepts(SimpleString address, Message message) throws Exception {
+        return bindings(address).stream()
+                .anyMatch(binding ->
+                        binding.getFilter() == null || binding.getFilter().match(message));
+    }
+
+    private Collection<Binding> bindings(SimpleString address) throws Exception {
+        var bindings = server.getPostOffice().lookupBindingsForAddress(CompositeAddress.extractAddressName(address));
+        return bindings == null ? List.of() : bindings.getBindings();
+    }
+
+    private void autoCreate(
+            Envelope envelope, @Nullable RoutingType routing, @Nullable AddressInfo known, boolean needsQueue)
+            throws Exception {
+        var name = CompositeAddress.extractAddressName(envelope.address());
+        var settings = settingsOf(name);
+        var user = envelope.mark().user();
+        var missing = "the " + (needsQueue ? "queue" : "address") + " does not exist";
+        var needsAddress =
+                known == null || (routing != null && !known.getRoutingTypes().contains(routing));
+        if (user.isEmpty()
+                || (needsAddress && !settings.isAutoCreateAddresses())
+                || (needsQueue && !settings.isAutoCreateQueues())) {
+            throw NotStoredException.permanent(missing);
+        }
+        var needed = Stream.concat(
+                needsAddress ? Stream.of(CheckType.CREATE_ADDRESS) : Stream.empty(),
+                needsQueue ? Stream.of(CheckType.CREATE_DURABLE_QUEUE) : Stream.empty());
+        var lacking = security.missingPermission(user, name, needed.toArray(CheckType[]::new));
+        if (lacking.isPresent()) {
+            throw NotStoredException.permanent(missing + ", and user " + user + " lacks permission " + lacking.get());
+        }
+        if (needsQueue) {
+            create(QueueConfiguration.of(CompositeAddress.extractQueueName(envelope.address()))
+                    .setAddress(name)
+                    .setRoutingType(routing)
+                    .setAutoCreated(true)
+                    .setAutoCreateAddress(true));
+        } else {
+            create(() -> {
+                tenants.requireTopicCapacity(name);
+                return server.addAddressInfo(new AddressInfo(name, routing).setAutoCreated(true));
+            });
+        }
+    }
+
+    private void create(QueueConfiguration queue) throws Exception {
+        var taken = server.getPostOffice().getBinding(queue.getName());
+        if (taken != null
+                && !(taken.getAddress().equals(queue.getAddress())
+                        && taken.getBindable() instanceof Queue same
+                        && same.getRoutingType() == queue.getRoutingType())) {
+            throw NotStoredException.permanent("the name is used by a subscription or divert of " + taken.getAddress());
+        }
+        create(() -> {
+            tenants.requireCapacity(queue);
+            return server.createQueue(queue, true);
+        });
+    }
+
+    private static void create(Callable<?> creation) throws Exception {
+        try {
+            creation.call();
+        } catch (CmqException limit) {
+            // The memory alarm is reported as an internal error, and clears by itself.
+            throw limit.error() == CmqError.INTERNAL_ERROR
+                    ? NotStoredException.temporary(limit.message())
+                    : NotStoredException.permanent(limit.message());
+        } catch (ActiveMQAMQPNotFoundException wasTemporary) {
+            throw NotStoredException.permanent("the temporary queue was deleted");
+        }
+    }
+
+    /** Creates the dead-letter or expiry queue that {@code broker.xml} may prescribe for the message's original address. */
+    private void createQueueOfOrigin(Envelope envelope) throws Exception {
+        var origin = SimpleString.of(envelope.deadLetterOf());
+        var settings = settingsOf(origin);
+        SimpleString name;
+        if (settings.isAutoCreateDeadLetterResources() && envelope.address().equals(settings.getDeadLetterAddress())) {
+            name = settings.getDeadLetterQueuePrefix().concat(origin).concat(settings.getDeadLetterQueueSuffix());
+        } else if (settings.isAutoCreateExpiryResources() && envelope.address().equals(settings.getExpiryAddress())) {
+            name = settings.getExpiryQueuePrefix().concat(origin).concat(settings.getExpiryQueueSuffix());
+        } else {
+            return;
+        }
+        if (server.locateQueue(name) == null) {
+            var literal = "'" + origin.toString().replace("'", "''") + "'";
+            server.createQueue(
+                    QueueConfiguration.of(name)
+                            .setAddress(envelope.address())
+                            .setFilterString(Message.HDR_ORIGINAL_ADDRESS + " = " + literal)
+                            .setAutoCreated(true)
+                            .setAutoCreateAddress(true),
+                    true);
+        }
+    }
+
+    /** Returns the address for the messages that cannot be stored at the given one. */
+    SimpleString deadLetterAddress(SimpleString address) {
+        var configured = settingsOf(address).getDeadLetterAddress();
+        var owners = tenants.owners();
+        var isUsable =
+                configured != null && !configured.isEmpty() && !owners.isForeign(owners.of(configured.toString()));
+        return isUsable
+                ? configured
+                : SimpleString.of(owners.of(address.toString()).addressOf("DLQ"));
+    }
+
+    private AddressSettings settingsOf(SimpleString address) {
+        return server.getAddressSettingsRepository()
+                .getMatch(CompositeAddress.extractAddressName(address).toString());
+    }
+
+    private Destination at(SimpleString address, @Nullable RoutingType routing) {
+        var queue = server.locateQueue(CompositeAddress.extractQueueName(address));
+        var isTarget = queue != null
+                && queue.getAddress().equals(CompositeAddress.extractAddressName(address))
+                && (routing == null || routing == queue.getRoutingType());
+        return new Destination(address, routing, isTarget ? queue : null, false);
+    }
+
+    /**
+     * Where a message is routed.
+     *
+     * @param queue the queue whose limits apply, or null for a topic
+     * @param isDirect whether the message bypasses the diverts, filters and other queues of the address
+     */
+    record Destination(
+            SimpleString address,
+            @Nullable RoutingType routing,
+            @Nullable Queue queue,
+            boolean isDirect) {
+        static Destination exactly(Queue queue) {
+            return new Destination(queue.getAddress(), queue.getRoutingType(), queue, true);
+        }
+    }
+}

@@ -1,0 +1,116 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.outbox;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
+import org.apache.activemq.artemis.api.core.ActiveMQBuffers;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.ActiveMQIOErrorException;
+import org.apache.activemq.artemis.api.core.ICoreMessage;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.message.impl.CoreMessage;
+import org.apache.activemq.artemis.core.persistence.StorageManager;
+import org.apache.activemq.artemis.core.server.LargeServerMessage;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
+import org.apache.activemq.artemis.spi.core.protocol.MessagePersister;
+
+/** A message of any protocol in the form in which the journal stores it, together with the file of a large message. */
+final class EncodedMessage {
+    private static final int CHUNK_BYTES = 100 << 10;
+
+    private final boolean isLarge;
+    private final byte[] journalRecord;
+    private final byte[] file;
+
+    private EncodedMessage(boolean isLarge, byte[] journalRecord, byte[] file) {
+        this.isLarge = isLarge;
+        this.journalRecord = journalRecord;
+        this.file = file;
+    }
+
+    static EncodedMessage of(Message message) throws Exception {
+        var head = message;
+        if (message.isLargeMessage() && message instanceof ICoreMessage) {
+            var headers = new CoreMessage(message.getMessageID(), 0);
+            headers.moveHeadersAndProperties(message);
+            head = headers;
+        }
+        var persister = head.getPersister();
+        var buffer = ActiveMQBuffers.dynamicBuffer(persister.getEncodeSize(head));
+        persister.encode(buffer, head);
+        return new EncodedMessage(
+                message.isLargeMessage(), remaining(buffer), message.isLargeMessage() ? bodyOf(message) : new byte[0]);
+    }
+
+    /** Returns the body of a core message, or the file of any large message. */
+    static byte[] bodyOf(Message message) throws ActiveMQException {
+        if (!(message instanceof LargeServerMessage large)) {
+            return remaining(message.toCore().getReadOnlyBodyBuffer());
+        }
+        try (var reader = large.getLargeBodyReader()) {
+            reader.open();
+            var body = new byte[Math.toIntExact(reader.getSize())];
+            var read = body.length == 0 ? 0 : reader.readInto(ByteBuffer.wrap(body));
+            if (read != body.length) {
+                throw new ActiveMQIOErrorException(
+                        "read " + read + " of the " + body.length + " bytes of message " + message.getMessageID());
+            }
+            return body;
+        }
+    }
+
+    private static byte[] remaining(ActiveMQBuffer buffer) {
+        var bytes = new byte[buffer.readableBytes()];
+        buffer.readBytes(bytes);
+        return bytes;
+    }
+
+    int size() {
+        return journalRecord.length + file.length;
+    }
+
+    /** Creates the message with a new storage id. The caller must route or {@linkplain #discard discard} it. */
+    Message decode(StorageManager storage) throws Exception {
+        var id = storage.generateID();
+        var head = MessagePersister.getInstance()
+                .decode(ActiveMQBuffers.wrappedBuffer(journalRecord), null, null, storage);
+        if (!isLarge) {
+            var copy = head.copy(id);
+            if (copy instanceof AMQPMessage amqp) {
+                amqp.reloadExpiration(head.getExpiration()); // The copy would count its time to live from now.
+            }
+            return copy;
+        }
+        var large = head instanceof LargeServerMessage amqp
+                ? storage.onLargeMessageCreate(id, amqp)
+                : storage.createCoreLargeMessage(id, head);
+        try {
+            for (var start = 0; start < file.length; start += CHUNK_BYTES) {
+                large.addBytes(Arrays.copyOfRange(file, start, Math.min(file.length, start + CHUNK_BYTES)));
+            }
+        } finally {
+            large.releaseResources(true, true);
+        }
+        return large.toMessage();
+    }
+
+    static void discard(Message decoded) throws Exception {
+        if (decoded instanceof LargeServerMessage large) {
+            large.deleteFile();
+        }
+    }
+
+    void writeTo(DataOutputStream out) throws IOException {
+        out.writeBoolean(isLarge);
+        BinaryFormat.writeBytes(out, journalRecord);
+        BinaryFormat.writeBytes(out, file);
+    }
+
+    static EncodedMessage readFrom(DataInputStream in) throws IOException {
+        return new EncodedMessage(in.readBoolean(), BinaryFormat.readBytes(in), BinaryFormat.readBytes(in));
+    }
+}

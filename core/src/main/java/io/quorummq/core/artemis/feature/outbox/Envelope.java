@@ -1,0 +1,95 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.outbox;
+
+import io.quorummq.core.artemis.extension.ForwardMode;
+import io.quorummq.core.artemis.storage.message.MessageMapper;
+import java.util.Objects;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.server.RoutingContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A message and the instructions for its owner. An outbox stores envelopes, so that a message's priority, delay,
+ * expiration and group take effect only on the shard that owns its address.
+ *
+ * @param address an address or a fully qualified queue name
+ * @param deduplicates whether the owner applies the message's duplicate id
+ * @param dueMillis the scheduled delivery time, or 0
+ * @param deadLetterOf the address at which the message was dead-lettered or expired, or an empty string
+ */
+@SuppressWarnings("EnumOrdinal") // ForwardMode documents that its order is stored.
+record Envelope(
+        ForwardMode.Mark mark,
+        SimpleString address,
+        Routing routing,
+        boolean deduplicates,
+        long dueMillis,
+        String deadLetterOf,
+        EncodedMessage message) {
+    private static final int HEADER_BYTES = 256;
+
+    /** Wraps a message that is being routed. */
+    static Envelope of(Message message, RoutingContext context) throws Exception {
+        var session = context.getServerSession();
+        var mark = ForwardMode.markOf(message)
+                .orElseGet(() -> new ForwardMode.Mark(
+                        ForwardMode.BROKER, session == null ? "" : Objects.toString(session.getUsername(), "")));
+        var isClient = mark.mode().isClient();
+        var isDeadLetter = !isClient && MessageMapper.deadLetter(message).isPresent();
+        var origin = isDeadLetter ? message.getBrokerProperty(Message.HDR_ORIGINAL_ADDRESS) : null;
+        return new Envelope(
+                mark,
+                context.getAddress(message),
+                new Routing(context.getRoutingType(), !isClient || message.getRoutingType() != null),
+                context.isDuplicateDetection() && !isDeadLetter,
+                MessageMapper.dueMillis(message),
+                Objects.toString(origin, ""),
+                EncodedMessage.of(message));
+    }
+
+    ForwardMode mode() {
+        return mark.mode();
+    }
+
+    /** Returns whether the message was removed from another queue as a dead letter, so that it must not be dropped. */
+    boolean isDeadLetter() {
+        return mode() == ForwardMode.UNDELIVERABLE || (mode() == ForwardMode.BROKER && !deadLetterOf.isEmpty());
+    }
+
+    byte[] bytes() {
+        return BinaryFormat.write(HEADER_BYTES + message.size(), out -> {
+            out.writeByte(mode().ordinal());
+            out.writeUTF(mark.user());
+            out.writeUTF(address.toString());
+            var type = routing.type();
+            out.writeByte(type == null ? -1 : type.getType());
+            out.writeBoolean(routing.isStated());
+            out.writeBoolean(deduplicates);
+            out.writeLong(dueMillis);
+            out.writeUTF(deadLetterOf);
+            message.writeTo(out);
+        });
+    }
+
+    static Envelope parse(byte[] bytes) {
+        return BinaryFormat.read(
+                bytes,
+                in -> new Envelope(
+                        new ForwardMode.Mark(ForwardMode.values()[in.readByte()], in.readUTF()),
+                        SimpleString.of(in.readUTF()),
+                        new Routing(RoutingType.getType(in.readByte()), in.readBoolean()),
+                        in.readBoolean(),
+                        in.readLong(),
+                        in.readUTF(),
+                        EncodedMessage.readFrom(in)));
+    }
+
+    /**
+     * Whether the message is for a queue or a topic.
+     *
+     * @param isStated false if the type is only the protocol's default for an address that it does not know
+     */
+    record Routing(@Nullable RoutingType type, boolean isStated) {}
+}

@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.outbox;
+
+/** Reports why the owner of an address does not store a forwarded message. Nothing of the message has been routed. */
+final class NotStoredException extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    private final boolean isPermanent;
+
+    private NotStoredException(String reason, boolean isPermanent) {
+        super(reason, null, false, false);
+        this.isPermanent = isPermanent;
+    }
+
+    /** Creates the exception for a message that becomes a dead letter. */
+    static NotStoredException permanent(String reason) {
+        return new NotStoredException(reason, true);
+    }
+
+    /** Creates the exception for a message that waits in its outbox. */
+    static NotStoredException temporary(String reason) {
+        return new NotStoredException(reason, false);
+    }
+
+    boolean isPermanent() {
+        return isPermanent;
+    }
+
+    String reason() {
+        return String.valueOf(getMessage());
+    }
+}

@@ -1,0 +1,158 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.outbox;
+
+import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.extension.OutboxName;
+import io.quorummq.core.artemis.extension.QueueAddress;
+import io.quorummq.core.artemis.storage.EnginePagingStore;
+import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.core.io.IOCallback;
+import org.apache.activemq.artemis.core.message.impl.CoreMessage;
+import org.apache.activemq.artemis.core.persistence.impl.journal.LargeServerMessageImpl;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
+import org.apache.activemq.artemis.core.settings.impl.AddressFullMessagePolicy;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
+import org.jspecify.annotations.Nullable;
+
+/** The internal queue in which the messages for one address of another shard wait. */
+final class Outbox {
+    private final ActiveMQServer server;
+    private final OutboxName name;
+    private final Queue queue;
+    private final OutboxForwarder forwarder;
+
+    /** The number of messages whose outcome is open. The queue does not count them, but must remain for them. */
+    private int reservations;
+
+    private int idleChecks;
+    private boolean isClosed;
+
+    Outbox(ActiveMQServer server, OutboxName name, Queue queue, OutboxForwarder forwarder) {
+        this.server = server;
+        this.name = name;
+        this.queue = queue;
+        this.forwarder = forwarder;
+    }
+
+    /** Returns the configuration of an outbox's queue, which overrides the defaults that could lose or hold messages. */
+    static QueueConfiguration configurationOf(OutboxName name) {
+        return QueueAddress.queue(name.queue())
+                .setInternal(true)
+                .setLastValue(false)
+                .setLastValueKey("")
+                .setNonDestructive(false)
+                .setPurgeOnNoConsumers(false)
+                .setRingSize(-1L)
+                .setMaxConsumers(-1)
+                .setConsumersBeforeDispatch(0)
+                .setDelayBeforeDispatch(-1L);
+    }
+
+    OutboxName name() {
+        return name;
+    }
+
+    Queue queue() {
+        return queue;
+    }
+
+    OutboxForwarder forwarder() {
+        return forwarder;
+    }
+
+    /** Keeps the outbox open for one call of {@link #store}. Returns false if it is being deleted. */
+    synchronized boolean reserve() {
+        if (!isClosed) {
+            reservations++;
+            idleChecks = 0;
+        }
+        return !isClosed;
+    }
+
+    private synchronized void release() {
+        reservations--;
+    }
+
+    /** Stores an envelope in the transaction, or else as a write of this thread's operation. */
+    void store(byte[] envelope, long nowMillis, @Nullable Transaction tx) throws Exception {
+        var storage = server.getStorageManager();
+        try {
+            requireSpace();
+            var message = new CoreMessage(
+                    storage.generateID(), envelope.length + 2 * queue.getName().sizeof());
+            message.setAddress(queue.getAddress());
+            message.setDurable(true);
+            message.setTimestamp(nowMillis);
+            message.getBodyBuffer().writeBytes(envelope);
+            var context = new RoutingContextImpl(tx);
+            context.addQueue(queue.getAddress(), queue);
+            server.getPostOffice()
+                    .processRoute(LargeServerMessageImpl.checkLargeMessage(message, storage), context, false);
+        } finally {
+            var release = new ReservationRelease();
+            if (tx == null || tx.getState() == Transaction.State.ROLLEDBACK) {
+                storage.afterCompleteOperations(release);
+            } else {
+                tx.addOperation(release);
+            }
+        }
+    }
+
+    /** Rejects the message if the address is full. It cannot block a producer, whose credit is for another address. */
+    private void requireSpace() throws ActiveMQAddressFullException {
+        if (queue.getPagingStore() instanceof EnginePagingStore pages
+                && (pages.dropsMessages()
+                        || (pages.getAddressFullMessagePolicy() != AddressFullMessagePolicy.PAGE && pages.isFull()))) {
+            throw new ActiveMQAddressFullException("the outbox for " + name.address() + " is full with "
+                    + queue.getMessageCount() + " messages that wait for another shard; its limits are the address"
+                    + " settings of " + InternalQueues.OUTBOX.match());
+        }
+    }
+
+    /** Closes the outbox if it has been empty and unused at this many consecutive calls, and returns whether it did. */
+    boolean closeIfIdle(int checksMin) {
+        var isEmpty = forwarder.isIdle() && queue.getMessageCount() == 0;
+        synchronized (this) {
+            idleChecks = isEmpty && reservations == 0 ? idleChecks + 1 : 0;
+            if (idleChecks < checksMin) {
+                return false;
+            }
+        }
+        // The count of paged messages is not reliable until it has been rebuilt after a start.
+        try (var stored = queue.browserIterator()) {
+            if (stored.hasNext()) {
+                return false;
+            }
+        }
+        synchronized (this) {
+            isClosed = idleChecks > 0;
+            return isClosed;
+        }
+    }
+
+    private final class ReservationRelease extends TransactionOperationAbstract implements IOCallback {
+        @Override
+        public void afterCommit(Transaction tx) {
+            release();
+        }
+
+        @Override
+        public void afterRollback(Transaction tx) {
+            release();
+        }
+
+        @Override
+        public void done() {
+            release();
+        }
+
+        @Override
+        public void onError(int code, String message) {
+            release();
+        }
+    }
+}

@@ -1,0 +1,162 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.outbox;
+
+import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.artemis.feature.tenant.TenantEngine;
+import io.quorummq.core.artemis.queue.EngineContext;
+import io.quorummq.core.artemis.queue.send.SendPolicy;
+import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import io.quorummq.core.artemis.storage.commit.DuplicateSendHandler;
+import io.quorummq.core.queue.OutboxStatus;
+import io.quorummq.core.tenant.MisroutedException;
+import io.quorummq.core.thread.FutureExecutor;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.apache.activemq.artemis.core.journal.RecordInfo;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
+import org.jspecify.annotations.Nullable;
+
+/** The part of the engine that forwards messages to the other shards of spread tenants, and receives theirs. */
+public final class OutboxEngine implements EnginePart {
+    private static final Duration SWEEP_PERIOD = Duration.ofSeconds(1);
+    private static final long OUTBOXES_MIN = 16;
+
+    /** A batch travels in one request between nodes, and both nodes hold several copies of it in memory. */
+    private static final long MESSAGE_BYTES_MAX = 64 << 20;
+
+    private static final int HEAP_DIVISOR = 32;
+
+    private final ActiveMQServer server;
+    private final EngineContext context;
+    private final ForwardingPause pause;
+    private final ForwardingChannel channel;
+    private final OutboxRegistry outboxes;
+    private final BatchReceiver receiver;
+    private final AtomicBoolean isSweeping = new AtomicBoolean();
+    private volatile @Nullable FutureExecutor receiving;
+    private @Nullable ScheduledFuture<?> sweeps;
+
+    /**
+     * Creates the engine part.
+     *
+     * @param queuesMax the limit on queues, from which the limit on outboxes is derived
+     */
+    public OutboxEngine(
+            ActiveMQServer server,
+            EngineContext context,
+            TenantEngine tenants,
+            CredentialSecurityManager security,
+            SendPolicy policy,
+            DuplicateSendHandler repeatedSends,
+            long queuesMax) {
+        this.server = server;
+        this.context = context;
+        var owners = tenants.owners();
+        this.pause = new ForwardingPause(() -> server.getStorageManager().generateID(), System::nanoTime);
+        this.channel = new ForwardingChannel(owners, pause);
+        this.outboxes = new OutboxRegistry(server, owners, channel, Math.max(OUTBOXES_MIN, queuesMax / 2));
+        var destinations = new DestinationResolver(server, tenants, security);
+        this.receiver = new BatchReceiver(
+                server, owners, new BatchDelivery.Factory(server, context, policy, repeatedSends, destinations));
+        var messageBytesMax = Math.min(MESSAGE_BYTES_MAX, context.budget().nodeHeapBytes() / HEAP_DIVISOR);
+        owners.beforeRanges(new RemoteRouting(server, owners, outboxes, messageBytesMax, context.clock())::install);
+    }
+
+    @Override
+    public List<ActiveMQServerBasePlugin> plugins() {
+        return List.of(outboxes);
+    }
+
+    @Override
+    public Map<Byte, Consumer<RecordInfo>> recordReaders() {
+        return Map.of(PositionJournal.SENT, outboxes::readPosition, PositionJournal.RECEIVED, receiver::readPosition);
+    }
+
+    @Override
+    public void load() {
+        outboxes.load(context.queues().all());
+    }
+
+    @Override
+    public synchronized void start() {
+        try {
+            outboxes.start();
+        } catch (Exception e) {
+            throw new IllegalStateException("failed to open the outboxes; the broker cannot start on this node", e);
+        }
+        receiving = new FutureExecutor(server.getExecutorFactory().getExecutor());
+        var sweeper = server.getExecutorFactory().getExecutor();
+        sweeps = server.getScheduledPool()
+                .scheduleWithFixedDelay(
+                        () -> sweepOn(sweeper),
+                        SWEEP_PERIOD.toMillis(),
+                        SWEEP_PERIOD.toMillis(),
+                        TimeUnit.MILLISECONDS);
+    }
+
+    private void sweepOn(Executor sweeper) {
+        if (!outboxes.all().isEmpty() && isSweeping.compareAndSet(false, true)) {
+            sweeper.execute(() -> {
+                try {
+                    outboxes.sweep();
+                } finally {
+                    isSweeping.set(false);
+                }
+            });
+        }
+    }
+
+    /** Sets the way to the other shards. Until then, messages wait in their outboxes. */
+    public void connect(ShardTransport transport) {
+        channel.connect(transport);
+    }
+
+    /**
+     * Stores a batch that another shard's {@link ShardTransport} has sent, and completes with the response. The work is
+     * done on a thread of this engine, so the caller may be a thread of another engine. The future fails with
+     * {@link MisroutedException} if this shard does not own the address, and may never complete if the engine stops.
+     */
+    public CompletableFuture<byte[]> receive(byte[] batch) {
+        var executor = receiving;
+        if (executor == null || channel.isClosed()) {
+            return CompletableFuture.failedFuture(new IllegalStateException("the shard's broker is not running"));
+        }
+        return executor.call(() -> {
+                    if (channel.isClosed()) {
+                        throw new IllegalStateException("the shard's broker is stopping");
+                    }
+                    return receiver.receive(ForwardBatch.parse(batch));
+                })
+                .thenCompose(receipt -> receipt)
+                .thenApply(BatchReceipt::bytes);
+    }
+
+    public ForwardingPause pause() {
+        return pause;
+    }
+
+    /** Returns the outboxes in which messages are waiting. */
+    public List<OutboxStatus> waiting() {
+        var now = context.clock().instant();
+        return outboxes.all().stream()
+                .map(outbox -> outbox.forwarder().status(now))
+                .filter(status -> status.messages() > 0)
+                .toList();
+    }
+
+    @Override
+    public synchronized void close() {
+        channel.close();
+        if (sweeps != null) {
+            sweeps.cancel(false);
+        }
+    }
+}

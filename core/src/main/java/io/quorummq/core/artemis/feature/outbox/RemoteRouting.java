@@ -1,0 +1,156 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.outbox;
+
+import io.quorummq.core.artemis.extension.ForwardMode;
+import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.artemis.feature.tenant.TenantResolver;
+import io.quorummq.core.artemis.queue.send.SendRejectedException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.time.InstantSource;
+import java.util.Objects;
+import java.util.Set;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.postoffice.AddressManager;
+import org.apache.activemq.artemis.core.postoffice.Bindings;
+import org.apache.activemq.artemis.core.postoffice.impl.DivertBinding;
+import org.apache.activemq.artemis.core.postoffice.impl.PostOfficeImpl;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTConnection;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.ComponentConfigurationRoutingType;
+import org.apache.activemq.artemis.core.server.RoutingContext;
+import org.apache.activemq.artemis.core.server.ServerSession;
+import org.apache.activemq.artemis.core.server.impl.DivertImpl;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.utils.CompositeAddress;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Routes the messages for addresses of other shards into outboxes. It is installed only in an engine that has a part of
+ * a spread tenant, so that other engines do no extra work for a message.
+ */
+final class RemoteRouting implements ActiveMQServerMessagePlugin {
+    private static final Set<String> LOOKUPS =
+            Set.of("getBindingsForRoutingAddress", "getExistingBindingsForRoutingAddress");
+
+    private final ActiveMQServer server;
+    private final TenantResolver owners;
+    private final OutboxRegistry outboxes;
+    private final long messageBytesMax;
+    private final InstantSource clock;
+    private boolean isInstalled;
+
+    RemoteRouting(
+            ActiveMQServer server,
+            TenantResolver owners,
+            OutboxRegistry outboxes,
+            long messageBytesMax,
+            InstantSource clock) {
+        this.server = server;
+        this.owners = owners;
+        this.outboxes = outboxes;
+        this.messageBytesMax = messageBytesMax;
+        this.clock = clock;
+    }
+
+    /** Makes the post office report {@link RemoteBindings}. Artemis has no extension point for its address lookup. */
+    synchronized void install() {
+        if (isInstalled) {
+            return;
+        }
+        isInstalled = true;
+        server.registerBrokerPlugin(this);
+        var local = server.getPostOffice().getAddressManager();
+        InvocationHandler lookup = (proxy, method, arguments) -> {
+            if (LOOKUPS.contains(method.getName())
+                    && arguments[0] instanceof SimpleString address
+                    && owners.isRemote(address.toString())) {
+                return bindingsOf(address);
+            }
+            try {
+                return method.invoke(local, arguments);
+            } catch (InvocationTargetException e) {
+                throw Objects.requireNonNull(e.getCause());
+            }
+        };
+        PrivateField.replace(
+                PostOfficeImpl.class,
+                "addressManager",
+                server.getPostOffice(),
+                Proxy.newProxyInstance(
+                        AddressManager.class.getClassLoader(), new Class<?>[] {AddressManager.class}, lookup));
+    }
+
+    private Bindings bindingsOf(SimpleString address) {
+        var name = InternalQueues.OUTBOX.name("remote");
+        var divert = new DivertImpl(
+                name,
+                address,
+                name,
+                name,
+                true,
+                null,
+                null,
+                server.getPostOffice(),
+                server.getStorageManager(),
+                ComponentConfigurationRoutingType.PASS);
+        return new RemoteBindings(address, new DivertBinding(-1, address, divert), this);
+    }
+
+    @Override
+    public void beforeSend(
+            ServerSession session,
+            @Nullable Transaction tx,
+            Message message,
+            boolean direct,
+            boolean noAutoCreateQueue) {
+        var address = session.removePrefix(message.getAddressSimpleString());
+        if (address == null || owners.isRemote(address.toString())) {
+            var mode =
+                    session.getRemotingConnection() instanceof MQTTConnection ? ForwardMode.MQTT : ForwardMode.CLIENT;
+            mode.applyTo(message, Objects.toString(session.getUsername(), ""));
+        }
+    }
+
+    /** Stores the message's envelope, and routes the message itself to the outbox until {@link #beforeMessageRoute}. */
+    void route(Message message, RoutingContext context) throws Exception {
+        context.clear().setReusable(false);
+        var tx = context.getTransaction();
+        var address =
+                CompositeAddress.extractAddressName(context.getAddress(message)).toString();
+        try {
+            if (message.getWholeMessageSize() > messageBytesMax) {
+                throw new SendRejectedException("the message to " + address + " has " + message.getWholeMessageSize()
+                        + " bytes; allowed for an address on another shard: " + messageBytesMax
+                        + ". Send it with a credential that has --near for this address");
+            }
+            var envelope = Envelope.of(message, context).bytes();
+            var outbox = outboxes.reserve(address);
+            outbox.store(envelope, clock.millis(), tx);
+            context.addQueue(outbox.queue().getAddress(), outbox.queue());
+        } catch (ActiveMQException rejection) {
+            if (tx != null) {
+                // A core client does not wait for the response to a send in a transaction.
+                tx.markAsRollbackOnly(rejection);
+            }
+            throw rejection;
+        }
+    }
+
+    /**
+     * Removes the outbox from the routing result. Artemis has counted the message as routed by now, and neither stores it
+     * nor treats it as unroutable.
+     */
+    @Override
+    public void beforeMessageRoute(Message message, RoutingContext context, boolean direct, boolean rejectDuplicates) {
+        if (context.getQueueCount() == 1
+                && context.getContexListing().keySet().stream().anyMatch(InternalQueues.OUTBOX::include)) {
+            context.clear().setReusable(false);
+        }
+    }
+}

@@ -1,0 +1,146 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.engine;
+
+import static io.quorummq.core.artemis.engine.ForwardingShards.numbered;
+import static io.quorummq.core.artemis.engine.TestEngine.now;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.quorummq.core.artemis.engine.ForwardingShards.Network;
+import io.quorummq.core.artemis.extension.InternalQueues;
+import jakarta.jms.Session;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.transaction.impl.XidImpl;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that forwarding neither loses nor duplicates a message when requests, responses and engines fail. */
+final class ForwardingFailureTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void batchInDoubtIsStoredOnceEvenIfTheOutboxIsReorderedByARestart() throws Exception {
+        try (var shards = new ForwardingShards(directory, TestEngine::paging)) {
+            shards.network = Network.LOSING_REQUESTS;
+            shards.send("far", List.of("first"));
+            try (var connection = shards.source.core()) {
+                // These are paged before the next message, but committed after it has been forwarded.
+                var slow = connection.createSession(true, Session.SESSION_TRANSACTED);
+                ForwardingShards.send(slow, "far", numbered("slow", 300));
+                slow.createProducer(slow.createQueue("far-unused")); // Returns after the broker has handled the sends.
+                shards.network = Network.WORKING;
+                shards.awaitForwarded();
+                shards.network = Network.LOSING_RESPONSES;
+                shards.send("far", List.of("in doubt"));
+                shards.awaitError("response was lost");
+                slow.commit();
+            }
+
+            shards.restart(shards.owner);
+            shards.restart(shards.source);
+            shards.network = Network.WORKING;
+
+            var bodies = shards.drain("far", 302);
+            assertThat(bodies.subList(0, 2)).containsExactly("first", "in doubt");
+            assertThat(bodies.subList(2, bodies.size())).isEqualTo(numbered("slow", 300));
+        }
+    }
+
+    private static List<Queue> outboxes(TestEngine engine) {
+        return engine.engine()
+                .server()
+                .getPostOffice()
+                .getAllBindings()
+                .filter(binding -> InternalQueues.OUTBOX.include(binding.getUniqueName()))
+                .map(binding -> (Queue) binding.getBindable())
+                .toList();
+    }
+
+    @Test
+    void outboxesAreLimitedAndRemovedAndTheirLateRequestsAreIgnored() throws Exception {
+        try (var shards = new ForwardingShards(directory, home -> TestEngine.withLimits(home, "queues-max=32"))) {
+            var xid = new XidImpl(new byte[] {1}, 1, new byte[] {2});
+            var queues = numbered("far", 15);
+            shards.network = Network.LOSING_REQUESTS;
+            prepare(shards, xid);
+            try (var connection = shards.source.core()) {
+                var session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
+                for (var queue : queues) {
+                    ForwardingShards.send(session, queue, List.of("once"));
+                }
+            }
+            assertThatThrownBy(() -> shards.send("far-more", List.of("rejected")))
+                    .hasMessageContaining("already has outboxes for 16 addresses");
+
+            shards.restart(shards.source);
+            shards.network = Network.WORKING;
+            shards.awaitForwarded();
+            try (var connection = shards.source.xa()) {
+                connection.createXASession().getXAResource().commit(xid, false);
+            }
+            assertThat(shards.drain("far-xa", 1)).containsExactly("prepared");
+            await().atMost(PATIENCE).until(() -> outboxes(shards.source).size() == 8);
+
+            // Once the floor has risen, the owner forgets the positions of the removed outboxes.
+            var late = List.copyOf(shards.batches);
+            await().atMost(PATIENCE).until(() -> {
+                shards.send("far-xa", List.of("next"));
+                shards.awaitForwarded();
+                return receipts(shards, late).distinct().count() < queues.size();
+            });
+            shards.restart(shards.owner);
+            assertThat(receipts(shards, late)).hasSameSizeAs(late);
+            assertThat(queues).allMatch(queue -> shards.owner.counts(queue).active() == 1);
+        }
+    }
+
+    private static void prepare(ForwardingShards shards, Xid xid) throws Exception {
+        try (var connection = shards.source.xa()) {
+            var session = connection.createXASession();
+            session.getXAResource().start(xid, XAResource.TMNOFLAGS);
+            ForwardingShards.send(session, "far-xa", List.of("prepared"));
+            session.getXAResource().end(xid, XAResource.TMSUCCESS);
+            session.getXAResource().prepare(xid);
+        }
+    }
+
+    /** Sends batches again, as a former leader may. */
+    private static Stream<ByteBuffer> receipts(ForwardingShards shards, List<byte[]> batches) {
+        return batches.stream()
+                .map(batch ->
+                        ByteBuffer.wrap(now(shards.owner.engine().outboxes().receive(batch))));
+    }
+
+    @Test
+    void pauseHoldsMessagesAndAnOwnerThatIsAheadDropsNone() throws Exception {
+        try (var shards = new ForwardingShards(directory, TestEngine::inMemory)) {
+            var pause = shards.source.engine().outboxes().pause();
+            var token = pause.begin();
+            shards.send("far", numbered("m", 600));
+            await().atMost(PATIENCE)
+                    .until(() -> shards.source.broker().outboxes().stream()
+                            .anyMatch(outbox -> outbox.oldestAge().toMillis() > 200));
+            assertThat(shards.batches).isEmpty();
+            assertThat(pause.end(token)).isTrue();
+            assertThat(shards.drain("far", 600)).isEqualTo(numbered("m", 600));
+
+            shards.replaceSource(TestEngine.inMemory(Files.createDirectory(directory.resolve("restored"))));
+            shards.send("far", List.of("after the restore"));
+
+            assertThat(shards.source.engine().outboxes().pause().end(token)).isFalse();
+            assertThat(shards.drain("far", 1)).containsExactly("after the restore");
+        }
+    }
+}

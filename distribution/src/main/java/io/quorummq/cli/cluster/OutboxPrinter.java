@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.cluster;
+
+import io.quorummq.cli.output.TextTable;
+import io.quorummq.cluster.OutboxListing;
+import io.quorummq.core.LineSanitizer;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/** Prints the table of {@code quorummq shard outboxes}. */
+record OutboxPrinter(PrintWriter out) {
+    private static final int TEXT_LENGTH_MAX = 300;
+
+    void print(OutboxListing listing) {
+        if (!listing.outboxes().isEmpty()) {
+            var rows = new ArrayList<List<String>>();
+            rows.add(List.of("ADDRESS", "FROM", "TO", "MESSAGES", "OLDEST", "LAST ERROR"));
+            listing.outboxes().forEach(outbox -> rows.add(row(outbox)));
+            new TextTable(rows).lines(column -> false).forEach(out::println);
+        } else if (listing.unavailable().isEmpty()) {
+            out.println("No messages are waiting to be forwarded");
+        }
+        if (listing.omitted() > 0) {
+            out.println("Messages are waiting in " + listing.omitted() + " more outboxes");
+        }
+        listing.unavailable()
+                .forEach(shard -> out.println("Shard " + shard + " is unavailable, so its outboxes are not listed"));
+    }
+
+    private static List<String> row(OutboxListing.Entry outbox) {
+        return List.of(
+                LineSanitizer.of(outbox.address(), TEXT_LENGTH_MAX),
+                Integer.toString(outbox.shard()),
+                Integer.toString(outbox.target()),
+                Long.toString(outbox.messages()),
+                outbox.oldestMillis() / 1000 + " s",
+                LineSanitizer.of(Objects.requireNonNullElse(outbox.error(), "-"), TEXT_LENGTH_MAX));
+    }
+}

@@ -213,6 +213,8 @@ final class SpreadCmqTest {
                 .rows("QueueList");
         assertThat(models.get(0).rows("DeadLetterSource")).hasSize(6);
         assertThat(models.get(1).object("DeadLetterPolicy")).containsEntry("DeadLetterQueue", id);
+        assertThat(routed("tdmq:DescribeCmqQueueDetail queueName=m-rules-dead").object("QueueDescribe"))
+                .containsEntry("DeadLetterSource", models.get(0).members().get("DeadLetterSource"));
         assertRejected("CreateQueue queueName=d-rules" + policy("m-rules-dead"), CmqError.DEAD_LETTER_TOO_MANY_SOURCES);
         assertRejected("CreateQueue queueName=d-rules" + policy("m-missing"), CmqError.DEAD_LETTER_QUEUE_NOT_FOUND);
         assertRejected("CreateQueue queueName=d-rules" + policy("mz-rules"), CmqError.DEAD_LETTER_NESTED);

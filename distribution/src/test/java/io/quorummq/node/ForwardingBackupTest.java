@@ -71,11 +71,12 @@ final class ForwardingBackupTest {
     /** Creates a node on which the queue {@code orders} has room for one message. */
     private static ShardedCluster create(Path directory) throws IOException {
         var cluster = new ShardedCluster(directory, 1, 1);
-        new BrokerXmlEditor(cluster.home("n1").directory())
-                .replace(
-                        "</address-settings>",
-                        "<address-setting match='orders'><max-size-bytes>1</max-size-bytes>"
-                                + "<address-full-policy>FAIL</address-full-policy></address-setting>$0");
+        var brokerXml = new BrokerXmlEditor(cluster.home("n1").directory());
+        brokerXml.replace("protocols=CORE,AMQP;", "protocols=CORE,AMQP,OPENWIRE;");
+        brokerXml.replace(
+                "</address-settings>",
+                "<address-setting match='orders'><max-size-bytes>1</max-size-bytes>"
+                        + "<address-full-policy>FAIL</address-full-policy></address-setting>$0");
         return cluster;
     }
 

@@ -44,6 +44,7 @@ final class ForwardingShards implements AutoCloseable {
     ForwardingShards(Path directory, Function<Path, TestEngine> engines) throws IOException {
         owner = spread(
                 engines.apply(Files.createDirectory(directory.resolve("owner"))).asShard(1));
+        owner.credentials().put(TestEngine.CREDENTIAL.secretId(), TestEngine.CREDENTIAL.withNear("far"));
         source = spread(engines.apply(Files.createDirectory(directory.resolve("source"))));
         connect();
     }

@@ -9,7 +9,6 @@ import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.storage.commit.DuplicateSendHandler;
 import io.quorummq.core.queue.OutboxStatus;
 import io.quorummq.core.tenant.MisroutedException;
-import io.quorummq.core.thread.FutureExecutor;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +40,7 @@ public final class OutboxEngine implements EnginePart {
     private final OutboxRegistry outboxes;
     private final BatchReceiver receiver;
     private final AtomicBoolean isSweeping = new AtomicBoolean();
-    private volatile @Nullable FutureExecutor receiving;
+    private volatile @Nullable Executor receiving;
     private @Nullable ScheduledFuture<?> sweeps;
 
     /**
@@ -92,7 +91,7 @@ public final class OutboxEngine implements EnginePart {
         } catch (Exception e) {
             throw new IllegalStateException("failed to open the outboxes; the broker cannot start on this node", e);
         }
-        receiving = new FutureExecutor(server.getExecutorFactory().getExecutor());
+        receiving = server.getExecutorFactory().getExecutor();
         var sweeper = server.getExecutorFactory().getExecutor();
         sweeps = server.getScheduledPool()
                 .scheduleWithFixedDelay(
@@ -129,14 +128,20 @@ public final class OutboxEngine implements EnginePart {
         if (executor == null || channel.isClosed()) {
             return CompletableFuture.failedFuture(new IllegalStateException("the shard's broker is not running"));
         }
-        return executor.call(() -> {
-                    if (channel.isClosed()) {
-                        throw new IllegalStateException("the shard's broker is stopping");
-                    }
-                    return receiver.receive(ForwardBatch.parse(batch));
-                })
-                .thenCompose(receipt -> receipt)
+        return CompletableFuture.completedFuture(batch)
+                .thenComposeAsync(this::store, executor)
                 .thenApply(BatchReceipt::bytes);
+    }
+
+    private CompletableFuture<BatchReceipt> store(byte[] batch) {
+        if (channel.isClosed()) {
+            return CompletableFuture.failedFuture(new IllegalStateException("the shard's broker is stopping"));
+        }
+        try {
+            return receiver.receive(ForwardBatch.parse(batch));
+        } catch (Exception e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     public ForwardingPause pause() {

@@ -149,7 +149,7 @@ final class OutboxRegistry implements ActiveMQServerResourcePlugin {
 
     /** Deletes the idle outboxes, and lets the owners forget the positions that no outbox will ask for again. */
     void sweep() {
-        for (var outbox : outboxes.values()) {
+        for (var outbox : List.copyOf(outboxes.values())) {
             var isNeeded =
                     channel.isClosed() || (outbox.name().id() <= lastLoadedId && recoveredTransactions.get() > 0);
             if (!isNeeded

@@ -231,6 +231,7 @@ final class ActionMatrix {
             Map.entry("torture", "has a cluster of its own"),
             Map.entry("bench scale", "has clusters of its own"),
             Map.entry("bench split", "has a cluster of its own"),
+            Map.entry("bench queues", "has a cluster of its own"),
             Map.entry("restore", "makes new homes"),
             Map.entry("import", "begins a new cluster"),
             Map.entry("check", "reads a configuration"),

@@ -12,11 +12,13 @@ import java.util.Map;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.journal.RecordInfo;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTStateManager;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
+import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.jspecify.annotations.Nullable;
 
 /** The part of the engine that keeps the state of MQTT clients, and installs the protocol handler that uses it. */
@@ -48,7 +50,7 @@ public final class MqttEngine implements EnginePart {
         this.refusals = new RejectionLog("MQTT request", context.clock());
         this.journal = new MqttSessionJournal(server, context.level());
         this.subscriptions = new SubscriptionStore(server);
-        this.retained = new RetainedMessages(server);
+        this.retained = new RetainedMessages(server, security.owners());
         this.sessions = new MqttSessionRegistry(
                 server,
                 journal,
@@ -93,6 +95,11 @@ public final class MqttEngine implements EnginePart {
     /** Returns whether the queue belongs to a shared subscription that an MQTT session, connected or not, still has. */
     public boolean isSharedSubscription(SimpleString queue) {
         return subscriptions.isShared(queue.toString());
+    }
+
+    /** Retains a message that an MQTT client has published on another shard, if it has the retain flag. */
+    public void retain(Message published, Transaction tx) throws Exception {
+        retained.update(published, tx);
     }
 
     MqttSessionRegistry sessions() {

@@ -147,7 +147,10 @@ final class MqttPublishHandler {
         } else if (server.getAddressSettingsRepository()
                 .getMatch(address.toString())
                 .isAutoCreateAddresses()) {
-            sender.createAddress(address, RoutingType.MULTICAST, true);
+            // An address of another shard is reported as existing, and its owner creates it.
+            if (!sender.executeAddressQuery(address).isExists()) {
+                sender.createAddress(address, RoutingType.MULTICAST, true);
+            }
             message.setRoutingType(RoutingType.MULTICAST);
         }
         if (tx == null) {

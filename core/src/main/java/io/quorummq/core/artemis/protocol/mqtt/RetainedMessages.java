@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.mqtt;
 
+import io.quorummq.core.artemis.feature.tenant.TenantResolver;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +33,7 @@ final class RetainedMessages {
     private static final int LOCKS = 64;
 
     private final ActiveMQServer server;
+    private final TenantResolver owners;
 
     /** The newest value of each queue, for as long as it may not be visible in the queue yet. */
     private final Map<Queue, RetainedValue> arriving = new ConcurrentHashMap<>();
@@ -46,17 +48,20 @@ final class RetainedMessages {
     private @Nullable Executor cleaner;
     private volatile boolean isClosed;
 
-    RetainedMessages(ActiveMQServer server) {
+    RetainedMessages(ActiveMQServer server, TenantResolver owners) {
+        this.owners = owners;
         this.server = server;
     }
 
     /**
-     * Retains a message that was published with the retain flag, regardless of its QoS, and ignores all others.
+     * Retains a message that was published with the retain flag, regardless of its QoS, and ignores all others. A
+     * message for another shard is retained there.
      *
      * @param tx the transaction of the message, or null if it has none
      */
     void update(Message published, @Nullable Transaction tx) throws Exception {
-        if (!published.getBooleanProperty(MQTTUtil.MQTT_MESSAGE_RETAIN_KEY)) {
+        if (!published.getBooleanProperty(MQTTUtil.MQTT_MESSAGE_RETAIN_KEY)
+                || owners.isRemote(published.getAddress())) {
             return;
         }
         var address = server.getAddressInfo(published.getAddressSimpleString());

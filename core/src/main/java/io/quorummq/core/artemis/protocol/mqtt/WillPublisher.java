@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.mqtt;
 
+import io.quorummq.core.artemis.extension.ForwardMode;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.credential.RejectionLog;
@@ -10,6 +11,7 @@ import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
 import org.apache.activemq.artemis.core.security.CheckType;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +57,11 @@ record WillPublisher(
         }
         var known = server.getAddressInfo(address);
         message.setDurable(true).setRoutingType(known == null ? RoutingType.MULTICAST : known.getRoutingType());
-        server.getPostOffice().route(message, false);
+        var context = new RoutingContextImpl(null);
+        if (security.owners().isRemote(address.toString())) {
+            ForwardMode.MQTT.applyTo(message, owner);
+            context.setRoutingType(RoutingType.MULTICAST);
+        }
+        server.getPostOffice().route(message, context, false);
     }
 }

@@ -261,7 +261,7 @@ final class SpreadLoginsTest {
         try (var connection = connect("core", queue.startsWith("orders") ? NEAR : HOME)) {
             var session = ((ActiveMQSession) connection.createSession()).getCoreSession();
             session.createQueue(QueueConfiguration.of(queue).setRoutingType(RoutingType.ANYCAST));
-            session.deleteQueue(queue);
+            cluster.command("queue", "delete", queue);
             return true;
         } catch (ActiveMQException e) {
             assertThat(e).hasMessageContaining("maxQueues");

@@ -34,7 +34,7 @@ public final class Metrics implements AutoCloseable {
     // Queue and tenant names are kept in separate registries, because not every caller may see them.
     private final PrometheusMeterRegistry ofDefaultTenant = newRegistry();
     private final PrometheusMeterRegistry ofAllTenants = newRegistry();
-    private final QueueMetrics defaultQueues = QueueMetrics.ofTenant(ofDefaultTenant, TenantName.DEFAULT, "");
+    private final PerShardMeters defaultQueues;
     private final PerShardMeters allQueues;
     private @Nullable JvmGcMetrics collections;
 
@@ -53,6 +53,7 @@ public final class Metrics implements AutoCloseable {
         beforeScrape(new PerShardMeters(shards, labels -> new DelayAndLeaseMeters(registry, labels))::refresh);
         beforeScrape(new PerShardMeters(shards, labels -> new LimitMeters(registry, labels))::refresh);
         beforeScrape(new PerShardMeters(shards, labels -> new OutboxMeters(registry, labels))::refresh);
+        defaultQueues = QueueMetrics.ofTenant(ofDefaultTenant, shards, TenantName.DEFAULT, "");
         allQueues = new PerShardMeters(
                 shards, labels -> new QueueMetrics(ofAllTenants, labels, broker -> broker.inventory(""), any -> true));
     }
@@ -73,7 +74,7 @@ public final class Metrics implements AutoCloseable {
 
     /** Returns the current metrics of the node and of the default tenant's queues. */
     public synchronized String scrape() {
-        defaultQueues.refresh(brokerOf(TenantName.DEFAULT));
+        defaultQueues.refresh();
         return scrapeNode() + ofDefaultTenant.scrape();
     }
 
@@ -86,19 +87,15 @@ public final class Metrics implements AutoCloseable {
             return scrapeEverything();
         }
         var own = newRegistry();
-        var queues = QueueMetrics.ofTenant(own, user.tenant(), user.secretId());
+        var queues = QueueMetrics.ofTenant(own, shards, user.tenant(), user.secretId());
         try {
-            queues.refresh(brokerOf(user.tenant()));
+            queues.refresh();
             return (user.tenant().isDefault() ? scrapeNode() : "") + own.scrape();
         } finally {
             // Meters hold only weak references to the objects that they measure.
             Reference.reachabilityFence(queues);
             own.close();
         }
-    }
-
-    private Optional<Broker> brokerOf(TenantName tenant) {
-        return shards.brokerOf().apply(shards.shardOf().applyAsInt(tenant));
     }
 
     /** Asks the brokers of this node. A node without a broker has nothing that only an operator may see. */

@@ -51,8 +51,11 @@ final class QueueMetrics implements PerShardMeters.Group {
      * @param account the ID of the credential whose roles determine which queues are visible; empty for all queues
      *     of the tenant
      */
-    static QueueMetrics ofTenant(MeterRegistry registry, TenantName tenant, String account) {
-        return new QueueMetrics(registry, Tags.empty(), broker -> broker.inventory(account, tenant), tenant::equals);
+    static PerShardMeters ofTenant(MeterRegistry registry, ShardBrokers shards, TenantName tenant, String account) {
+        return new PerShardMeters(
+                shards.seenBy(tenant),
+                labels -> new QueueMetrics(
+                        registry, labels, broker -> broker.inventory(account, tenant), tenant::equals));
     }
 
     @Override

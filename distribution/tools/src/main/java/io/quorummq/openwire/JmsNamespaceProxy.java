@@ -88,6 +88,9 @@ final class JmsNamespaceProxy implements InvocationHandler {
             if (method.getName().equals("send") && delayMillis > 0) {
                 delay(inner);
             }
+            if (method.getName().equals("onException")) {
+                inner[0] = failure((Throwable) given[0]);
+            }
             var result = counterpart(method).invoke(shown, inner);
             return result instanceof Enumeration<?> several && method.getReturnType() == Enumeration.class
                     ? Collections.enumeration(Collections.list(several).stream()

@@ -21,6 +21,7 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.Xid;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
+import org.apache.activemq.artemis.api.core.ActiveMQQueueExistsException;
 import org.apache.activemq.artemis.api.core.AutoCreateResult;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
@@ -214,6 +215,14 @@ public final class TenantSession extends ServerSessionImpl {
     @Override
     public Queue createQueue(QueueConfiguration queue) throws Exception {
         var address = removePrefix(queue.getAddress());
+        if (usage.isCore()
+                && queue.isAutoCreated()
+                && !queue.isTemporary()
+                && shardRules.isRemote(address)
+                && names.isVisible(address)) {
+            // A JMS producer goes on after this error, and a consumer is rejected when it is created.
+            throw new ActiveMQQueueExistsException("address " + address + " is on another shard");
+        }
         if (queue.isTemporary()) {
             admission.tenants().claim(address, names.tenant());
         }

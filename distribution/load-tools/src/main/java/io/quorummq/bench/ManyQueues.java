@@ -29,6 +29,9 @@ import java.util.stream.IntStream;
 
 /** Creates and checks the queues of {@code bench queues} over the CMQ API, retrying while a shard has no leader. */
 final class ManyQueues {
+    /** Tells these queues from the dead-letter and expiry queues that every tenant has. */
+    private static final String PREFIX = "queue-";
+
     private static final int PARALLEL_CALLS = 8;
     private static final int PAGE = 50;
     private static final int SAMPLES = 100;
@@ -41,7 +44,7 @@ final class ManyQueues {
 
     ManyQueues(int count) {
         this.names = IntStream.range(0, count)
-                .mapToObj(number -> String.format(Locale.ROOT, "queue-%06d", number))
+                .mapToObj(number -> String.format(Locale.ROOT, "%s%06d", PREFIX, number))
                 .toList();
     }
 
@@ -74,7 +77,7 @@ final class ManyQueues {
     void requireListed(CmqClient cmq) throws IOException, InterruptedException {
         for (var first = 0; first < names.size(); first += PAGE) {
             var offset = first;
-            var page = call(() -> cmq.listQueue("", offset, PAGE));
+            var page = call(() -> cmq.listQueue(PREFIX, offset, PAGE));
             if (page.totalCount() != names.size()) {
                 throw new IOException(
                         "ListQueue counts " + page.totalCount() + " queues, but " + names.size() + " were created");

@@ -228,11 +228,11 @@ public final class LocalNode {
         }
     }
 
-    private HttpURLConnection adminRequest(String path, int readMillisMax) throws IOException {
+    private HttpURLConnection adminRequest(String path, int timeoutMillis) throws IOException {
         var url = URI.create("http://" + at(Port.ADMIN) + path).toURL();
         if (url.openConnection() instanceof HttpURLConnection connection) {
-            connection.setConnectTimeout(ANSWER_MILLIS_MAX);
-            connection.setReadTimeout(readMillisMax);
+            connection.setConnectTimeout(timeoutMillis);
+            connection.setReadTimeout(timeoutMillis);
             return connection;
         }
         throw new IllegalStateException(url + " is not an HTTP URL");

@@ -45,7 +45,7 @@ final class QueueMetrics implements PerShardMeters.Group {
     }
 
     /**
-     * Creates the meters of one tenant. They never have the label {@code shard}, because a tenant must not learn its
+     * Creates the meters of one tenant. They never have a label for the shard, because a tenant must not learn its
      * shard.
      *
      * @param account the ID of the credential whose roles determine which queues are visible; empty for all queues

@@ -185,6 +185,12 @@ final class ActionMatrix {
             done("cluster status"),
             done("cluster verify"),
             done("shard list"),
+            done("shard outboxes"),
+            done("cluster plan"),
+            done("cluster copies 3"),
+            done("cluster zone n1 east"),
+            done("cluster maintenance off"),
+            done("cluster auto-split off"),
             done("connections"),
             done("queue dead-letters"),
             done("queue moves"),
@@ -219,6 +225,7 @@ final class ActionMatrix {
     /** The remaining commands, each with the reason why it is not tested here. */
     static final Map<String, String> OTHER_COMMANDS = Map.ofEntries(
             Map.entry("cluster add", "needs a second node"),
+            Map.entry("cluster drain", "needs a second node"),
             Map.entry("cluster remove", "needs a second node"),
             Map.entry("cluster replace", "needs a second node"),
             Map.entry("cluster transfer", "needs a second node"),

@@ -76,6 +76,6 @@ public final class LoadSampler implements EnginePart {
     private boolean isMovable(String address) {
         return !TenantResolver.isGeneratedName(address)
                 && !TenantResolver.isBrokerAddress(address, server.getConfiguration())
-                && !tenants.isForeign(address, server.getConfiguration());
+                && !tenants.isForeign(address);
     }
 }

@@ -64,8 +64,7 @@ final class BatchReceiver {
 
     /** Returns a future that completes when the messages that the receipt lists are durable. */
     CompletableFuture<BatchReceipt> receive(ForwardBatch batch) throws Exception {
-        if (!owners.of(batch.address()).equals(batch.tenant())
-                || owners.isForeign(batch.address(), server.getConfiguration())) {
+        if (!owners.of(batch.address()).equals(batch.tenant()) || owners.isForeign(batch.address())) {
             throw new MisroutedException(batch.tenant(), batch.tenant().nameOf(batch.address()), owners.shard());
         }
         var source = sourceOf(batch.source());

@@ -117,7 +117,7 @@ public final class ForeignAddressGuard implements EnginePart, ActiveMQServerAddr
     }
 
     private void requireOwn(String created, String address) throws ActiveMQException {
-        if (isLoaded && owners.isForeign(address, server.getConfiguration())) {
+        if (isLoaded && owners.isForeign(address)) {
             throw rejection(created, address);
         }
     }

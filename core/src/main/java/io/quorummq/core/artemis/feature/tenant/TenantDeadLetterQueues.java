@@ -47,7 +47,7 @@ record TenantDeadLetterQueues(ActiveMQServer server, TenantName tenant) {
     /** Creates the queues whose names this shard owns. */
     void create(TenantResolver owners) throws Exception {
         for (var name : List.of(deadLetterAddress(), expiryAddress())) {
-            if (!owners.isForeign(name.toString(), server.getConfiguration())) {
+            if (!owners.isForeign(name.toString())) {
                 server.createQueue(QueueAddress.queue(name), true);
             }
         }

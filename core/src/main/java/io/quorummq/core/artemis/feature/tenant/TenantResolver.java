@@ -69,7 +69,7 @@ public final class TenantResolver {
      * Returns whether the address belongs to another shard, because its tenant does or because it {@linkplain #isRemote
      * is remote}. Every shard has the broker's own addresses and generated names.
      */
-    public boolean isForeign(String address, Configuration configuration) {
+    public boolean isForeign(String address) {
         return isForeign(of(address))
                 ? !isBrokerAddress(address, configuration) && !isGeneratedName(address)
                 : isRemote(address);

@@ -27,6 +27,11 @@ public record NodeMetrics(List<String> lines) {
                 .toList());
     }
 
+    /** Returns how much of a broker limit, such as {@code queues-max}, is in use. */
+    public double limitUsed(String limit) {
+        return sum("quorummq_limit_used{limit=\"" + limit + "\"");
+    }
+
     public long term(int shard) {
         return (long) ofShard(shard).sum("quorummq_raft_term{");
     }

@@ -76,7 +76,7 @@ record LeakCheck(FaultContext ground) {
     }
 
     private static long used(LocalNode leader, ResourceLeak leak) throws IOException {
-        return (long) leader.metrics().ofShard(0).sum("quorummq_limit_used{limit=\"" + leak.brokerLimit() + "\"");
+        return (long) leader.metrics().ofShard(0).limitUsed(leak.brokerLimit());
     }
 
     /** Fails unless every protocol has a send acknowledged from now on, and every node is ready. */

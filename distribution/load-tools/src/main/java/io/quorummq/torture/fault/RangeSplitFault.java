@@ -2,24 +2,16 @@
 package io.quorummq.torture.fault;
 
 import io.quorummq.cluster.SplitStep;
-import io.quorummq.localcluster.FaultPrerequisite;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
 
 /**
  * A fault that moves a busy queue or topic of the spread tenant to a new shard, and kills a node or cuts its power at
  * one step of the split. The consumers must follow it, and the outboxes must find its new owner.
  */
-final class RangeSplitFault implements Fault {
-    private static final String QUEUES_USED = "quorummq_limit_used{limit=\"queues-max\"";
-
-    private final SplitMoment moment;
-    private final InterruptedSplit splits;
+final class RangeSplitFault extends AbstractSplitFault {
 
     RangeSplitFault(SplitMoment moment) {
-        this.moment = moment;
-        this.splits = new InterruptedSplit(moment);
+        super(moment);
     }
 
     @Override
@@ -31,21 +23,6 @@ final class RangeSplitFault implements Fault {
     public String description() {
         return "with --spread, a range of names is split off, and its shard's leader or a follower is killed or loses power "
                 + moment.description();
-    }
-
-    @Override
-    public Set<FaultPrerequisite> prerequisites() {
-        return Set.of(FaultPrerequisite.DISKS);
-    }
-
-    @Override
-    public boolean acceptsCompanion() {
-        return false;
-    }
-
-    @Override
-    public boolean addsShard() {
-        return true;
     }
 
     @Override
@@ -89,12 +66,7 @@ final class RangeSplitFault implements Fault {
     private static void requireQueues(FaultContext ground, int shard) throws Exception {
         FaultWaits.until(ground, FaultWaits.WHOLE_MAX, "the new shard " + shard + " has no queues", () -> {
             var leader = ground.cluster().awaitLeader(shard, FaultWaits.WHOLE_MAX);
-            return leader.metrics().ofShard(shard).sum(QUEUES_USED) > 0;
+            return leader.metrics().ofShard(shard).limitUsed("queues-max") > 0;
         });
-    }
-
-    @Override
-    public Optional<String> summary() {
-        return Optional.of(splits.summary());
     }
 }

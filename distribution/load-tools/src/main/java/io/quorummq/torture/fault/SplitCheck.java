@@ -16,8 +16,6 @@ final class SplitCheck implements AutoCloseable {
     /** More than an address keeps in memory, so that the split has page files to copy. */
     private static final int FILLER_MEGABYTES = 24;
 
-    private static final String QUEUES_USED = "quorummq_limit_used{limit=\"queues-max\"";
-
     private final FaultContext ground;
     private final Credential tenant;
     private final QueueAdmin moving;
@@ -103,7 +101,7 @@ final class SplitCheck implements AutoCloseable {
                 .awaitLeader(shard, FaultWaits.WHOLE_MAX)
                 .metrics()
                 .ofShard(shard)
-                .sum(QUEUES_USED);
+                .limitUsed("queues-max");
     }
 
     @Override

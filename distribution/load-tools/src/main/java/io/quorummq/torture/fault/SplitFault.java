@@ -2,26 +2,20 @@
 package io.quorummq.torture.fault;
 
 import io.quorummq.cluster.SplitStep;
-import io.quorummq.localcluster.FaultPrerequisite;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
 
 /**
  * A fault that splits a tenant under load off its shard, and kills a node or cuts its power at one step of the split. The split may finish or be cancelled, but the tenant must end up on exactly one shard with all its messages.
  */
-final class SplitFault implements Fault {
+final class SplitFault extends AbstractSplitFault {
     private static final Duration BACKLOG_TIME = Duration.ofSeconds(3);
 
-    private final SplitMoment moment;
     private final FaultTargetRole role;
-    private final InterruptedSplit splits;
 
     SplitFault(SplitMoment moment, FaultTargetRole role) {
-        this.moment = moment;
+        super(moment);
         this.role = role;
-        this.splits = new InterruptedSplit(moment);
     }
 
     @Override
@@ -33,21 +27,6 @@ final class SplitFault implements Fault {
     public String description() {
         return "a tenant is split off, and its shard's " + role.label() + " is killed or loses power "
                 + moment.description();
-    }
-
-    @Override
-    public Set<FaultPrerequisite> prerequisites() {
-        return Set.of(FaultPrerequisite.DISKS);
-    }
-
-    @Override
-    public boolean acceptsCompanion() {
-        return false;
-    }
-
-    @Override
-    public boolean addsShard() {
-        return true;
     }
 
     /** A cancelled split would leave a sending tenant on a shard that {@link OwnerOutageFault} takes down. */
@@ -82,10 +61,5 @@ final class SplitFault implements Fault {
             ground.tenantSettled(owner);
         }
         ReplicaAdmin.awaitEqual(ground);
-    }
-
-    @Override
-    public Optional<String> summary() {
-        return Optional.of(splits.summary());
     }
 }

@@ -22,6 +22,7 @@ import io.quorummq.core.queue.QueueRecord;
 import io.quorummq.core.queue.RewindPreview;
 import io.quorummq.core.queue.SendRules;
 import io.quorummq.core.queue.TimingStatistics;
+import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.trace.Traces;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,6 +39,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +57,7 @@ final class InMemoryBroker implements Broker {
     private @Nullable RuntimeException failure;
     private @Nullable CompletableFuture<Void> sendsWaitFor;
     private long pretendedMessages;
+    private int scans;
     private @Nullable Runnable onNextLook;
 
     InMemoryBroker(ManualClock clock) {
@@ -127,6 +130,22 @@ final class InMemoryBroker implements Broker {
                                 .filter(any -> any.name().matches(queue.name()))
                                 .count()
                         == 1;
+    }
+
+    /** Returns how often a caller has read all queues of a tenant. */
+    synchronized int scans() {
+        return scans;
+    }
+
+    @Override
+    public synchronized Stream<QueueRecord> queuesOf(TenantName tenant) {
+        scans++;
+        return Broker.super.queuesOf(tenant);
+    }
+
+    @Override
+    public synchronized long queueCountBound(TenantName tenant) {
+        return queues.size();
     }
 
     @Override

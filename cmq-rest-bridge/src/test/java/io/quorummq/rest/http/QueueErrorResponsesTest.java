@@ -204,6 +204,20 @@ final class QueueErrorResponsesTest {
     }
 
     @Test
+    void queuesAreCountedOnlyWhenTheLimitMayHaveBeenReached() {
+        fixture.broker.createUngoverned("from-jms");
+        for (var i = 0; i < 11; i++) {
+            assertThat(cmq.call("CreateQueue", "queueName", "q" + i)).containsEntry("code", 0L);
+            assertThat(cmq.call("SetQueueAttributes", "queueName", "q" + i, "visibilityTimeout", "5"))
+                    .containsEntry("code", 0L);
+        }
+        assertThat(fixture.broker.scans()).isZero();
+
+        assertThat(cmq.call("CreateQueue", "queueName", "twelfth")).containsEntry("code", 0L);
+        assertThat(cmq.call("CreateQueue", "queueName", "thirteenth")).containsEntry("code", 4450L);
+    }
+
+    @Test
     void fullGovernedQueueRejectsSends() {
         cmq.call("CreateQueue", "queueName", "orders", "maxMsgHeapNum", "1000000");
         fixture.broker.createUngoverned("from-jms");

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /**
  * The queue and message operations that the CMQ API needs from the broker that stores the queues.
@@ -70,6 +71,16 @@ public interface Broker {
 
     /** Returns every durable queue that CMQ callers may see, ordered case-insensitively by name. */
     List<QueueRecord> queues();
+
+    /** Returns those of {@link #queues} that belong to the tenant, in no particular order. */
+    default Stream<QueueRecord> queuesOf(TenantName tenant) {
+        return queues().stream().filter(queue -> queue.name().tenant().equals(tenant));
+    }
+
+    /** Returns an upper bound for the number of {@link #queuesOf} the tenant. A broker should not have to scan for it. */
+    default long queueCountBound(TenantName tenant) {
+        return queuesOf(tenant).count();
+    }
 
     /** Returns the durable queues that ListQueue omits by default, in no particular order. */
     default List<NonCmqQueue> otherQueues() {

@@ -67,20 +67,19 @@ public final class CmqQueue {
      */
     public CompletionStage<CmqQueue> setFrom(Function<QueueAttributes, AttributeChanges> changes) {
         queues.require(broker, Permission.CHANGE, queue.name());
-        return queues.change(
-                broker, queue.name(), (now, all) -> update(now, changed(now, changes.apply(now.attributes()), all)));
+        return queues.change(broker, queue.name(), now -> update(now, changed(now, changes.apply(now.attributes()))));
     }
 
     /** Previews {@link #set} without changing anything. Fails in the same cases. */
     public CompletionStage<AttributeChangePreview> preview(AttributeChanges changes) {
         queues.require(broker, Permission.CHANGE, queue.name());
-        var after = changed(queue, changes, queues.all(broker));
+        var after = changed(queue, changes);
         var changed = new QueueRecord(queue.name(), queue.id(), after, true, queue.created(), queue.modified());
         return broker.countTooOld(queue, after, AttributeChangePreview.MESSAGES_MAX)
                 .thenApply(tooOld -> new AttributeChangePreview(new CmqQueue(broker, changed, queues), tooOld));
     }
 
-    private QueueAttributes changed(QueueRecord now, AttributeChanges changes, List<QueueRecord> all) {
+    private QueueAttributes changed(QueueRecord now, AttributeChanges changes) {
         var after = changes.applyTo(now.attributes(), queues.limits());
         // Otherwise, the commit and rollback decisions of JMS producers would be delivered as ordinary messages.
         if (QueueAttribute.TRANSACTION.of(now.attributes()) > QueueAttribute.TRANSACTION.of(after)) {
@@ -92,13 +91,13 @@ public final class CmqQueue {
                         "1 until its " + undecided + " half messages are decided");
             }
         }
-        return changes.changeDeadLetterPolicy() ? queues.withTarget(broker, now.name(), after, all) : after;
+        return changes.changeDeadLetterPolicy() ? queues.withTarget(broker, now.name(), after) : after;
     }
 
     /** Removes the dead-letter policy. Fails with 4000/10730 if there is none. */
     public CompletionStage<CmqQueue> unbindDeadLetterQueue() {
         queues.require(broker, Permission.CHANGE, queue.name());
-        return queues.change(broker, queue.name(), (now, all) -> {
+        return queues.change(broker, queue.name(), now -> {
             if (now.attributes().deadLetterPolicy().isEmpty()) {
                 throw CmqError.DEAD_LETTER_QUEUE_NOT_FOUND.because("queueName", now.name());
             }

@@ -27,6 +27,7 @@ import io.quorummq.core.trace.TraceDestination;
 import io.quorummq.core.trace.TracePage;
 import io.quorummq.core.trace.TraceQuery;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -202,13 +203,6 @@ public final class CmqQueueService {
         return account.map(tenants::isOperator).orElse(true);
     }
 
-    /** Returns the queues of this tenant. */
-    List<QueueRecord> all(Broker broker) {
-        return broker.queues().stream()
-                .filter(queue -> queue.name().tenant().equals(tenant))
-                .toList();
-    }
-
     /** Returns the same caller's view of the topics. Fails with 6000/10050 while no broker is active on this node. */
     public CmqTopicService topics() {
         var broker = broker();
@@ -321,14 +315,21 @@ public final class CmqQueueService {
         require(broker, Permission.CREATE, name);
         return this.changes.run(broker, () -> {
             QueueNameResolver.requireFree(broker, name);
-            var queues = all(broker);
-            var governed = queues.stream().filter(QueueRecord::governed).count();
-            if (governed >= limits.queues()) {
-                throw CmqError.TOO_MANY_QUEUES.because("queues", governed, "at most " + limits.queues());
-            }
-            var attributes = withTarget(broker, name, changes.applyTo(QueueAttributes.DEFAULT, limits), queues);
+            requireCapacity(broker);
+            var attributes = withTarget(broker, name, changes.applyTo(QueueAttributes.DEFAULT, limits));
             return broker.create(name, attributes).thenApply(created -> new CmqQueue(broker, created, this));
         });
+    }
+
+    /** Counts the queues only if the limit may have been reached, so that creating many queues takes linear time. */
+    private void requireCapacity(Broker broker) {
+        if (broker.queueCountBound(tenant) < limits.queues()) {
+            return;
+        }
+        var governed = broker.queuesOf(tenant).filter(QueueRecord::governed).count();
+        if (governed >= limits.queues()) {
+            throw CmqError.TOO_MANY_QUEUES.because("queues", governed, "at most " + limits.queues());
+        }
     }
 
     /**
@@ -402,9 +403,9 @@ public final class CmqQueueService {
 
     private CompletionStage<Void> deleteQueue(QueueName name) {
         var broker = broker();
-        return change(broker, name, (queue, all) -> {
+        return change(broker, name, queue -> {
             require(broker, Permission.DELETE, queue.name());
-            new QueueReferences(broker, this).prepareDeletion(queue.name(), all);
+            new QueueReferences(broker, this).prepareDeletion(queue.name());
             return broker.delete(queue);
         });
     }
@@ -423,8 +424,9 @@ public final class CmqQueueService {
     public List<QueueRecord> visibleQueues(boolean allNames) {
         var broker = broker();
         var withExtended = allNames && !limits.strictNames();
-        return all(broker).stream()
+        return broker.queuesOf(tenant)
                 .filter(queue -> (withExtended || queue.name().isCmqName()) && maySee(broker, queue.name()))
+                .sorted(Comparator.comparing(queue -> queue.name().value(), String.CASE_INSENSITIVE_ORDER))
                 .toList();
     }
 
@@ -459,13 +461,13 @@ public final class CmqQueueService {
      * Validates the attributes with {@link DeadLetterRules}. The caller also needs the permission to send to the
      * dead-letter queue, because dead letters count as messages that the caller sends.
      */
-    QueueAttributes withTarget(Broker broker, QueueName source, QueueAttributes attributes, List<QueueRecord> all) {
+    QueueAttributes withTarget(Broker broker, QueueName source, QueueAttributes attributes) {
         attributes
                 .deadLetterPolicy()
                 .ifPresent(policy ->
                         requireAllowed(policy.target(), CmqError.DEAD_LETTER_QUEUE_NOT_FOUND, "deadLetterQueue"));
         var references = new QueueReferences(broker, this);
-        var checked = DeadLetterRules.checked(source, attributes, all, references, remote, limits);
+        var checked = DeadLetterRules.checked(source, attributes, broker, references, remote, limits);
         checked.deadLetterPolicy().ifPresent(policy -> require(broker, Permission.SEND, policy.target()));
         return checked;
     }
@@ -482,10 +484,8 @@ public final class CmqQueueService {
     }
 
     /** Runs a change of one queue after all earlier changes, against the queue's state at that time. */
-    <T> CompletionStage<T> change(Broker broker, QueueName name, QueueChange<T> change) {
-        return changes.run(
-                broker,
-                () -> change.apply(QueueNameResolver.unambiguous(broker, name.withTenant(tenant)), all(broker)));
+    <T> CompletionStage<T> change(Broker broker, QueueName name, Function<QueueRecord, CompletionStage<T>> change) {
+        return changes.run(broker, () -> change.apply(QueueNameResolver.unambiguous(broker, name.withTenant(tenant))));
     }
 
     <T> CompletionStage<T> runSequentially(Broker broker, Supplier<CompletionStage<T>> change) {
@@ -494,11 +494,6 @@ public final class CmqQueueService {
 
     private Broker broker() {
         return active.get().orElseThrow(() -> CmqError.INTERNAL_ERROR.naming("no broker is active on this node"));
-    }
-
-    /** A change of one queue that can take all queues into account. */
-    interface QueueChange<T> {
-        CompletionStage<T> apply(QueueRecord queue, List<QueueRecord> all);
     }
 
     /**

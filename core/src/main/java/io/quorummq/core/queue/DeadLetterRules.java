@@ -6,7 +6,6 @@ import io.quorummq.core.Limits;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.remote.QueueInfo;
 import io.quorummq.core.remote.RemoteQueues;
-import java.util.List;
 import java.util.Set;
 
 /**
@@ -20,7 +19,7 @@ final class DeadLetterRules {
     static QueueAttributes checked(
             QueueName source,
             QueueAttributes attributes,
-            List<QueueRecord> all,
+            Broker broker,
             QueueReferences references,
             RemoteQueues remote,
             Limits limits) {
@@ -29,8 +28,7 @@ final class DeadLetterRules {
             return attributes;
         }
         var name = policy.get().target().withTenant(source.tenant());
-        var found =
-                QueueNameResolver.findIn(all, name).map(QueueReferences::infoOf).or(() -> remote.find(name));
+        var found = broker.find(name).map(QueueReferences::infoOf).or(() -> remote.find(name));
         if (found.map(QueueInfo::name).orElse(name).equals(source) || (found.isEmpty() && name.matches(source))) {
             throw CmqError.DEAD_LETTER_NESTED.because("deadLetterQueue", name, "a queue other than the source queue");
         }
@@ -38,7 +36,7 @@ final class DeadLetterRules {
         if (target.hasDeadLetterPolicy()) {
             throw CmqError.DEAD_LETTER_NESTED.because("deadLetterQueue", name, "a queue without a dead-letter queue");
         }
-        var policies = references.deadLetterSources(Set.of(source, target.name()), all);
+        var policies = references.deadLetterSources(Set.of(source, target.name()));
         if (policies.stream().anyMatch(other -> other.target().equals(source))) {
             throw CmqError.DEAD_LETTER_NESTED.because(
                     "queueName", source, "a queue that is not a dead-letter queue itself");

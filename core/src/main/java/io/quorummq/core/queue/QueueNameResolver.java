@@ -4,8 +4,6 @@ package io.quorummq.core.queue;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.message.QueueName;
-import java.util.List;
-import java.util.Optional;
 
 /**
  * Resolves the queue names in CMQ requests. An extended name must match exactly. For a CMQ name, reading and sending
@@ -33,16 +31,6 @@ final class QueueNameResolver {
             throw CmqError.QUEUE_EXISTS.because("queueName", name, "the exact name, which is " + found.name());
         }
         return found;
-    }
-
-    /** Works like {@link Broker#find}, but searches the given list. */
-    static Optional<QueueRecord> findIn(List<QueueRecord> queues, QueueName name) {
-        return queues.stream()
-                .filter(queue -> queue.name().equals(name))
-                .findFirst()
-                .or(() -> queues.stream()
-                        .filter(queue -> queue.name().matches(name))
-                        .findFirst());
     }
 
     /** Throws if the name is not available for a new queue. */

@@ -39,8 +39,7 @@ public final class QueueReferences {
 
     /** Returns this shard's references to the queues, whether or not the caller may see them. */
     public List<QueueReference> localTo(Set<QueueName> targets) {
-        return Stream.concat(policies(targets, queues.all(broker)), subscriptions(targets))
-                .toList();
+        return Stream.concat(policies(targets), subscriptions(targets)).toList();
     }
 
     /** Deletes this shard's subscriptions that copy messages to a queue that another shard is about to delete. */
@@ -57,30 +56,26 @@ public final class QueueReferences {
 
     /** Returns the dead-letter policies that name these queues, of the queues that the caller may see, ordered by name. */
     public List<QueueReference> visibleDeadLetterSources(Set<QueueName> targets) {
-        return deadLetterSources(targets, queues.all(broker)).stream()
+        return deadLetterSources(targets).stream()
                 .filter(source -> queues.maySee(broker, new QueueName(queues.tenant(), source.referrer())))
                 .sorted(Comparator.comparing(QueueReference::referrer, String.CASE_INSENSITIVE_ORDER))
                 .toList();
     }
 
-    /**
-     * Returns the dead-letter policies that name these queues.
-     *
-     * @param all the tenant's queues on this shard
-     */
-    List<QueueReference> deadLetterSources(Set<QueueName> targets, List<QueueRecord> all) {
+    /** Returns the dead-letter policies that name these queues. */
+    List<QueueReference> deadLetterSources(Set<QueueName> targets) {
         var remote = queues.remote().referencesTo(targets).stream()
                 .filter(reference -> reference.kind() == QueueReference.Kind.DEAD_LETTERS_OF_QUEUE);
-        return Stream.concat(policies(targets, all), remote).toList();
+        return Stream.concat(policies(targets), remote).toList();
     }
 
     /**
      * Fails with 4000/10750 if the queue receives dead letters. Otherwise deletes its subscriptions on other shards,
      * which would create it again. The broker deletes those on this shard together with the queue.
      */
-    void prepareDeletion(QueueName queue, List<QueueRecord> all) {
+    void prepareDeletion(QueueName queue) {
         var target = Set.of(queue);
-        requireNoDeadLetters(Stream.concat(policies(target, all), subscriptions(target)));
+        requireNoDeadLetters(Stream.concat(policies(target), subscriptions(target)));
         var remote = queues.remote().referencesTo(target);
         requireNoDeadLetters(remote.stream());
         if (!remote.isEmpty()) {
@@ -102,15 +97,16 @@ public final class QueueReferences {
                 });
     }
 
-    private static Stream<QueueReference> policies(Set<QueueName> targets, List<QueueRecord> all) {
-        return all.stream()
+    private Stream<QueueReference> policies(Set<QueueName> targets) {
+        return broker.queuesOf(queues.tenant())
                 .flatMap(queue -> queue.attributes().deadLetterPolicy().stream()
                         .filter(policy -> targets.contains(policy.target()))
                         .map(policy -> new QueueReference(
                                 QueueReference.Kind.DEAD_LETTERS_OF_QUEUE,
                                 policy.target(),
                                 queue.name().value(),
-                                queue.id())));
+                                queue.id())))
+                .sorted(Comparator.comparing(QueueReference::referrer, String.CASE_INSENSITIVE_ORDER));
     }
 
     private Stream<QueueReference> subscriptions(Set<QueueName> targets) {

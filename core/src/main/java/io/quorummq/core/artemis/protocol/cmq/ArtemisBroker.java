@@ -67,6 +67,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
@@ -177,6 +178,19 @@ public final class ArtemisBroker implements Broker {
                 .flatMap(queue -> records.of(queue).stream())
                 .sorted(Comparator.comparing(queue -> queue.name().value(), String.CASE_INSENSITIVE_ORDER))
                 .toList();
+    }
+
+    @Override
+    public Stream<QueueRecord> queuesOf(TenantName tenant) {
+        return context.queues().all().stream()
+                .map(records::of)
+                .flatMap(Optional::stream)
+                .filter(queue -> queue.name().tenant().equals(tenant));
+    }
+
+    @Override
+    public long queueCountBound(TenantName tenant) {
+        return context.queues().all().size();
     }
 
     @Override

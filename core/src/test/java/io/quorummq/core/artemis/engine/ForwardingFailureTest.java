@@ -9,17 +9,20 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.artemis.engine.ForwardingShards.Network;
 import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.queue.QueueAttributes;
 import jakarta.jms.Session;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.transaction.impl.XidImpl;
+import org.apache.qpid.protonj2.client.Message;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -55,6 +58,33 @@ final class ForwardingFailureTest {
             var bodies = shards.drain("far", 302);
             assertThat(bodies.subList(0, 2)).containsExactly("first", "in doubt");
             assertThat(bodies.subList(2, bodies.size())).isEqualTo(numbered("slow", 300));
+        }
+    }
+
+    @Test
+    void delayDoesNotEndEarlyIfTheClockOfTheSourceIsBehind() throws Exception {
+        var clocks = Map.of("source", SettableClock.stopped(), "owner", SettableClock.stopped());
+        var ownerClock = clocks.get("owner");
+        ownerClock.advance(Duration.ofSeconds(40));
+        try (var shards = new ForwardingShards(
+                directory, home -> TestEngine.withClock(clocks.get(home.getFileName().toString()), home))) {
+            shards.owner.create("far", QueueAttributes.DEFAULT);
+            var stated = ownerClock.millis() + 10_000;
+            try (var client = new AmqpClient(shards.source)) {
+                var relative = Message.create("relative").annotation("x-opt-delivery-delay", 30_000L);
+                var absolute = Message.create("absolute").annotation("x-opt-delivery-time", stated);
+                assertThat(client.send("far", relative).isAccepted()).isTrue();
+                assertThat(client.send("far", absolute).isAccepted()).isTrue();
+            }
+            shards.awaitForwarded();
+            assertThat(shards.owner.counts("far").delayed()).isEqualTo(2);
+
+            ownerClock.advance(Duration.ofSeconds(29));
+            assertThat(shards.owner.take("far", 1)).containsExactly("absolute");
+            assertThat(shards.owner.counts("far").delayed()).isEqualTo(1);
+
+            ownerClock.advance(Duration.ofSeconds(1));
+            assertThat(shards.owner.take("far", 1)).containsExactly("relative");
         }
     }
 

@@ -52,19 +52,24 @@ final class BatchDelivery {
     private final DuplicateSendHandler repeatedSends;
     private final DestinationResolver destinations;
     private final int source;
+
+    /** The most by which the source's clock can be behind that of this shard. It includes the time in transit. */
+    private final long sourceLagMillis;
+
     private final Transaction tx;
     private final Set<DuplicateId> duplicateIds = new HashSet<>();
 
     /** The number of messages in the transaction, which their queue does not count yet. */
     private int routed;
 
-    private BatchDelivery(Factory engine, int source, Transaction tx) {
+    private BatchDelivery(Factory engine, ForwardBatch batch, Transaction tx) {
         this.server = engine.server();
         this.context = engine.context();
         this.policy = engine.policy();
         this.repeatedSends = engine.repeatedSends();
         this.destinations = engine.destinations();
-        this.source = source;
+        this.source = batch.source();
+        this.sourceLagMillis = Math.max(0, context.now() - batch.sentMillis());
         this.tx = tx;
     }
 
@@ -108,7 +113,7 @@ final class BatchDelivery {
             return;
         }
         LongSupplier bytes = envelope.message()::size;
-        var isDelayed = envelope.dueMillis() > context.now();
+        var isDelayed = dueMillis(envelope) > context.now();
         try {
             policy.check(
                     SendPath.SUBSCRIBED_QUEUE,
@@ -128,6 +133,11 @@ final class BatchDelivery {
         } catch (CmqException full) {
             throw NotStoredException.temporary(full.message());
         }
+    }
+
+    /** Returns the delivery time on this shard's clock. A delay would end early if the source's clock is behind. */
+    private long dueMillis(Envelope envelope) {
+        return envelope.dueMillis() + (envelope.isDelayRelative() ? sourceLagMillis : 0);
     }
 
     private void requireNotDropping(SimpleString address) throws Exception {
@@ -162,6 +172,10 @@ final class BatchDelivery {
             applyRules(destination, message);
         } else if (!destinations.accepts(address, message)) {
             throw NotStoredException.permanent("no queue of the address accepts the message");
+        }
+        if (dueMillis(envelope) != envelope.dueMillis()) {
+            message.setScheduledDeliveryTime(dueMillis(envelope));
+            message.reencode();
         }
         if (envelope.mode() == ForwardMode.MQTT) {
             message.setRoutingType(destination.routing());
@@ -288,9 +302,9 @@ final class BatchDelivery {
             SendPolicy policy,
             DuplicateSendHandler repeatedSends,
             DestinationResolver destinations) {
-        /** Begins the delivery of a batch from the given shard. */
-        BatchDelivery begin(int source, Transaction tx) {
-            return new BatchDelivery(this, source, tx);
+        /** Begins the delivery of a batch. */
+        BatchDelivery begin(ForwardBatch batch, Transaction tx) {
+            return new BatchDelivery(this, batch, tx);
         }
     }
 }

@@ -111,7 +111,7 @@ final class BatchReceiver {
     }
 
     private void deliver(ForwardBatch batch, Attempt attempt, Transaction tx, List<Long> ids) throws Exception {
-        var delivery = deliveries.begin(batch.source(), tx);
+        var delivery = deliveries.begin(batch, tx);
         for (var entry : batch.entries().subList(0, attempt.messages())) {
             var envelope = Envelope.parse(entry.envelope());
             if (attempt.rejection().isEmpty()) {

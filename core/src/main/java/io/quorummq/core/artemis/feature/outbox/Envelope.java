@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.feature.outbox;
 
 import io.quorummq.core.artemis.extension.ForwardMode;
+import io.quorummq.core.artemis.extension.RelativeDelay;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import java.util.Objects;
 import org.apache.activemq.artemis.api.core.Message;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param address an address or a fully qualified queue name
  * @param deduplicates whether the owner applies the message's duplicate id
  * @param dueMillis the scheduled delivery time, or 0
+ * @param isDelayRelative whether that time was computed on the clock of the shard that has the outbox
  * @param deadLetterOf the address at which the message was dead-lettered or expired, or an empty string
  */
 @SuppressWarnings("EnumOrdinal") // ForwardMode documents that its order is stored.
@@ -26,6 +28,7 @@ record Envelope(
         Routing routing,
         boolean deduplicates,
         long dueMillis,
+        boolean isDelayRelative,
         String deadLetterOf,
         EncodedMessage message) {
     private static final int HEADER_BYTES = 256;
@@ -45,6 +48,7 @@ record Envelope(
                 new Routing(context.getRoutingType(), !isClient || message.getRoutingType() != null),
                 context.isDuplicateDetection() && !isDeadLetter,
                 MessageMapper.dueMillis(message),
+                RelativeDelay.isScheduled(message),
                 Objects.toString(origin, ""),
                 EncodedMessage.of(message));
     }
@@ -68,6 +72,7 @@ record Envelope(
             out.writeBoolean(routing.isStated());
             out.writeBoolean(deduplicates);
             out.writeLong(dueMillis);
+            out.writeBoolean(isDelayRelative);
             out.writeUTF(deadLetterOf);
             message.writeTo(out);
         });
@@ -82,6 +87,7 @@ record Envelope(
                         new Routing(RoutingType.getType(in.readByte()), in.readBoolean()),
                         in.readBoolean(),
                         in.readLong(),
+                        in.readBoolean(),
                         in.readUTF(),
                         EncodedMessage.readFrom(in)));
     }

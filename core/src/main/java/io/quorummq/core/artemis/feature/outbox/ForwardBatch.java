@@ -12,8 +12,10 @@ import java.util.List;
  *
  * @param source the shard of the outbox
  * @param floor a sequence number below which none of the source's outboxes will send again
+ * @param sentMillis the time on the source's clock when it sent this request
  */
-record ForwardBatch(int source, TenantName tenant, String address, long sequence, long floor, List<Entry> entries) {
+record ForwardBatch(
+        int source, TenantName tenant, String address, long sequence, long floor, long sentMillis, List<Entry> entries) {
     private static final int HEADER_BYTES = 256;
 
     byte[] bytes() {
@@ -26,6 +28,7 @@ record ForwardBatch(int source, TenantName tenant, String address, long sequence
             out.writeUTF(address);
             out.writeLong(sequence);
             out.writeLong(floor);
+            out.writeLong(sentMillis);
             out.writeInt(entries.size());
             for (var entry : entries) {
                 out.writeLong(entry.id());
@@ -41,6 +44,7 @@ record ForwardBatch(int source, TenantName tenant, String address, long sequence
                         in.readInt(),
                         new TenantName(in.readUTF()),
                         in.readUTF(),
+                        in.readLong(),
                         in.readLong(),
                         in.readLong(),
                         readEntries(in)));

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.feature.outbox;
 
 import io.quorummq.core.artemis.extension.OutboxName;
 import io.quorummq.core.artemis.feature.tenant.TenantResolver;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -17,14 +18,16 @@ final class ForwardingChannel {
 
     private final TenantResolver owners;
     private final ForwardingPause pause;
+    private final InstantSource clock;
     private final Map<Integer, AtomicLong> inFlightBytes = new ConcurrentHashMap<>();
     private volatile @Nullable ShardTransport transport;
     private volatile long floor;
     private volatile boolean isClosed;
 
-    ForwardingChannel(TenantResolver owners, ForwardingPause pause) {
+    ForwardingChannel(TenantResolver owners, ForwardingPause pause, InstantSource clock) {
         this.owners = owners;
         this.pause = pause;
+        this.clock = clock;
     }
 
     void connect(ShardTransport connected) {
@@ -62,7 +65,7 @@ final class ForwardingChannel {
             return CompletableFuture.failedFuture(new IllegalStateException("this engine is not part of a cluster"));
         }
         var request = new ForwardBatch(
-                        owners.shard(), outbox.tenant(), outbox.address(), sequence, Math.min(floor, sequence), entries)
+                        owners.shard(), outbox.tenant(), outbox.address(), sequence, Math.min(floor, sequence), clock.millis(), entries)
                 .bytes();
         var size = request.length;
         var response = connected.send(shard, request);

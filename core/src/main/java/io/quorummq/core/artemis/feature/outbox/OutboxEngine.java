@@ -60,7 +60,7 @@ public final class OutboxEngine implements EnginePart {
         this.context = context;
         var owners = tenants.owners();
         this.pause = new ForwardingPause(() -> server.getStorageManager().generateID(), System::nanoTime);
-        this.channel = new ForwardingChannel(owners, pause);
+        this.channel = new ForwardingChannel(owners, pause, context.clock());
         this.outboxes = new OutboxRegistry(server, owners, channel, Math.max(OUTBOXES_MIN, queuesMax / 2));
         var destinations = new DestinationResolver(server, tenants, security);
         this.receiver = new BatchReceiver(

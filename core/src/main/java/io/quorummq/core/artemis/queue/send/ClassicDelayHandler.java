@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.send;
 
+import io.quorummq.core.artemis.extension.RelativeDelay;
 import io.quorummq.core.artemis.queue.send.DelayRules.InvalidDelayException;
 import io.quorummq.core.artemis.storage.message.OpenWire;
 import java.time.InstantSource;
@@ -51,7 +52,7 @@ final class ClassicDelayHandler {
             return convertToClusterClock(message);
         }
         try {
-            message.setScheduledDeliveryTime(Math.addExact(clock.millis(), Long.parseLong(delay)));
+            RelativeDelay.schedule(message, Math.addExact(clock.millis(), Long.parseLong(delay)));
         } catch (NumberFormatException | ArithmeticException e) {
             throw new InvalidDelayException(DELAY, delay, "a number of milliseconds");
         }
@@ -70,7 +71,7 @@ final class ClassicDelayHandler {
             return false;
         }
         // A negative value means that the sum overflowed. The delay is then rejected as too long.
-        message.setScheduledDeliveryTime(due < 0 ? Long.MAX_VALUE : clock.millis() + due - arrival);
+        RelativeDelay.schedule(message, due < 0 ? Long.MAX_VALUE : clock.millis() + due - arrival);
         return true;
     }
 

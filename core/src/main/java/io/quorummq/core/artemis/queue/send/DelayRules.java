@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.send;
 
+import io.quorummq.core.artemis.extension.RelativeDelay;
 import java.time.Duration;
 import java.time.InstantSource;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
@@ -79,7 +80,7 @@ final class DelayRules {
         if (millis < 0 || millis > longest.toMillis()) {
             throw new InvalidDelayException(DELAY, millis, "0 to " + longest.toMillis() + " milliseconds");
         }
-        message.setScheduledDeliveryTime(clock.millis() + millis);
+        RelativeDelay.schedule(message, clock.millis() + millis);
         return true;
     }
 

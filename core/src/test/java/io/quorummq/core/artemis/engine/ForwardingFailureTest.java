@@ -67,7 +67,8 @@ final class ForwardingFailureTest {
         var ownerClock = clocks.get("owner");
         ownerClock.advance(Duration.ofSeconds(40));
         try (var shards = new ForwardingShards(
-                directory, home -> TestEngine.withClock(clocks.get(home.getFileName().toString()), home))) {
+                directory,
+                home -> TestEngine.withClock(clocks.get(home.getFileName().toString()), home))) {
             shards.owner.create("far", QueueAttributes.DEFAULT);
             var stated = ownerClock.millis() + 10_000;
             try (var client = new AmqpClient(shards.source)) {

@@ -15,7 +15,13 @@ import java.util.List;
  * @param sentMillis the time on the source's clock when it sent this request
  */
 record ForwardBatch(
-        int source, TenantName tenant, String address, long sequence, long floor, long sentMillis, List<Entry> entries) {
+        int source,
+        TenantName tenant,
+        String address,
+        long sequence,
+        long floor,
+        long sentMillis,
+        List<Entry> entries) {
     private static final int HEADER_BYTES = 256;
 
     byte[] bytes() {

@@ -65,7 +65,13 @@ final class ForwardingChannel {
             return CompletableFuture.failedFuture(new IllegalStateException("this engine is not part of a cluster"));
         }
         var request = new ForwardBatch(
-                        owners.shard(), outbox.tenant(), outbox.address(), sequence, Math.min(floor, sequence), clock.millis(), entries)
+                        owners.shard(),
+                        outbox.tenant(),
+                        outbox.address(),
+                        sequence,
+                        Math.min(floor, sequence),
+                        clock.millis(),
+                        entries)
                 .bytes();
         var size = request.length;
         var response = connected.send(shard, request);

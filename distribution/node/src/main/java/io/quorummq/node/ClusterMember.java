@@ -101,6 +101,7 @@ public final class ClusterMember implements AutoCloseable {
     private final NewShardCheck newShardCheck;
     private final DataReplicas dataReplicas;
     private final MetadataPropagation propagation;
+    private final BackupHandler backups;
     private final ReplicaPlacement placement;
     private final JoinCoordinator joinCoordinator;
     private final ClusterReports reports;
@@ -166,7 +167,8 @@ public final class ClusterMember implements AutoCloseable {
         newShardCheck = new NewShardCheck(shards, node.newPeerPort(), peers, node.budget());
         dataReplicas = new DataReplicas(node, shared, shards, newShardCheck);
         propagation = new MetadataPropagation(shard, layout, peers, node.threads(), this::actOnMetadata);
-        placement = new ReplicaPlacement(node, shared, shards, dataReplicas, propagation);
+        backups = new BackupHandler(cluster.clusterId(), shards, layout, peers, node.wall(), node.threads());
+        placement = new ReplicaPlacement(node, shared, shards, dataReplicas, propagation, backups::isRunning);
         joinCoordinator = new JoinCoordinator(shard, peers);
         reports = new ClusterReports(cluster.self(), shards, layout, metadata.status(), metadata.verifier(), peers);
         balancer = new LeaderBalancer(
@@ -252,12 +254,11 @@ public final class ClusterMember implements AutoCloseable {
 
     /** Registers the commands that concern the whole cluster. They are sent to shard 0. */
     private void registerClusterCommands(ShardCommands commands) {
-        var backups = new BackupHandler(cluster.clusterId(), shards, layout, node.peers(), node.wall(), node.threads());
         backups.register();
         var splitCommands = new SplitCommandHandler(
                 shards, layout, level, newShardCheck, placement.founders(), propagation, node.peers());
         splitCommands.register();
-        placement.splitAutomatically(splitCommands, backups::isRunning);
+        placement.splitAutomatically(splitCommands);
         new OutboxCommandHandler(shards, layout).register();
         splits.register(dataReplicas::update, backups::isRunning);
         reports.register(commands, splitCommands::lastSplit);

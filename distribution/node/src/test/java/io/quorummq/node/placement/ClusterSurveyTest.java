@@ -31,6 +31,7 @@ final class ClusterSurveyTest {
     private static final ClusterState.Limits LIMITS = new ClusterState.Limits(Duration.ofMinutes(10), 80, 0);
 
     private final Map<String, NodeReport> reports = new HashMap<>();
+    private int backupWriter;
 
     private void report(int node, UUID replica, boolean isPresent, long term, List<Member> voters) {
         var entry = new NodeReport.ShardEntry(
@@ -42,7 +43,7 @@ final class ClusterSurveyTest {
                 0,
                 0,
                 voters.stream().map(voter -> new NodeReport.Voter(voter, 0, 0)).toList());
-        var report = new NodeReport(new UUID(0, node), new UUID(2, node), 1, 1, 9, List.of(entry));
+        var report = new NodeReport(new UUID(0, node), new UUID(2, node), 1, 1, 9, node == backupWriter, List.of(entry));
         reports.put("n" + node, NodeReport.parse(report.bytes()));
     }
 

@@ -12,6 +12,7 @@ import io.quorummq.rest.action.management.DescribeDeadLetters;
 import io.quorummq.rest.action.management.DescribeMoves;
 import io.quorummq.rest.action.management.DescribeOverview;
 import io.quorummq.rest.action.management.DescribeQueues;
+import io.quorummq.rest.action.management.DescribeSubscriptions;
 import io.quorummq.rest.action.management.DescribeTenants;
 import io.quorummq.rest.action.management.DescribeTopics;
 import io.quorummq.rest.action.management.DiscardMessages;
@@ -51,6 +52,7 @@ import io.quorummq.rest.action.shard.UnsubscribeQueue;
 import io.quorummq.rest.action.subscription.ClearSubscriptionFilterTags;
 import io.quorummq.rest.action.subscription.GetSubscriptionAttributes;
 import io.quorummq.rest.action.subscription.ListSubscriptionByTopic;
+import io.quorummq.rest.action.subscription.RetrySubscription;
 import io.quorummq.rest.action.subscription.SetSubscriptionAttributes;
 import io.quorummq.rest.action.subscription.Subscribe;
 import io.quorummq.rest.action.subscription.Unsubscribe;
@@ -127,6 +129,8 @@ public final class ActionRegistry {
                 new SetSubscriptionAttributes(),
                 new ClearSubscriptionFilterTags(),
                 new Unsubscribe(),
+                new RetrySubscription(),
+                new DescribeSubscriptions(),
                 new DescribeOverview(),
                 new DescribeQueues(),
                 new DescribeTopics(),

@@ -38,7 +38,7 @@ final class ActionRoutesTest {
             owner of t: cmq:ModifyTopicAttribute tdmq:ClearCmqSubscriptionFilterTags tdmq:CreateCmqSubscribe
             owner of t: tdmq:CreateCmqTopic tdmq:DeleteCmqSubscribe tdmq:DeleteCmqTopic tdmq:DescribeCmqSubscriptionDetail
             owner of t: tdmq:DescribeCmqTopicDetail tdmq:ModifyCmqSubscriptionAttribute tdmq:ModifyCmqTopicAttribute
-            owner of t: tdmq:PublishCmqMsg
+            owner of t: tdmq:PublishCmqMsg DescribeSubscriptions RetrySubscription
             owner of dead: ListDeadLetterSourceQueues cmq:DescribeDeadLetterSourceQueues
             owner of dead: tdmq:DescribeCmqDeadLetterSourceQueues
             holder of queue q: BrowseMessages DescribeConsumers DescribeQueues DiscardMessages MoveMessages PurgeQueue
@@ -81,6 +81,7 @@ final class ActionRoutesTest {
             DeclareQueue,                       address,         t,     owner of t
             DescribeQueues,                     topicName,       t,     owner of t
             DescribeQueues,                     searchWord,      q,     all shards
+            DescribeSubscriptions,              failing,         1,     all shards
             DescribeMoves,                      searchWord,      q,     all shards
             tdmq:DescribeCmqSubscriptionDetail, queryType,       queue, all shards
             SendMessage,                        queueName,       ID:h:1:2, holder of queue ID:h:1:2

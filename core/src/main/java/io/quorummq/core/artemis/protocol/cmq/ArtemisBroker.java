@@ -8,6 +8,7 @@ import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.feature.half.HalfMessageEngine;
 import io.quorummq.core.artemis.feature.management.ManagementEngine;
 import io.quorummq.core.artemis.feature.outbox.OutboxEngine;
+import io.quorummq.core.artemis.feature.push.PushQueues;
 import io.quorummq.core.artemis.feature.rewind.RewindEngine;
 import io.quorummq.core.artemis.feature.tenant.ArtemisTenants;
 import io.quorummq.core.artemis.feature.tenant.ConsumerTracker;
@@ -129,7 +130,14 @@ public final class ArtemisBroker implements Broker {
                 context.clock(),
                 context.part(ConsumerTracker.class));
         this.topics = new ArtemisTopics(
-                server, context.part(TopicEngine.class), permissions, policy, repeatedSends, context.clock(), control);
+                server,
+                context.part(TopicEngine.class),
+                context.part(PushQueues.class),
+                permissions,
+                policy,
+                repeatedSends,
+                context.clock(),
+                control);
     }
 
     @Override

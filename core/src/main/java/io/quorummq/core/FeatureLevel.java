@@ -26,6 +26,9 @@ public interface FeatureLevel {
     /** The level at which a tenant's names may be spread over several shards. */
     int SPREAD = 4;
 
+    /** The level at which external users may log in, own stored objects and appear in forwarded requests. */
+    int EXTERNAL_LOGINS = 4;
+
     /** The level of a broker that does not share its data with nodes of another version. */
     FeatureLevel LATEST = needed -> true;
 

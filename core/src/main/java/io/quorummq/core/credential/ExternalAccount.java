@@ -1,0 +1,87 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.credential;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorummq.core.tenant.TenantName;
+import java.net.URLDecoder;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The two texts that stand for an external user. The ID, such as {@code external:alice} or {@code external.acme:alice},
+ * names the user and the tenant. It appears in logs and as the owner of stored objects. The account is the ID followed by
+ * a space and the roles of one login, so any node can check its permissions without asking the directory.
+ *
+ * <p>Neither text proves anything. An account must come from {@link ExternalLogins} or from another node, and never from
+ * a client.
+ */
+public final class ExternalAccount {
+    /** The maximum length of a user name. */
+    public static final int NAME_CHARACTERS_MAX = 256;
+
+    private static final String PREFIX = "external";
+    private static final Pattern ID = Pattern.compile(PREFIX + "(?:\\.([a-z][a-z0-9-]{0,31}))?:[^ ]+");
+
+    /** Matches the characters that are percent-encoded, so that an ID is one visible word. */
+    private static final Pattern RESERVED = Pattern.compile("[%\\p{Z}\\p{C}]");
+
+    private static final HexFormat ENCODING = HexFormat.of().withPrefix("%").withUpperCase();
+
+    private ExternalAccount() {}
+
+    /**
+     * Creates the credential of an external user. It has no key.
+     *
+     * @throws CredentialException if the name or a role is invalid
+     */
+    public static Credential of(String name, TenantName tenant, Set<String> roles) {
+        if (name.isEmpty() || name.length() > NAME_CHARACTERS_MAX) {
+            throw new CredentialException("user name \"" + CredentialException.shown(name) + "\" is not allowed: 1 to "
+                    + NAME_CHARACTERS_MAX + " characters");
+        }
+        var encoded = RESERVED.matcher(name)
+                .replaceAll(found -> ENCODING.formatHex(found.group().getBytes(UTF_8)));
+        var id = PREFIX + (tenant.isDefault() ? "" : "." + tenant) + ":" + encoded;
+        return new Credential(id, "", null, roles, tenant);
+    }
+
+    /** Returns the credential that an account describes. An ID alone describes a credential without roles. */
+    public static Optional<Credential> parse(String account) {
+        if (!account.startsWith(PREFIX)) {
+            return Optional.empty();
+        }
+        var id = idOf(account);
+        var form = ID.matcher(id);
+        if (!form.matches()) {
+            return Optional.empty();
+        }
+        var tenant = form.group(1) == null ? TenantName.DEFAULT : new TenantName(form.group(1));
+        var roles = Stream.of(account.substring(id.length()).strip().split(",", -1))
+                .filter(role -> !role.isEmpty())
+                .collect(Collectors.toSet());
+        try {
+            return Optional.of(new Credential(id, "", null, roles, tenant));
+        } catch (CredentialException invalidRole) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the ID in the account of any credential. The account of a built-in credential is its ID. */
+    public static String idOf(String account) {
+        var space = account.indexOf(' ');
+        return space < 0 ? account : account.substring(0, space);
+    }
+
+    static boolean isId(String text) {
+        return ID.matcher(text).matches();
+    }
+
+    static String nameIn(String id) {
+        return URLDecoder.decode(id.substring(id.indexOf(':') + 1).replace("+", "%2B"), UTF_8);
+    }
+}

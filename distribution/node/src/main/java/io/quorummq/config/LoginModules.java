@@ -1,23 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.config;
 
-import static javax.security.auth.login.AppConfigurationEntry.LoginModuleControlFlag.REQUIRED;
-import static javax.security.auth.login.AppConfigurationEntry.LoginModuleControlFlag.REQUISITE;
-import static javax.security.auth.login.AppConfigurationEntry.LoginModuleControlFlag.SUFFICIENT;
-
-import io.quorummq.config.LoginConfig.Declaration;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.configuration.BootstrapXml;
 import io.quorummq.core.artemis.configuration.BrokerProperties;
 import io.quorummq.core.artemis.configuration.ConfigFinding;
+import io.quorummq.core.artemis.login.LoginConfig;
+import io.quorummq.core.artemis.login.LoginModuleEntry;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 
@@ -27,12 +22,6 @@ import java.util.stream.IntStream;
  * users.
  */
 final class LoginModules {
-    private static final String OF_FILES = "PropertiesLoginModule";
-    private static final String OPTION = "org.apache.activemq.jaas.properties.";
-
-    /** Modules that neither accept nor reject a user. */
-    private static final Set<String> NEUTRAL = Set.of("AuditLoginModule", "PrincipalConversionLoginModule");
-
     private final InstanceDirectory home;
     private final List<UserFiles> active = new ArrayList<>();
     private final Set<Path> named = new LinkedHashSet<>();
@@ -88,7 +77,7 @@ final class LoginModules {
     private void readDomain(String domain) {
         var file = home.etc().resolve(LoginConfig.FILE);
         var overriding = BrokerProperties.beside(home.brokerXml(), home.directory()).loginModules(domain).stream()
-                .map(entry -> new Declaration(
+                .map(entry -> new LoginModuleEntry(
                         home.etc().resolve(BrokerProperties.FILE).toString(), domain, entry))
                 .toList();
         if (overriding.isEmpty() && !Files.exists(file)) {
@@ -98,10 +87,10 @@ final class LoginModules {
             return;
         }
         var modules = new ArrayList<>(overriding);
-        for (var module : Files.exists(file) ? LoginConfig.read(home) : List.<Declaration>of()) {
+        for (var module : Files.exists(file) ? LoginConfig.read(file, home.directory()) : List.<LoginModuleEntry>of()) {
             if (overriding.isEmpty() && module.domain().equals(domain)) {
                 modules.add(module);
-            } else if (!NEUTRAL.contains(module.name())) {
+            } else if (!module.isNeutral()) {
                 findings.add(ConfigFinding.ignored(module.describe("its users are not imported, because domain '"
                         + module.domain() + "' is not the domain used for password authentication")));
             }
@@ -113,18 +102,18 @@ final class LoginModules {
         IntStream.range(0, modules.size()).forEach(index -> readModule(modules, index));
     }
 
-    private void readModule(List<Declaration> modules, int index) {
+    private void readModule(List<LoginModuleEntry> modules, int index) {
         var module = modules.get(index);
-        if (!module.name().equals(OF_FILES)) {
-            if (!NEUTRAL.contains(module.name())) {
+        if (!module.readsUserFiles()) {
+            if (!module.isNeutral()) {
                 findings.add(ConfigFinding.ignored(
                         module.describe("its users are not imported: create them with 'quorummq credential add'")));
             }
             return;
         }
-        var files = new UserFiles(file(module, "user"), file(module, "role"));
+        var files = new UserFiles(module.file("user", home.directory()), module.file("role", home.directory()));
         named.addAll(List.of(files.users(), files.roles()));
-        var other = alsoRequired(modules, index);
+        var other = LoginModuleEntry.alsoRequired(modules, index);
         if (other.isPresent()) {
             findings.add(ConfigFinding.warning(module.describe(
                     "the users of " + files.users() + " are not imported, because" + " they also had to pass "
@@ -138,31 +127,5 @@ final class LoginModules {
                         module.describe(file + " does not exist, so nothing is imported from it")));
             }
         }
-    }
-
-    /**
-     * Returns another module that users of this module also had to pass, if there is one. JAAS stops at the first
-     * sufficient module that succeeds.
-     */
-    private static Optional<Declaration> alsoRequired(List<Declaration> modules, int index) {
-        var end = modules.get(index).entry().getControlFlag().equals(SUFFICIENT) ? index : modules.size();
-        return IntStream.range(0, end)
-                .filter(other -> other != index)
-                .mapToObj(modules::get)
-                .filter(other ->
-                        Set.of(REQUIRED, REQUISITE).contains(other.entry().getControlFlag()))
-                .filter(other -> !NEUTRAL.contains(other.name()))
-                .findFirst();
-    }
-
-    /**
-     * Resolves a user or role file as Artemis does: relative to {@code baseDir}, with the option's name as the default
-     * file name.
-     */
-    private Path file(Declaration module, String option) {
-        var options = module.entry().getOptions();
-        var base = home.directory().resolve(Objects.toString(options.get("baseDir"), "etc"));
-        return Path.of(base.toString(), Objects.toString(options.get(OPTION + option), option))
-                .normalize();
     }
 }

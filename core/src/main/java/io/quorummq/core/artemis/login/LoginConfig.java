@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.config;
+package io.quorummq.core.artemis.login;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -21,44 +21,30 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import javax.security.auth.login.AppConfigurationEntry;
 import javax.security.auth.login.Configuration;
 
 /** Reads a JAAS {@code login.config} with the JDK's parser, which is also the one that Artemis uses. */
-final class LoginConfig {
-    static final String FILE = "login.config";
+public final class LoginConfig {
+    public static final String FILE = "login.config";
 
     private LoginConfig() {}
-
-    /** One login module of a domain, and the file and line that declare it. */
-    record Declaration(String place, String domain, AppConfigurationEntry entry) {
-        /** Returns the module's class name without its package. */
-        String name() {
-            var name = entry.getLoginModuleName();
-            return name.substring(name.lastIndexOf('.') + 1);
-        }
-
-        String describe(String text) {
-            return place + ": " + name() + ": " + text;
-        }
-    }
 
     /**
      * Returns the modules of all domains, in file order.
      *
+     * @param home the instance directory, against which placeholders are resolved
      * @throws ConfigurationException if the file cannot be read or parsed
      */
-    static List<Declaration> read(InstanceDirectory home) {
-        var file = home.etc().resolve(FILE);
+    public static List<LoginModuleEntry> read(Path file, Path home) {
         try {
-            var text = new Placeholders(home.directory()).fill(text(file).replace("${/}", "/"));
+            var text = new Placeholders(home).fill(text(file).replace("${/}", "/"));
             var configuration = parse(file, text);
-            var modules = new ArrayList<Declaration>();
+            var modules = new ArrayList<LoginModuleEntry>();
             moduleLines(text).forEach((domain, lines) -> {
                 var entries = configuration.getAppConfigurationEntry(domain);
                 for (var i = 0; entries != null && i < entries.length; i++) {
                     var place = i < lines.size() ? file + " line " + lines.get(i) : file.toString();
-                    modules.add(new Declaration(place, domain, entries[i]));
+                    modules.add(new LoginModuleEntry(place, domain, entries[i]));
                 }
             });
             return modules;

@@ -97,10 +97,15 @@ public record Credential(
     }
 
     private static void requireRole(String role) {
-        if (!ROLE.matcher(role).matches()) {
+        if (!isRole(role)) {
             throw new CredentialException("role \"" + CredentialException.shown(role)
                     + "\" is not allowed: 1 to 128 characters without spaces or commas");
         }
+    }
+
+    /** Returns whether the text is a valid role name. */
+    public static boolean isRole(String text) {
+        return ROLE.matcher(text).matches();
     }
 
     /** Generates a credential that can sign requests, with 190 random bits each in the ID and the key. */

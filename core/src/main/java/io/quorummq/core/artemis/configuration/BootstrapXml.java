@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.w3c.dom.Element;
 
-/** The {@code bootstrap.xml} of an Artemis instance. Only its JAAS domain has an effect here: it selects the users to import. */
+/** The {@code bootstrap.xml} of an Artemis instance. Only its JAAS domains have an effect here. */
 public final class BootstrapXml {
     public static final String FILE = "bootstrap.xml";
 
@@ -51,6 +51,13 @@ public final class BootstrapXml {
                 .map(security -> security.getAttribute("domain"))
                 .filter(domain -> !domain.isEmpty())
                 .orElse(DEFAULT_DOMAIN));
+    }
+
+    /** Returns the {@code login.config} domain for clients that present a certificate, if there is a separate one. */
+    public Optional<String> certificateDomain() {
+        return first("jaas-security")
+                .map(security -> security.getAttribute("certificate-domain"))
+                .filter(domain -> !domain.isEmpty());
     }
 
     /** Returns the settings that have no effect. */

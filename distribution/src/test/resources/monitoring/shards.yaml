@@ -34,6 +34,49 @@ tests:
         exp_samples:
           - {labels: '{alertname="QuorumMQNoLeader", job="quorummq", shard="1"}', value: 1}
 
+  - name: the newest backup of a cluster is too old, is missing, or has no running node
+    interval: 1m
+    input_series:
+      - {series: 'quorummq_backup_interval_seconds{job="aging", instance="n1"}', values: 3600x130}
+      - {series: 'quorummq_backup_age_seconds{job="aging", instance="n1"}', values: 0+60x130}
+      - {series: 'quorummq_backup_interval_seconds{job="never", instance="n1"}', values: 3600x130}
+      - {series: 'quorummq_backup_age_seconds{job="never", instance="n1"}', values: NaNx130}
+      - {series: 'quorummq_backup_interval_seconds{job="down", instance="n1"}', values: 3600 3600 stale}
+      - {series: 'quorummq_backup_age_seconds{job="down", instance="n1"}', values: 0 60 stale}
+      - {series: 'quorummq_backup_interval_seconds{job="turned-off", instance="n1"}', values: 3600 0x130}
+      - {series: 'quorummq_backup_age_seconds{job="turned-off", instance="n1"}', values: NaNx130}
+      - {series: 'quorummq_backup_interval_seconds{job="quorummq", instance="n1"}', values: 0x130}
+      - {series: 'quorummq_backup_age_seconds{job="quorummq", instance="n1"}', values: NaNx130}
+      - {series: 'quorummq_backup_interval_seconds{job="quorummq", instance="n2"}', values: 3600x130}
+      - {series: 'quorummq_backup_age_seconds{job="quorummq", instance="n2"}', values: 0+60x59 0+60x59 0+60x10}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="QuorumMQBackupOld", alertstate="firing"})
+        eval_time: 110m
+        exp_samples:
+          - {labels: '{job="down"}', value: 1}
+          - {labels: '{job="never"}', value: 1}
+      - expr: count by (job) (ALERTS{alertname="QuorumMQBackupOld", alertstate="firing"})
+        eval_time: 125m
+        exp_samples:
+          - {labels: '{job="aging"}', value: 1}
+          - {labels: '{job="down"}', value: 1}
+          - {labels: '{job="never"}', value: 1}
+      - {expr: 'panel(Age of the last backup)', eval_time: 70m, exp_samples: [{labels: '{}', value: 600}]}
+
+  - name: a failed backup raises an alert unless a retry succeeds soon
+    interval: 1m
+    input_series:
+      - {series: 'quorummq_backup_failed{job="quorummq", instance="n1"}', values: 1x40}
+      - {series: 'quorummq_backup_failed{job="quorummq", instance="n2"}', values: 1x5 0x35}
+    alert_rule_test:
+      - eval_time: 35m
+        alertname: QuorumMQBackupFailed
+        exp_alerts:
+          - exp_labels: {job: quorummq, instance: n1, severity: warning}
+            exp_annotations:
+              summary: Scheduled backups fail on n1
+              description: Run "quorummq cluster status" to see the cause.
+
   - name: shards stay under-replicated while the leader of shard 0 changes
     interval: 1m
     input_series:

@@ -26,6 +26,9 @@ public interface FeatureLevel {
     /** The level at which a tenant's names may be spread over several shards. */
     int SPREAD = 4;
 
+    /** The level at which nodes ask each other about their scheduled backups, so that only one writes each. */
+    int SCHEDULED_BACKUPS = 4;
+
     /** The level at which external users may log in, own stored objects and appear in forwarded requests. */
     int EXTERNAL_LOGINS = 4;
 

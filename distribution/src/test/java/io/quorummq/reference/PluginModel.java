@@ -5,6 +5,7 @@ import io.quorummq.admin.AdminSettings;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.memory.MemoryBudget;
+import io.quorummq.node.backup.BackupSettings;
 import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.rest.transport.RestSettings;
 import java.io.IOException;
@@ -29,6 +30,7 @@ record PluginModel(String name, BiFunction<Map<String, String>, MemoryBudget, Ob
             new PluginModel("QueuePlugin", EngineSettings::of),
             new PluginModel("ReplicationPlugin", (values, heap) -> ReplicationSettings.of(values, heap.heapBytes())),
             new PluginModel("CmqBridge", RestSettings::of),
+            new PluginModel("BackupPlugin", (values, heap) -> BackupSettings.of(values)),
             new PluginModel("AdminPlugin", (values, heap) -> AdminSettings.of(values)));
 
     List<String> keys() {

@@ -14,7 +14,6 @@ import io.quorummq.core.file.DurableFile;
 import io.quorummq.core.memory.HeapTooSmallException;
 import io.quorummq.core.push.PushListener;
 import io.quorummq.node.PeriodicTaskRunner.PeriodicTask;
-import io.quorummq.node.administration.BackupHandler;
 import io.quorummq.node.administration.CertificateRenewalHandler;
 import io.quorummq.node.administration.ClusterCommandHandler;
 import io.quorummq.node.administration.ClusterConfigUpdater;
@@ -101,7 +100,7 @@ public final class ClusterMember implements AutoCloseable {
     private final NewShardCheck newShardCheck;
     private final DataReplicas dataReplicas;
     private final MetadataPropagation propagation;
-    private final BackupHandler backups;
+    private final NodeBackups backups;
     private final ReplicaPlacement placement;
     private final JoinCoordinator joinCoordinator;
     private final ClusterReports reports;
@@ -167,7 +166,7 @@ public final class ClusterMember implements AutoCloseable {
         newShardCheck = new NewShardCheck(shards, node.newPeerPort(), peers, node.budget());
         dataReplicas = new DataReplicas(node, shared, shards, newShardCheck);
         propagation = new MetadataPropagation(shard, layout, peers, node.threads(), this::actOnMetadata);
-        backups = new BackupHandler(cluster.clusterId(), shards, layout, peers, node.wall(), node.threads());
+        backups = new NodeBackups(node, shared, shards);
         placement = new ReplicaPlacement(node, shared, shards, dataReplicas, propagation, backups::isRunning);
         joinCoordinator = new JoinCoordinator(shard, peers);
         reports = new ClusterReports(cluster.self(), shards, layout, metadata.status(), metadata.verifier(), peers);
@@ -254,7 +253,7 @@ public final class ClusterMember implements AutoCloseable {
 
     /** Registers the commands that concern the whole cluster. They are sent to shard 0. */
     private void registerClusterCommands(ShardCommands commands) {
-        backups.register();
+        backups.register(commands);
         var splitCommands = new SplitCommandHandler(
                 shards, layout, level, newShardCheck, placement.founders(), propagation, node.peers());
         splitCommands.register();
@@ -327,6 +326,7 @@ public final class ClusterMember implements AutoCloseable {
                                 node.settings().rehearsals())
                         .start(shard);
             }
+            backups.start();
         } catch (IOException e) {
             throw new ConfigurationException("this node cannot join its cluster: " + e.getMessage(), e);
         } catch (ExecutionException e) {
@@ -437,6 +437,7 @@ public final class ClusterMember implements AutoCloseable {
             metrics.beforeScrape(replication::refresh);
         });
         placement.bindTo(metrics);
+        backups.bindTo(metrics.registry());
         disk.bindTo(metrics.registry());
         acceptors.bindTo(metrics.registry());
         new GatewayMeters(gateway, router).bindTo(metrics.registry());
@@ -450,6 +451,7 @@ public final class ClusterMember implements AutoCloseable {
                         node.alarm().warning().map(warning -> cluster.self() + ": " + warning),
                         duties.difference(),
                         clockWatch.warning(),
+                        backups.warning(),
                         certificateWatch.warning())
                 .flatMap(Optional::stream);
         var ofGateway = router.warnings().stream().map(warning -> cluster.self() + ": " + warning);
@@ -499,6 +501,7 @@ public final class ClusterMember implements AutoCloseable {
     @Override
     public void close() {
         router.close();
+        backups.stop();
         placement.stop();
         splits.close();
         dataReplicas.stop();

@@ -13,6 +13,8 @@ import io.quorummq.core.artemis.configuration.ConfigurationCheck;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.core.credential.CredentialFile;
 import io.quorummq.core.memory.MemoryBudget;
+import io.quorummq.node.backup.BackupPlugin;
+import io.quorummq.node.backup.BackupSettings;
 import io.quorummq.replication.ReplicationPlugin;
 import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.replication.identity.ClusterConfiguration;
@@ -117,6 +119,7 @@ public final class InstanceValidator {
         configuration.requireUsable();
         var budget = MemoryBudget.ofThisProcess();
         ReplicationSettings.of(ReplicationPlugin.propertiesIn(configuration), budget.heapBytes());
+        BackupSettings.of(configuration.pluginSettings(new BackupPlugin()));
         try {
             AdminSettings.of(configuration.pluginSettings(new AdminPlugin()))
                     .https()

@@ -8,6 +8,7 @@ import io.quorummq.admin.AdminPlugin;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.QueuePlugin;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
+import io.quorummq.node.backup.BackupPlugin;
 import io.quorummq.replication.ReplicationPlugin;
 import io.quorummq.rest.CmqBridge;
 import java.nio.file.Files;
@@ -226,7 +227,8 @@ final class ConfigOverridesTest {
 
         assertThat(plain.isPlainArtemis()).isTrue();
         assertThat(template.isPlainArtemis()).isFalse();
-        for (var plugin : List.of(new QueuePlugin(), new ReplicationPlugin(), new CmqBridge(), new AdminPlugin())) {
+        for (var plugin : List.of(
+                new QueuePlugin(), new ReplicationPlugin(), new CmqBridge(), new AdminPlugin(), new BackupPlugin())) {
             assertThat(plain.pluginSettings(plugin)).isEqualTo(template.pluginSettings(plugin));
         }
     }

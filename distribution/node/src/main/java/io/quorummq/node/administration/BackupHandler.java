@@ -8,6 +8,7 @@ import io.quorummq.node.forwarding.ClusterForwardingPause;
 import io.quorummq.node.layout.ReplicatedLayout;
 import io.quorummq.node.shard.Shards;
 import io.quorummq.replication.backup.Backup;
+import io.quorummq.replication.backup.WriteGuard;
 import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerRejectedException;
 import java.io.IOException;
@@ -26,6 +27,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class BackupHandler {
     private static final Duration APPLIED_MAX = Duration.ofMinutes(1);
+    private static final String BUSY = "a backup is already in progress on this node";
 
     private final Shards shards;
     private final Backup backup;
@@ -57,14 +59,25 @@ public final class BackupHandler {
         return busy.get();
     }
 
+    /** Writes a backup on the calling thread. */
+    public void writeNow(Path directory, WriteGuard guard) throws IOException, InterruptedException {
+        if (!busy.compareAndSet(false, true)) {
+            throw new IOException(BUSY);
+        }
+        try {
+            backup.write(directory, guard);
+        } finally {
+            busy.set(false);
+        }
+    }
+
     private CompletableFuture<byte[]> write(ClusterRequest request) throws PeerRejectedException {
         var directory = Path.of(request.argument(ClusterRequest.DIRECTORY));
         if (!directory.isAbsolute()) {
             throw new PeerRejectedException("the backup directory must be an absolute path: " + directory);
         }
         if (!busy.compareAndSet(false, true)) {
-            throw new PeerRejectedException(
-                    "a backup is already in progress on this node: try again when it has finished");
+            throw new PeerRejectedException(BUSY + ": try again when it has finished");
         }
         return CompletableFuture.completedFuture(directory)
                 .thenApplyAsync(this::write, threads)

@@ -26,6 +26,9 @@ public interface FeatureLevel {
     /** The level at which a tenant's names may be spread over several shards. */
     int SPREAD = 4;
 
+    /** The level at which a queue may be paused or have an acknowledgement timeout. */
+    int DELIVERY_CONTROL = 4;
+
     /** The level at which nodes ask each other about their scheduled backups, so that only one writes each. */
     int SCHEDULED_BACKUPS = 4;
 

@@ -19,7 +19,8 @@ public record StrictNamesInventory(Inventory all) implements Inventory {
         return all.queues().stream()
                 .map(queue -> NameRules.isCmqName(queue.name())
                         ? queue
-                        : new QueueSummary(queue.definition(), "", false, queue.isDurable(), queue.counts()))
+                        : new QueueSummary(
+                                queue.definition(), "", false, queue.isDurable(), queue.counts(), queue.delivery()))
                 .toList();
     }
 

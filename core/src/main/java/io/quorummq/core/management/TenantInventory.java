@@ -23,7 +23,8 @@ public record TenantInventory(Inventory byAddress, TenantName tenant) implements
                         queue.id(),
                         queue.isGoverned(),
                         queue.isDurable(),
-                        queue.counts()))
+                        queue.counts(),
+                        queue.delivery()))
                 .toList();
     }
 

@@ -26,6 +26,7 @@ import io.quorummq.core.topic.TopicName;
 import io.quorummq.core.trace.TraceDestination;
 import io.quorummq.core.trace.TracePage;
 import io.quorummq.core.trace.TraceQuery;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -288,14 +289,27 @@ public final class CmqQueueService {
 
     /** Deletes a queue of any kind by its exact name. The rules of {@link #delete} apply to a regular queue. */
     public CompletionStage<Void> remove(String name) {
-        var known = Optional.of(name)
-                .filter(QueueName::isValid)
-                .map(valid -> new QueueName(tenant, valid))
-                .flatMap(broker()::find)
-                .filter(queue -> queue.name().value().equals(name));
+        var known = findRegular(name);
         return known.isPresent()
                 ? deleteQueue(known.get().name())
                 : management().remove(name);
+    }
+
+    /** Sets the acknowledgement timeout of a durable queue of any kind by its exact name. Zero removes it. */
+    public CompletionStage<Void> setAckTimeout(String name, long seconds) {
+        var change = AttributeChanges.none().with(QueueAttribute.ACK_TIMEOUT, seconds);
+        var known = findRegular(name);
+        return known.isPresent()
+                ? new CmqQueue(broker(), known.get(), this).set(change).thenAccept(changed -> {})
+                : management().setAckTimeout(name, Duration.ofSeconds(seconds));
+    }
+
+    private Optional<QueueRecord> findRegular(String exactName) {
+        return Optional.of(exactName)
+                .filter(QueueName::isValid)
+                .map(valid -> new QueueName(tenant, valid))
+                .flatMap(broker()::find)
+                .filter(queue -> queue.name().value().equals(exactName));
     }
 
     /** Returns the limits that apply to all queues. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.admin;
 
+import io.quorummq.core.management.DeliveryStatus;
 import io.quorummq.core.management.Inventory;
 import io.quorummq.core.management.Inventory.ConnectionSummary;
 import io.quorummq.core.management.Inventory.ConsumerSummary;
@@ -19,7 +20,8 @@ record FixedInventory(List<QueueSummary> queues) implements Inventory {
                 "",
                 false,
                 true,
-                new QueueStatistics(visible, 0, 0, 0, 2, 30_000, 7, 4, 0, 3));
+                new QueueStatistics(visible, 0, 0, 0, 2, 30_000, 7, 4, 0, 3),
+                new DeliveryStatus(true, 0, 15_000, 1, 6));
     }
 
     @Override

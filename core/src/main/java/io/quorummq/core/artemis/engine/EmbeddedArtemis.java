@@ -8,6 +8,8 @@ import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.artemis.configuration.OpenWireDefaults;
 import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.artemis.feature.consumer.AcknowledgementMonitor;
+import io.quorummq.core.artemis.feature.consumer.DeliverySettings;
 import io.quorummq.core.artemis.feature.delay.DelayEngine;
 import io.quorummq.core.artemis.feature.half.HalfMessageEngine;
 import io.quorummq.core.artemis.feature.management.ManagementEngine;
@@ -140,6 +142,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         var limits = new ResourceLimitEngine(server, settings.limits(), alarm, context.clock());
         var tenants = new TenantEngine(server, security.owners(), context.totals(), limits.queues());
         var topics = new TopicEngine(server, context, sendPolicy, tenants);
+        var delivery = new DeliverySettings(server, context.level());
         return List.of(
                 limits,
                 tenants,
@@ -150,6 +153,8 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new QueueAliases(server, queues),
                 new CaseConflicts(server, queues, context.level()),
                 new QueueRecords(server, queues, creationTimes),
+                delivery,
+                new AcknowledgementMonitor(server, delivery, limits.transactions()::uncommittedAcks, context.clock()),
                 new LeaseLoader(queues),
                 new RewindEngine(server, context, settings.rewindDiskMax()),
                 new TraceEngine(server, server::traceFiles, topics.traced(), settings.trace(), context.clock()),

@@ -48,7 +48,8 @@ import org.jspecify.annotations.Nullable;
  * scheduled delivery is never used, because it follows the wall clock and persists nothing for a paged message. Leased
  * messages do not count as in delivery for Artemis, so they do not stop it from reading pages.
  */
-public final class GateQueue extends QueueImpl implements TraceableQueue, DeadLetterSource, ReadAheadOverhead {
+public final class GateQueue extends QueueImpl
+        implements TraceableQueue, DeadLetterSource, ReadAheadOverhead, PausableQueue {
     private final ActiveMQServer server;
     private final VisibilityTable<MessageReference> table;
     private final QueueRules rules;
@@ -64,6 +65,7 @@ public final class GateQueue extends QueueImpl implements TraceableQueue, DeadLe
     private final OrderedGroups groups;
     private final NonDurableArrivals arrivals = new NonDurableArrivals();
     private volatile boolean closed;
+    private volatile boolean isPausedByOperator;
 
     GateQueue(
             QueueConfiguration configuration,
@@ -186,6 +188,22 @@ public final class GateQueue extends QueueImpl implements TraceableQueue, DeadLe
      */
     public long activeCount() {
         return Math.max(0, getMessageCount() - table.leased() - hidden.delayed() - getDeliveringCount());
+    }
+
+    @Override
+    public void setPausedByOperator(boolean isPaused) {
+        isPausedByOperator = isPaused;
+    }
+
+    @Override
+    @SuppressWarnings("UnsynchronizedOverridesSynchronized")
+    public boolean isPaused() {
+        return isPausedByOperator || super.isPaused();
+    }
+
+    @Override
+    public boolean isAutoDelete() {
+        return !isPausedByOperator && super.isAutoDelete();
     }
 
     @Override

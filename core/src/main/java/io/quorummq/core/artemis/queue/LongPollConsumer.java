@@ -102,7 +102,7 @@ public final class LongPollConsumer implements Consumer {
                 return; // The request is being completed, and will poll again if there is no message to return.
             }
         }
-        if (queue.activeCount() > queue.groups().heldBackCount()) {
+        if (queue.activeCount() > queue.groups().heldBackCount() && !queue.isPaused()) {
             endAfter(request, PAGE_READ_WAIT);
         } else {
             end(request);

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.feature.management;
 
 import io.quorummq.core.Permission;
+import io.quorummq.core.artemis.feature.consumer.AcknowledgementMonitor;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
@@ -46,7 +47,7 @@ record ArtemisInventory(ActiveMQServer server, EngineContext context, TopicBroke
                 .toList();
     }
 
-    private static Optional<QueueSummary> counted(Queue queue) {
+    private Optional<QueueSummary> counted(Queue queue) {
         try {
             return Optional.of(figuresOf(queue));
         } catch (RuntimeException e) {
@@ -55,14 +56,15 @@ record ArtemisInventory(ActiveMQServer server, EngineContext context, TopicBroke
         }
     }
 
-    private static QueueSummary figuresOf(Queue queue) {
+    private QueueSummary figuresOf(Queue queue) {
         var record = queue instanceof GateQueue gate ? gate.rules().record() : Optional.<QueueRecord>empty();
         return new QueueSummary(
                 DestinationManager.definitionOf(queue),
                 record.map(QueueRecord::id).orElse(""),
                 record.filter(QueueRecord::governed).isPresent(),
                 queue.isDurable(),
-                countsOf(queue));
+                countsOf(queue),
+                monitor().statusOf(queue));
     }
 
     private static QueueStatistics countsOf(Queue queue) {
@@ -125,11 +127,19 @@ record ArtemisInventory(ActiveMQServer server, EngineContext context, TopicBroke
 
     @Override
     public List<ConnectionSummary> connections() {
-        return new ClientInventory(server, operator).connections();
+        return clients().connections();
     }
 
     @Override
     public List<ConsumerSummary> consumers(String queue) {
-        return new ClientInventory(server, operator).consumers(operator.queue("queueName", queue, Permission.SEE));
+        return clients().consumers(operator.queue("queueName", queue, Permission.SEE));
+    }
+
+    private ClientInventory clients() {
+        return new ClientInventory(server, operator, monitor());
+    }
+
+    private AcknowledgementMonitor monitor() {
+        return context.part(AcknowledgementMonitor.class);
     }
 }

@@ -91,6 +91,15 @@ record OperatorAccess(
         return tenant.isEmpty() || tenant.get().equals(permissions.tenantOf(user));
     }
 
+    /** Returns whether the credential may list and close the connections of the user. */
+    boolean managesClientsOf(String user) {
+        return isTenantUser(user) && (user.equals(account) || isManager());
+    }
+
+    boolean managesAllTenants() {
+        return account.isEmpty() || (permissions.tenantOf(account).isDefault() && permissions.mayManage(account));
+    }
+
     boolean isManager() {
         return account.isEmpty() || permissions.mayManageItsTenant(account);
     }

@@ -378,7 +378,8 @@ public final class ArtemisBroker implements Broker {
                 TimeMetricsCollector.next(gate),
                 first.flatMap(MessageMapper::deadLetter),
                 gate.groups().heldBackCount(),
-                gate.isReadAheadBlocked());
+                gate.isReadAheadBlocked(),
+                gate.isPaused());
     }
 
     @Override
@@ -436,7 +437,11 @@ public final class ArtemisBroker implements Broker {
 
     private void requireClusterSupport(QueueAttributes attributes) {
         attributes.optional().forEach((attribute, value) -> {
-            var needed = attribute == QueueAttribute.ORDERED_GROUPS ? FeatureLevel.OWNERSHIP : FeatureLevel.TOPICS;
+            var needed = switch (attribute) {
+                case ORDERED_GROUPS -> FeatureLevel.OWNERSHIP;
+                case ACK_TIMEOUT -> FeatureLevel.DELIVERY_CONTROL;
+                default -> FeatureLevel.TOPICS;
+            };
             if (!level().allows(needed)) {
                 throw CmqError.PARAMETERS_ERROR.because(
                         attribute.parameter(),

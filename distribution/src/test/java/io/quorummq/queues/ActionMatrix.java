@@ -28,6 +28,8 @@ final class ActionMatrix {
                     "queue consumers QUEUE",
                     "DescribeQueues queueName=QUEUE",
                     "DescribeConsumers queueName=QUEUE",
+                    "DescribeHistory queueName=QUEUE",
+                    "DescribeAddressSettings address=QUEUE",
                     "BrowseMessages queueName=QUEUE state=delayed",
                     "ListQueue searchWord=QUEUE",
                     "GetQueueAttributes queueName=QUEUE",

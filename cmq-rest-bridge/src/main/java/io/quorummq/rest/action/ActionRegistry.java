@@ -6,9 +6,11 @@ import io.quorummq.rest.action.management.BrowseMessages;
 import io.quorummq.rest.action.management.CancelMove;
 import io.quorummq.rest.action.management.DeclareQueue;
 import io.quorummq.rest.action.management.DeclareTopic;
+import io.quorummq.rest.action.management.DescribeAddressSettings;
 import io.quorummq.rest.action.management.DescribeConnections;
 import io.quorummq.rest.action.management.DescribeConsumers;
 import io.quorummq.rest.action.management.DescribeDeadLetters;
+import io.quorummq.rest.action.management.DescribeHistory;
 import io.quorummq.rest.action.management.DescribeMoves;
 import io.quorummq.rest.action.management.DescribeOverview;
 import io.quorummq.rest.action.management.DescribeQueues;
@@ -131,6 +133,8 @@ public final class ActionRegistry {
                 new Unsubscribe(),
                 new RetrySubscription(),
                 new DescribeSubscriptions(),
+                new DescribeHistory(),
+                new DescribeAddressSettings(),
                 new DescribeOverview(),
                 new DescribeQueues(),
                 new DescribeTopics(),

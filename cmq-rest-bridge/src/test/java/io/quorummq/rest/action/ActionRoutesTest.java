@@ -43,6 +43,8 @@ final class ActionRoutesTest {
             owner of dead: tdmq:DescribeCmqDeadLetterSourceQueues
             holder of queue q: BrowseMessages DescribeConsumers DescribeQueues DiscardMessages MoveMessages PurgeQueue
             holder of queue q: PutMessage RemoveQueue
+            holder of queue q: DescribeHistory
+            home: DescribeAddressSettings
             holder of move 7: CancelMove DescribeMoves
             all shards: DescribeConnections DescribeDeadLetters DescribeOverview DescribeTopics ListQueue ListTopic
             all shards: cmq:DescribeQueueDetail cmq:DescribeTopicDetail tdmq:DescribeCmqQueues tdmq:DescribeCmqTopics
@@ -82,6 +84,8 @@ final class ActionRoutesTest {
             DescribeQueues,                     topicName,       t,     owner of t
             DescribeQueues,                     searchWord,      q,     all shards
             DescribeSubscriptions,              failing,         1,     all shards
+            DescribeHistory,                    allowPartial,    1,     all shards
+            DescribeAddressSettings,            address,         q,     owner of q
             DescribeMoves,                      searchWord,      q,     all shards
             tdmq:DescribeCmqSubscriptionDetail, queryType,       queue, all shards
             SendMessage,                        queueName,       ID:h:1:2, holder of queue ID:h:1:2

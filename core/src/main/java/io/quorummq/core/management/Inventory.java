@@ -25,6 +25,15 @@ public interface Inventory {
     /** Returns the consumers of a queue. Fails with 4440/10100 if no queue has exactly this name. */
     List<ConsumerSummary> consumers(String queue);
 
+    /** Returns the combined counts of the {@link #queues} during the last hour, oldest first. */
+    List<ActivityHistory.Sample> history();
+
+    /** Returns the counts of one queue during the last hour. Fails as {@link #consumers} does. */
+    List<ActivityHistory.Sample> history(String queue);
+
+    /** Returns the configuration of an address, which need not exist. Fails with 4000/10461 if it is not visible. */
+    AddressConfiguration configuration(String address);
+
     /** The definition and statistics of a queue. Its {@code id} is empty unless the queue is visible to CMQ actions. */
     record QueueSummary(
             QueueDefinition definition,

@@ -34,6 +34,21 @@ public record StrictNamesInventory(Inventory all) implements Inventory {
     }
 
     @Override
+    public List<ActivityHistory.Sample> history() {
+        return all.history();
+    }
+
+    @Override
+    public List<ActivityHistory.Sample> history(String queue) {
+        return all.history(queue);
+    }
+
+    @Override
+    public AddressConfiguration configuration(String address) {
+        return all.configuration(address);
+    }
+
+    @Override
     public List<ConnectionSummary> connections() {
         return all.connections();
     }

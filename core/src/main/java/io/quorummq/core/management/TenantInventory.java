@@ -41,6 +41,21 @@ public record TenantInventory(Inventory byAddress, TenantName tenant) implements
     }
 
     @Override
+    public List<ActivityHistory.Sample> history() {
+        return byAddress.history();
+    }
+
+    @Override
+    public List<ActivityHistory.Sample> history(String queue) {
+        return byAddress.history(tenant.addressOf(queue));
+    }
+
+    @Override
+    public AddressConfiguration configuration(String address) {
+        return byAddress.configuration(tenant.addressOf(address));
+    }
+
+    @Override
     public List<ConnectionSummary> connections() {
         return byAddress.connections();
     }

@@ -12,6 +12,7 @@ import io.quorummq.core.artemis.feature.consumer.AcknowledgementMonitor;
 import io.quorummq.core.artemis.feature.consumer.DeliverySettings;
 import io.quorummq.core.artemis.feature.delay.DelayEngine;
 import io.quorummq.core.artemis.feature.half.HalfMessageEngine;
+import io.quorummq.core.artemis.feature.management.HistorySampler;
 import io.quorummq.core.artemis.feature.management.ManagementEngine;
 import io.quorummq.core.artemis.feature.outbox.OutboxEngine;
 import io.quorummq.core.artemis.feature.push.PushQueues;
@@ -164,6 +165,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new PageTransactionCleaner(server, context.budget()),
                 new HalfMessageEngine(server, context, sendPolicy, server.answers(), permissions::mayManageItsTenant),
                 new ManagementEngine(server, context, permissions, sendPolicy, System::nanoTime),
+                new HistorySampler(server, context),
                 new MqttEngine(server, context, security, credentials, incomingFlow.frameBytesMax()),
                 new ClientStateLimits(server, context.budget()),
                 new BlockedGroupMonitor(server, queues::all),

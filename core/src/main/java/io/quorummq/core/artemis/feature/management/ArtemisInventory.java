@@ -6,6 +6,8 @@ import io.quorummq.core.artemis.feature.consumer.AcknowledgementMonitor;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
+import io.quorummq.core.management.ActivityHistory;
+import io.quorummq.core.management.AddressConfiguration;
 import io.quorummq.core.management.Inventory;
 import io.quorummq.core.management.Inventory.ConnectionSummary;
 import io.quorummq.core.management.Inventory.ConsumerSummary;
@@ -19,6 +21,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -123,6 +126,22 @@ record ArtemisInventory(ActiveMQServer server, EngineContext context, TopicBroke
                 subscribers.size(),
                 topic.getRoutedMessageCount() + topic.getUnRoutedMessageCount(),
                 counts);
+    }
+
+    @Override
+    public List<ActivityHistory.Sample> history() {
+        return context.part(HistorySampler.class).historyOf(operator.queues());
+    }
+
+    @Override
+    public List<ActivityHistory.Sample> history(String queue) {
+        return context.part(HistorySampler.class)
+                .historyOf(Stream.of(operator.queue("queueName", queue, Permission.SEE)));
+    }
+
+    @Override
+    public AddressConfiguration configuration(String address) {
+        return new AddressConfigurationReader(server, operator).read(address);
     }
 
     @Override

@@ -180,6 +180,37 @@ final class SpreadCmqTest {
     }
 
     @Test
+    void partialListLeavesOutAnUnavailableShardEvenIfItIsTheHome() {
+        create("a-partial", "m-partial", "mz-partial");
+        var list = "DescribeQueues searchWord=-partial allowPartial=1";
+        assertThat(routed(list).members()).doesNotContainKey("unavailableShards");
+
+        routers.unavailable.add(2);
+        var withoutLast = routed(list);
+        assertThat(texts(withoutLast, "queueList", "queueName")).containsExactly("a-partial", "m-partial");
+        assertThat(withoutLast.members().get("unavailableShards")).hasToString("[2]");
+
+        routers.unavailable.clear();
+        routers.unavailable.add(0);
+        var withoutHome = routed(list);
+        assertThat(texts(withoutHome, "queueList", "queueName")).containsExactly("m-partial", "mz-partial");
+        assertThat(withoutHome.members().get("unavailableShards")).hasToString("[0]");
+    }
+
+    @Test
+    void subscriptionsAndHistoryCoverAllShards() {
+        create("a-target");
+        for (var topic : List.of("mz-subscribed", "a-subscribed")) {
+            call("CreateTopic topicName=" + topic);
+            subscribe(topic, "a-target");
+        }
+
+        assertThat(texts(routed("DescribeSubscriptions searchWord=-subscribed"), "subscriptionList", "topicName"))
+                .containsExactly("a-subscribed", "mz-subscribed");
+        assertThat(routed("DescribeHistory").members()).containsOnlyKeys("sampleList");
+    }
+
+    @Test
     void nodeWithAnOldLayoutNeitherCreatesAQueueTwiceNorMissesOne() {
         var beforeSecondSplit = NameRanges.NONE.with(NameRange.ofPrefix("m"), 1);
         try (var stale = new TwoRouters(node(), 2, tenant -> beforeSecondSplit)) {

@@ -84,6 +84,6 @@ public sealed interface Route {
         }
     }
 
-    /** Executes the request on every shard of the tenant. The home shard merges the replies. */
+    /** Executes the request on every shard of the tenant. The home shard merges the replies, if it is available. */
     record Merged(ReplyMerger merger) implements Route {}
 }

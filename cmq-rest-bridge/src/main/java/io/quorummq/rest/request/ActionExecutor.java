@@ -143,7 +143,7 @@ final class ActionExecutor {
             }
             own.admit(named.traffic());
             if (route instanceof Route.Merged merged) {
-                return merged.merger().merge(shards, own, this);
+                return merged.merger().merge(shards, own, this).thenApply(shards::withUnavailableShards);
             }
             if (missing == null) {
                 return performWithAnswers(named, own, params);

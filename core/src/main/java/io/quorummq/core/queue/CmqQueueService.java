@@ -170,6 +170,15 @@ public final class CmqQueueService {
                 .orElseGet(() -> CompletableFuture.completedStage(List.of()));
     }
 
+    /** Works like {@link #tenantStatistics}, but an operator's list does not fail because of an unavailable shard. */
+    public CompletionStage<TenantDirectory.PartialStatistics> partialTenantStatistics() {
+        return broker().tenants()
+                .filter(this::isOperator)
+                .map(tenants -> directory.apply(tenants).partialStatistics())
+                .orElseGet(() ->
+                        tenantStatistics().thenApply(own -> new TenantDirectory.PartialStatistics(own, List.of())));
+    }
+
     /** Shard 0 executes this request for all credentials of the default tenant, even if it does not own that tenant. */
     private CompletionStage<List<Tenants.TenantStatistics>> ownStatistics(Tenants tenants) {
         return tenant.isDefault() || part().isPresent()

@@ -45,13 +45,13 @@ final class TwoRouters implements AutoCloseable {
     private final List<RequestRouter> routers = new ArrayList<>();
 
     /**
-     * Creates routers that wait two seconds for a leader.
+     * Creates routers that wait a second for a leader.
      *
      * @param shardCount how many of the node's shards they know
      * @param ranges their layout's ranges; every tenant's home is shard 0
      */
     TwoRouters(Node node, int shardCount, Function<TenantName, NameRanges> ranges) {
-        var settings = RestSettings.of(Map.of("leader-wait-seconds", "2"), MemoryBudget.ofThisProcess());
+        var settings = RestSettings.of(Map.of("leader-wait-seconds", "1"), MemoryBudget.ofThisProcess());
         for (var index = 0; index < 2; index++) {
             var router = new RequestRouter(
                     settings.requests(),

@@ -152,6 +152,10 @@ public final class Console implements Request.Handler, AutoCloseable {
             case "AddUser" -> cluster.addUser(user, other, roles, form.getOrDefault("tenant", ""));
             case "SetRoles" -> cluster.setRoles(user, other, roles);
             case "RemoveUser" -> cluster.removeUser(user, other);
+            case "SetNear" -> cluster.setNear(user, other, form.getOrDefault("near", ""));
+            case "TransferLeadership" ->
+                cluster.transferLeadership(user, form.getOrDefault("node", ""), form.getOrDefault("shard", "0"));
+            case "DescribeOutboxes" -> cluster.listOutboxes(user);
             default -> actions.call(call, user, form, exchange);
         };
     }

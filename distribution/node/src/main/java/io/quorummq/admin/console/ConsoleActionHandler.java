@@ -49,7 +49,21 @@ public final class ConsoleActionHandler {
             "SetQueueAttributes",
             "RewindQueue",
             "QueryMessageTrace",
-            "ListSubscriptionByTopic");
+            "DescribeHistory",
+            "DescribeAddressSettings",
+            "SendMessage",
+            "GetTopicAttributes",
+            "SetTopicAttributes",
+            "DeleteTopic",
+            "DescribeSubscriptions",
+            "Subscribe",
+            "SetSubscriptionAttributes",
+            "ClearSubscriptionFilterTags",
+            "RetrySubscription",
+            "Unsubscribe",
+            "CreateTenant",
+            "SetTenantAttributes",
+            "DeleteTenant");
 
     private final RequestRouter requests;
     private final JsonResponseCodec answers = new JsonResponseCodec(false);

@@ -40,13 +40,13 @@ tests:
       - {series: 'quorummq_backup_interval_seconds{job="aging", instance="n1"}', values: 3600x130}
       - {series: 'quorummq_backup_age_seconds{job="aging", instance="n1"}', values: 0+60x130}
       - {series: 'quorummq_backup_interval_seconds{job="never", instance="n1"}', values: 3600x130}
-      - {series: 'quorummq_backup_age_seconds{job="never", instance="n1"}', values: NaNx130}
+      - {series: 'quorummq_backup_age_seconds{job="never", instance="n1"}', values: NaN+0x130}
       - {series: 'quorummq_backup_interval_seconds{job="down", instance="n1"}', values: 3600 3600 stale}
       - {series: 'quorummq_backup_age_seconds{job="down", instance="n1"}', values: 0 60 stale}
       - {series: 'quorummq_backup_interval_seconds{job="turned-off", instance="n1"}', values: 3600 0x130}
-      - {series: 'quorummq_backup_age_seconds{job="turned-off", instance="n1"}', values: NaNx130}
+      - {series: 'quorummq_backup_age_seconds{job="turned-off", instance="n1"}', values: NaN+0x130}
       - {series: 'quorummq_backup_interval_seconds{job="quorummq", instance="n1"}', values: 0x130}
-      - {series: 'quorummq_backup_age_seconds{job="quorummq", instance="n1"}', values: NaNx130}
+      - {series: 'quorummq_backup_age_seconds{job="quorummq", instance="n1"}', values: NaN+0x130}
       - {series: 'quorummq_backup_interval_seconds{job="quorummq", instance="n2"}', values: 3600x130}
       - {series: 'quorummq_backup_age_seconds{job="quorummq", instance="n2"}', values: 0+60x59 0+60x59 0+60x10}
     promql_expr_test:

@@ -56,10 +56,11 @@ final class NodeBackups implements BackupWriter {
     /** Registers the commands. Must be called before the node starts. */
     void register(ShardCommands commands) {
         handler.register();
-        commands.onReplica(ScheduledBackupStatus.COMMAND, request -> {
-            var status = scheduler.map(BackupScheduler::status).orElse(ScheduledBackupStatus.NONE);
-            return CompletableFuture.completedFuture(status.bytes());
-        });
+        commands.onReplica(ScheduledBackupStatus.COMMAND, request -> CompletableFuture.completedFuture(status().bytes()));
+    }
+
+    private ScheduledBackupStatus status() {
+        return scheduler.map(BackupScheduler::status).orElse(ScheduledBackupStatus.NONE);
     }
 
     void start() {
@@ -127,6 +128,9 @@ final class NodeBackups implements BackupWriter {
     void stop() {
         scheduler.ifPresent(BackupScheduler::stop);
         timer.shutdown();
+        if (status().state() != ScheduledBackupStatus.State.WRITING) {
+            return;
+        }
         try {
             if (!timer.awaitTermination(STOP_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
                 LOG.warn("Timed out waiting for the scheduled backup to stop; the next start deletes its files");

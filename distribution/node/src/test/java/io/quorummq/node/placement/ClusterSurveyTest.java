@@ -90,6 +90,17 @@ final class ClusterSurveyTest {
     }
 
     @Test
+    void runningBackupReachesThePlanner() {
+        backupWriter = 2;
+        report(1, new UUID(0, 1), true, 5, VOTERS);
+        report(2, new UUID(0, 2), true, 5, List.of());
+
+        var state = new PlannerMemory(LIMITS, () -> 0).observe(survey(LAYOUT), 0);
+
+        assertThat(state.backupWriters()).containsExactly("n2");
+    }
+
+    @Test
     void moveEndsIfItsTargetHasLostTheNewReplica() {
         report(4, MOVE.replica(), false, 0, List.of());
 

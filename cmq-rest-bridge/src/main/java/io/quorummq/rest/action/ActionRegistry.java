@@ -4,6 +4,8 @@ package io.quorummq.rest.action;
 import io.quorummq.core.CmqError;
 import io.quorummq.rest.action.management.BrowseMessages;
 import io.quorummq.rest.action.management.CancelMove;
+import io.quorummq.rest.action.management.CloseConnection;
+import io.quorummq.rest.action.management.CloseConsumer;
 import io.quorummq.rest.action.management.DeclareQueue;
 import io.quorummq.rest.action.management.DeclareTopic;
 import io.quorummq.rest.action.management.DescribeAddressSettings;
@@ -19,9 +21,12 @@ import io.quorummq.rest.action.management.DescribeTenants;
 import io.quorummq.rest.action.management.DescribeTopics;
 import io.quorummq.rest.action.management.DiscardMessages;
 import io.quorummq.rest.action.management.MoveMessages;
+import io.quorummq.rest.action.management.PauseQueue;
 import io.quorummq.rest.action.management.PurgeQueue;
 import io.quorummq.rest.action.management.PutMessage;
 import io.quorummq.rest.action.management.RemoveQueue;
+import io.quorummq.rest.action.management.ResumeQueue;
+import io.quorummq.rest.action.management.SetAckTimeout;
 import io.quorummq.rest.action.message.BatchDeleteMessage;
 import io.quorummq.rest.action.message.BatchExtendLease;
 import io.quorummq.rest.action.message.BatchReceiveMessage;
@@ -147,6 +152,11 @@ public final class ActionRegistry {
                 new DescribeMoves(),
                 new CancelMove(),
                 new PurgeQueue(),
+                new PauseQueue(),
+                new ResumeQueue(),
+                new SetAckTimeout(),
+                new CloseConsumer(),
+                new CloseConnection(),
                 new PutMessage(),
                 new DeclareQueue(),
                 new DeclareTopic(),

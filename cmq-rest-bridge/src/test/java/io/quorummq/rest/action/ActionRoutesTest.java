@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Pins how each action finds its shard in a spread tenant. A new action fails here until it is listed. */
 final class ActionRoutesTest {
     private static final Map<String, String> NAMES = Map.of(
-            "queueName", "q", "topicName", "t", "deadLetterQueueName", "dead", "moveId", "7", "tenantName", "acme");
+            "queueName", "q", "topicName", "t", "deadLetterQueueName", "dead", "moveId", "7", "connectionId", "c", "tenantName", "acme");
 
     /** The route of each action when its request has all of the parameters above. */
     private static final String ROUTES = """
@@ -42,7 +42,8 @@ final class ActionRoutesTest {
             owner of dead: ListDeadLetterSourceQueues cmq:DescribeDeadLetterSourceQueues
             owner of dead: tdmq:DescribeCmqDeadLetterSourceQueues
             holder of queue q: BrowseMessages DescribeConsumers DescribeQueues DiscardMessages MoveMessages PurgeQueue
-            holder of queue q: PutMessage RemoveQueue
+            holder of queue q: PutMessage RemoveQueue CloseConsumer PauseQueue ResumeQueue SetAckTimeout
+            holder of connection c: CloseConnection
             holder of queue q: DescribeHistory
             home: DescribeAddressSettings
             holder of move 7: CancelMove DescribeMoves
@@ -111,6 +112,9 @@ final class ActionRoutesTest {
         }
         if (route instanceof Route.MoveHolder holder) {
             return "holder of move " + holder.id();
+        }
+        if (route instanceof Route.ConnectionHolder holder) {
+            return "holder of connection " + holder.id();
         }
         return route instanceof Route.Merged ? "all shards" : "home";
     }

@@ -213,6 +213,27 @@ groups:
         annotations:
           summary: '{{ $value }} messages in {{ $labels.queue }} are not being consumed'
           description: 'The consumers of the queue are disconnected or are not acknowledging messages.'
+      - alert: QuorumMQConsumerStuck
+        expr: max by (job, queue) (quorummq_queue_stuck_consumers) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $value }} consumers of {{ $labels.queue }} hold messages without acknowledging them'
+          description: 'Run "quorummq queue consumers" to find them, and close them with its option --close.'
+      - alert: QuorumMQAckTimeouts
+        expr: sum by (job, queue) (increase(quorummq_queue_ack_timeouts_total[15m])) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Consumers of {{ $labels.queue }} are exceeding its acknowledgement timeout'
+          description: 'See the log of the leader for their addresses. Fix the consumers, or raise ackTimeoutSeconds.'
+      - alert: QuorumMQQueuePaused
+        expr: max by (job, queue) (quorummq_queue_paused) > 0
+        for: 1h
+        labels: {severity: info}
+        annotations:
+          summary: 'Queue {{ $labels.queue }} has been paused for an hour'
+          description: 'Run "quorummq queue resume" when its consumers are ready.'
       - alert: QuorumMQDeadLetters
         expr: sum by (job, queue) (increase(quorummq_queue_dead_lettered_total[15m])) > 0
         for: 1m

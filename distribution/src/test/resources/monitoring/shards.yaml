@@ -77,6 +77,33 @@ tests:
               summary: Scheduled backups fail on n1
               description: Run "quorummq cluster status" to see the cause.
 
+  - name: one consumer stays stuck and another recovers, a timeout expires once, and a pause outlasts a failover
+    interval: 1m
+    input_series:
+      - {series: 'quorummq_queue_stuck_consumers{job="quorummq", instance="n1", queue="orders"}', values: 2x70}
+      - {series: 'quorummq_queue_stuck_consumers{job="quorummq", instance="n1", queue="mail"}', values: 1 1 1 0x67}
+      - {series: 'quorummq_queue_ack_timeouts_total{job="quorummq", instance="n1", queue="jobs"}', values: 0 0 0 1x67}
+      - {series: 'quorummq_queue_paused{job="quorummq", instance="n1", queue="bills"}', values: 1x29 stale}
+      - {series: 'quorummq_queue_paused{job="quorummq", instance="n2", queue="bills"}', values: _x30 1x40}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: QuorumMQConsumerStuck, exp_alerts: []}
+      - eval_time: 6m
+        alertname: QuorumMQConsumerStuck
+        exp_alerts:
+          - exp_labels: {job: quorummq, queue: orders, severity: warning}
+            exp_annotations:
+              summary: 2 consumers of orders hold messages without acknowledging them
+              description: Run "quorummq queue consumers" to find them, and close them with its option --close.
+    promql_expr_test:
+      - expr: count by (alertname, queue) (ALERTS{alertstate="firing", queue=~"jobs|bills"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="QuorumMQAckTimeouts", queue="jobs"}', value: 1}
+      - expr: count by (alertname, queue) (ALERTS{alertstate="firing", queue=~"jobs|bills"})
+        eval_time: 65m
+        exp_samples:
+          - {labels: '{alertname="QuorumMQQueuePaused", queue="bills"}', value: 1}
+
   - name: shards stay under-replicated while the leader of shard 0 changes
     interval: 1m
     input_series:

@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.junit;
+package example;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import org.junit.jupiter.api.Tag;
+import io.quorummq.junit.QuorumMqCluster;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("slow")
 class FailoverTest {
     @RegisterExtension
     final QuorumMqCluster cluster = new QuorumMqCluster();

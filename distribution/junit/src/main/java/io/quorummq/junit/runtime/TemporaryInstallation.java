@@ -1,15 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.junit;
+package io.quorummq.junit.runtime;
 
 import io.quorummq.config.InstallationDirectory;
 import io.quorummq.config.ShellQuoter;
 import java.io.File;
 import java.io.IOException;
-import java.net.URI;
-import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.commons.io.file.PathUtils;
@@ -19,12 +18,6 @@ import org.apache.commons.io.file.PathUtils;
  * the instance directories in it.
  */
 final class TemporaryInstallation implements AutoCloseable {
-    /**
-     * The logging binding is packaged as a resource rather than a dependency, so that the test's own process keeps its
-     * logging setup.
-     */
-    private static final String LOG_BINDING = "lib/log4j-slf4j2-impl.jar";
-
     private final Path directory;
 
     TemporaryInstallation() throws IOException {
@@ -38,8 +31,9 @@ final class TemporaryInstallation implements AutoCloseable {
         return new InstallationDirectory(directory);
     }
 
-    /** Returns an installation that can also run nodes, using the JVM and class path of this process. */
-    InstallationDirectory withLauncher() throws IOException {
+    /** Returns an installation that can also run nodes, using the JVM of this process and the given class path. */
+    InstallationDirectory withLauncher(List<Path> classPath) throws IOException {
+        var entries = classPath.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
         // Use an argument file, because the class path may exceed the maximum length of a command line.
         var arguments = Files.write(
                 directory.resolve("java-arguments"),
@@ -52,7 +46,7 @@ final class TemporaryInstallation implements AutoCloseable {
                                 "-Djava.io.tmpdir=" + directory,
                                 "-Dquorummq.app=" + directory,
                                 "-cp",
-                                unpack(LOG_BINDING) + File.pathSeparator + classPath(),
+                                entries,
                                 NodeMain.class.getName())
                         .map(word -> '"' + word.replace("\\", "\\\\").replace("\"", "\\\"") + '"')
                         .toList());
@@ -66,33 +60,15 @@ final class TemporaryInstallation implements AutoCloseable {
         return withTemplates();
     }
 
-    private Path unpack(String name) throws IOException {
+    private void unpack(String name) throws IOException {
         try (var resource = TemporaryInstallation.class.getResourceAsStream(name)) {
             if (resource == null) {
-                throw new IOException(
-                        "io/quorummq/junit/" + name + " is not on the class path: the Maven build adds it to the JAR");
+                throw new IOException("the template " + name + " is missing: build the extension with mvn package");
             }
             var file = directory.resolve(name);
             PathUtils.createParentDirectories(file);
             Files.copy(resource, file);
-            return file;
         }
-    }
-
-    /**
-     * Returns the class path for the nodes. Some runners, including the JUnit console launcher, load tests with their
-     * own class loader.
-     */
-    private static String classPath() {
-        var own = TemporaryInstallation.class.getClassLoader() instanceof URLClassLoader loader
-                ? Stream.of(loader.getURLs())
-                        .map(url -> Path.of(URI.create(url.toString())).toString())
-                : Stream.<String>empty();
-        return Stream.concat(
-                        own, Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1)))
-                // Spring Boot's Log4j-to-SLF4J bridge would form a loop with the nodes' SLF4J-to-Log4j binding.
-                .filter(entry -> !entry.contains("log4j-to-slf4j"))
-                .collect(Collectors.joining(File.pathSeparator));
     }
 
     @Override

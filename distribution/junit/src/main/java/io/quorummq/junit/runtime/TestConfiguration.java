@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.junit;
+package io.quorummq.junit.runtime;
 
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.localcluster.BrokerXmlEditor;
@@ -8,20 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 
 /**
  * The changes that turn the default {@code broker.xml} into a test configuration. The test's own edits are applied
  * last.
  */
 record TestConfiguration(List<UnaryOperator<String>> edits) {
-    static final TestConfiguration USUAL = new TestConfiguration(List.of());
-
-    TestConfiguration with(UnaryOperator<String> edit) {
-        return new TestConfiguration(
-                Stream.concat(edits.stream(), Stream.of(edit)).toList());
-    }
-
     void applyTo(Path home) throws IOException {
         var xml = new BrokerXmlEditor(home);
         xml.replace("protocols=CORE,[A-Z,]+;", "protocols=CORE,AMQP,OPENWIRE,STOMP,MQTT;");

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.junit;
+package io.quorummq.junit.runtime;
 
 import io.quorummq.config.ClusterInitializer;
 import io.quorummq.config.ClusterPlan;
@@ -10,47 +10,61 @@ import io.quorummq.config.Port;
 import io.quorummq.config.PortSettings;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.thread.OffsetClock;
+import io.quorummq.endpoints.ClusterEndpoints;
+import io.quorummq.junit.spi.BrokerControl;
+import io.quorummq.junit.spi.ClientSettings;
+import io.quorummq.junit.spi.NodeEndpoints;
 import io.quorummq.localcluster.BrokerXmlEditor;
 import io.quorummq.localcluster.FreePortFinder;
 import io.quorummq.node.Node;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** An instance directory and the node that runs it in this process. The node can be restarted any number of times. */
-final class EmbeddedNode {
+final class EmbeddedNode implements BrokerControl {
     private static final int ATTEMPTS_MAX = 5;
 
     private final SecureRandom random = new SecureRandom();
     private final Credential credential = Credential.generate(random);
     private final OffsetClock clock = new OffsetClock(InstantSource.system());
+    private final TemporaryInstallation installation;
     private final int portOffset;
     private final InstanceDirectory home;
     private @Nullable Node node;
 
-    private EmbeddedNode(InstallationDirectory installation) throws IOException {
+    private EmbeddedNode(TemporaryInstallation installation, InstallationDirectory templates) throws IOException {
+        this.installation = installation;
         portOffset = FreePortFinder.offset(1, random);
         var first = new InitialCredentialProvider(
                 Map.of("QUORUMMQ_SECRET_ID", credential.secretId(), "QUORUMMQ_SECRET_KEY", credential.secretKey()),
                 random);
-        home = new ClusterInitializer(installation, first, clock)
-                .createSingleNode(
-                        Files.createTempDirectory(installation.directory(), "home-"),
-                        ClusterPlan.singleNode(PortSettings.withOffset(portOffset), false));
+        var context = ContextClassLoader.enter();
+        try {
+            home = new ClusterInitializer(templates, first, clock)
+                    .createSingleNode(
+                            Files.createTempDirectory(templates.directory(), "home-"),
+                            ClusterPlan.singleNode(PortSettings.withOffset(portOffset), false));
+        } finally {
+            context.restore();
+        }
     }
 
     /**
      * Creates and starts a node. If another process takes one of the ports first, as can happen with parallel tests, it
-     * retries with different ports.
+     * retries with different ports. On success, the node owns the installation.
      */
-    static EmbeddedNode start(InstallationDirectory installation, TestConfiguration configuration) throws IOException {
+    static EmbeddedNode start(TemporaryInstallation installation, TestConfiguration configuration) throws IOException {
+        var templates = installation.withTemplates();
         for (var attempt = 1; ; attempt++) {
-            var made = new EmbeddedNode(installation);
+            var made = new EmbeddedNode(installation, templates);
             // Replace the placeholders with their defaults, because system properties are shared by all brokers in this
             // process and by the code under test.
             new BrokerXmlEditor(made.home()).replace("\\$\\{quorummq\\.[^:}]+:([^}]*)}", "$1");
@@ -66,9 +80,14 @@ final class EmbeddedNode {
         }
     }
 
-    /** Restarts the node. A single node is serving by the time its start returns. */
-    synchronized void restart() {
+    @Override
+    public synchronized void restart() {
         stop();
+        ContextClassLoader.run(this::startNode);
+    }
+
+    /** A single node is serving by the time its start returns. */
+    private void startNode() {
         var next = new Node(home, InstantSource.system(), random);
         next.advanceClock(Duration.ofMillis(OffsetClock.offsetMillis(clock)));
         try {
@@ -76,42 +95,64 @@ final class EmbeddedNode {
         } catch (LinkageError e) {
             next.close(); // The node closes itself only after an exception, not after an error.
             throw new IllegalStateException(
-                    "the test's class path contains a library version that is incompatible with"
-                            + " QuorumMQ; with Spring Boot, set jetty.version as described in docs/clients/junit.md: "
-                            + e,
+                    "failed to load a class for the broker; a plugin can use the test's class directories and the"
+                            + " broker's libraries, but not the test's other jars: " + e,
                     e);
         }
         node = next;
         next.advanceClock(Duration.ZERO); // Process everything that became due while the node was stopped.
     }
 
-    synchronized void advance(Duration time) {
+    @Override
+    public synchronized void advance(Duration time) {
         clock.advance(time);
-        if (node != null) {
-            node.advanceClock(time);
+        var running = node;
+        if (running != null) {
+            ContextClassLoader.run(() -> running.advanceClock(time));
         }
     }
 
-    synchronized void stop() {
-        if (node != null) {
-            node.close();
+    @Override
+    public synchronized void stop() {
+        var running = node;
+        if (running != null) {
+            ContextClassLoader.run(running::close);
             node = null;
         }
     }
 
-    InstantSource clock() {
+    @Override
+    public InstantSource clock() {
         return clock;
     }
 
-    Credential credential() {
-        return credential;
-    }
-
-    Path home() {
+    @Override
+    public Path home() {
         return home.directory();
     }
 
-    String at(Port port) {
+    @Override
+    public NodeEndpoints endpoints() {
+        return EndpointConverter.nodeEndpoints(this::at);
+    }
+
+    @Override
+    public ClientSettings clientSettings() {
+        return EndpointConverter.clientSettings(new ClusterEndpoints(
+                List.of(URI.create("http://" + at(Port.CMQ))),
+                List.of(at(Port.CORE)),
+                List.of(at(Port.AMQP)),
+                credential));
+    }
+
+    private String at(Port port) {
         return "127.0.0.1:" + (port.defaultNumber() + portOffset);
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (installation) {
+            stop();
+        }
     }
 }

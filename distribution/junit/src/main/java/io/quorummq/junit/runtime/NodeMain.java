@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.junit;
+package io.quorummq.junit.runtime;
 
 import io.quorummq.Main;
 

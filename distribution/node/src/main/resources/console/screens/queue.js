@@ -29,6 +29,7 @@ function Found({ queue, timeMillis, parameters }) {
     <${Heading} title=${name} about=${queue.kind === "subscription" ? topic : queue.kind}>
       <${QueueButtons} queue=${queue} timeMillis=${timeMillis} />
     <//>
+    ${queue.paused === 1 && html`<p class="notice warn">This queue is paused and delivers no messages.</p>`}
     <nav class="tabs" aria-label="Queue views">${tabs.map(entry)}</nav>
     <${Activity} counts=${{ ...queue, timeMillis }} charts=${open === TABS[0]} />
     <${open.view} queue=${queue} parameters=${parameters} />`;

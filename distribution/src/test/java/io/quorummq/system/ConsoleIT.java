@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -242,6 +243,31 @@ final class ConsoleIT {
                         .number("visibilityTimeout"))
                 .isEqualTo(45);
         awaitBodies("invoices", List.of("invoice 1"));
+    }
+
+    @Test
+    void queueIsPausedAndItsRelayedConsumerAndConnectionAreClosed() throws Exception {
+        shop.send("org.held", "", "one", "two");
+        try (var factory = new ActiveMQConnectionFactory("tcp://" + follower().at(Port.CORE));
+                var idle = factory.createContext(OPERATOR.secretId(), OPERATOR.secretKey());
+                var spare = factory.createContext(OPERATOR.secretId(), OPERATOR.secretKey())) {
+            idle.setClientID("idler");
+            spare.setClientID("spare");
+            idle.createConsumer(idle.createQueue("org.held"));
+            logIn(follower(), OPERATOR).click("Queues").click("org.held").awaitText("idler", "Oldest message");
+
+            browser.click("Pause…").click("Pause").awaitText("This queue is paused");
+            browser.click("idler", "Close…").awaitText("2 unacknowledged messages");
+            browser.click("Close consumer").awaitText("and its connection.", "No consumers are connected.");
+            awaitBodies("org.held", List.of("one", "two"));
+            browser.click("Resume…").click("Resume").awaitNoText("This queue is paused");
+            browser.click("Connections").click("spare", "Close…").click("Close connection");
+            browser.awaitText("Closed the connection.").awaitNoText("spare");
+        }
+        browser.click("Queues").click("warehouse.labels").click("Attributes").click("Change…");
+        browser.fill("seconds", "120").click("Save").awaitText("Acknowledgement timeout: 2 min");
+
+        assertThat(logs()).containsPattern("audit.*operator.*closed consumer .* of queue org.held");
     }
 
     @Test

@@ -316,6 +316,8 @@ final class SpreadCmqTest {
                         .containsExactly("put", "moved"));
         assertThat(texts(call("DescribeQueues queueName=a-durable"), "queueList", "address"))
                 .containsExactly("mz-events");
+        routed("PauseQueue queueName=a-durable");
+        assertThat(call("DescribeOverview").members()).containsEntry("pausedQueues", List.of("a-durable"));
         call("RemoveQueue queueName=a-durable");
         assertRejected("PurgeQueue queueName=a-durable", CmqError.QUEUE_NOT_FOUND);
     }
@@ -335,6 +337,17 @@ final class SpreadCmqTest {
             assertThat(session.createConsumer(replies).receive(PATIENCE.toMillis()))
                     .isNotNull();
             assertThat(cluster.command("connections", "--tenant=acme")).contains(USER.secretId(), near.secretId());
+
+            var id = call("DescribeConnections searchWord=" + near.secretId())
+                    .rows("connectionList")
+                    .get(0)
+                    .text("connectionId");
+            assertThat(cluster.command("connections", "--tenant=acme", "--close=" + id))
+                    .contains("closed the connection of " + near.secretId());
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(texts(call("DescribeConnections"), "connectionList", "connectionId"))
+                            .isNotEmpty()
+                            .doesNotContain(id));
         }
     }
 

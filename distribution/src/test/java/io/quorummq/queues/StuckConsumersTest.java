@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests with the clients of every protocol that a consumer's messages can be taken away, and that queues pause. */
 final class StuckConsumersTest extends SharedNodeTestBase {
+    private static final String ADMIN = "--role=quorummq-admin";
     private static final Duration PATIENCE = Duration.ofMillis(SharedTenantNode.PATIENCE);
 
     @Override
@@ -39,7 +40,7 @@ final class StuckConsumersTest extends SharedNodeTestBase {
 
     @Test
     void timeoutReleasesTheMessagesOfEveryProtocolInAndOutsideOfTransactions() throws Exception {
-        var user = shared.tenant("");
+        var user = shared.user("default", ADMIN); // MQTT serves only this tenant.
         var queues = new ArrayList<String>();
         for (var client : Jms.values()) {
             for (var mode : List.of(Session.CLIENT_ACKNOWLEDGE, Session.SESSION_TRANSACTED)) {
@@ -54,14 +55,14 @@ final class StuckConsumersTest extends SharedNodeTestBase {
         try (var stomp = new StompTestClient(shared.node.port(Port.CORE))) {
             fill(user, "stomp", "held");
             stomp.connect(user.id, "1.2", "");
-            stomp.confirm("SUBSCRIBE id:1 ack:client destination:" + user.address("stomp"));
+            stomp.confirm("SUBSCRIBE id:1 ack:client destination:/queue/stomp");
             stomp.receive();
             queues.add("stomp");
             queues.add(holdOverMqtt(user, mqtt));
 
             for (var queue : queues) {
                 assertThat(describe(user, queue).number("leased")).as(queue).isEqualTo(1);
-                shared.command("queue set " + queue + " ackTimeoutSeconds=1 --tenant " + user.tenant);
+                shared.command("queue set " + queue + " ackTimeoutSeconds=1");
             }
 
             for (var queue : queues) {
@@ -85,8 +86,8 @@ final class StuckConsumersTest extends SharedNodeTestBase {
         var received = new CompletableFuture<String>();
         mqtt.setManualAcks(true);
         mqtt.connect(options);
-        mqtt.subscribe(user.tenant + "/readings", 1, (topic, message) -> received.complete(topic));
-        mqtt.publish(user.tenant + "/readings", "held".getBytes(UTF_8), 1, false);
+        mqtt.subscribe("readings", 1, (topic, message) -> received.complete(topic));
+        mqtt.publish("readings", "held".getBytes(UTF_8), 1, false);
         assertThat(received).succeedsWithin(PATIENCE);
         return user.list("DescribeQueues searchWord=readings", "queueList", "queueName")
                 .get(0);
@@ -95,7 +96,7 @@ final class StuckConsumersTest extends SharedNodeTestBase {
     @ParameterizedTest
     @EnumSource
     void closedConsumerLosesItsMessagesAndOnlyTheOldestCountsAsAttempt(Jms client) throws Exception {
-        var user = shared.tenant("");
+        var user = tenantAdmin();
         var ids = fill(user, "jobs", "done", "oldest", "prefetched");
         var consumer = consumer(user, client, Session.CLIENT_ACKNOWLEDGE, "jobs");
         consumer.receive(PATIENCE.toMillis()).acknowledge();
@@ -117,7 +118,7 @@ final class StuckConsumersTest extends SharedNodeTestBase {
 
     @Test
     void durableSubscriptionSurvivesTheCloseOfItsAmqpConsumer() throws Exception {
-        var user = shared.tenant("");
+        var user = tenantAdmin();
         var session = user.session(Jms.AMQP, "billing");
         session.createDurableConsumer(session.createTopic(user.address("news")), "all");
         var name = user.list("DescribeQueues searchWord=billing", "queueList", "queueName")
@@ -134,10 +135,10 @@ final class StuckConsumersTest extends SharedNodeTestBase {
 
     @Test
     void onlyTheOwnerAndManagersOfItsTenantCanCloseAClient() throws Exception {
-        var manager = shared.user("default", "--role=quorummq-admin");
+        var manager = shared.user("default", ADMIN);
         var owner = shared.user("default", "--role=worker");
         var colleague = shared.user("default", "--role=worker");
-        var stranger = shared.tenant("");
+        var stranger = tenantAdmin();
         manager.call("CreateQueue queueName=shared");
         for (var i = 0; i < 2; i++) {
             var session = owner.session(Jms.CORE);
@@ -162,7 +163,7 @@ final class StuckConsumersTest extends SharedNodeTestBase {
 
     @Test
     void pausedQueueAcceptsMessagesAndDeliversThemOnlyWhenResumedEvenAfterARestart() throws Exception {
-        var user = shared.tenant("");
+        var user = tenantAdmin();
         fill(user, "jobs");
         user.call("DeclareQueue queueName=latest lastValueKey=key");
         shared.command("queue pause jobs --tenant " + user.tenant);
@@ -190,11 +191,15 @@ final class StuckConsumersTest extends SharedNodeTestBase {
         assertThat(received).allSatisfy(message -> assertThat(message).succeedsWithin(PATIENCE));
     }
 
-    private MessageConsumer consumer(User user, Jms client, int mode, String queue) throws JMSException {
+    private User tenantAdmin() {
+        return shared.user(shared.tenant("").tenant, ADMIN);
+    }
+
+    private static MessageConsumer consumer(User user, Jms client, int mode, String queue) throws JMSException {
         var connection = user.connect(client);
         connection.start();
         var session = connection.createSession(mode == Session.SESSION_TRANSACTED, mode);
-        return session.createConsumer(session.createQueue(user.address(queue)));
+        return session.createConsumer(session.createQueue(user.tenant.equals("default") ? queue : user.address(queue)));
     }
 
     /** Creates a queue with these messages and returns their IDs. */

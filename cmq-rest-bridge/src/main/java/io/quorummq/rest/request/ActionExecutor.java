@@ -122,7 +122,7 @@ final class ActionExecutor {
         }
 
         private CompletionStage<Reply> perform(Action named, CmqQueueService own, RequestParams params) {
-            return broker.traces().onBehalfOf(account(), () -> named.perform(own, params, this));
+            return broker.traces().onBehalfOf(request.callerId(), () -> named.perform(own, params, this));
         }
 
         /** Executes a request of a tenant that is on several shards. Only its first shard counts it toward the limit. */
@@ -173,7 +173,7 @@ final class ActionExecutor {
             }
             if (action != null && action.isAudited() && !isForAnotherShard && mayHaveEffect(action, cause)) {
                 Audit.log(
-                        account(),
+                        request.callerId(),
                         action.name()
                                 + (performed == null ? ", with unknown outcome, " : " ")
                                 + request.formatParameters());

@@ -76,7 +76,7 @@ final class ShardTable {
     /** Returns empty for a request that shard 0 executes, including one whose credential this node does not know. */
     private Optional<TenantName> tenantOf(Action action, AuthenticatedRequest request) {
         return credentials
-                .find(request.account())
+                .findAccount(request.account())
                 .map(Credential::tenant)
                 .flatMap(own -> own.isDefault()
                         ? action.shardChoice().tenant(new RequestParams(request.parameters()))

@@ -111,12 +111,18 @@ public final class SecurityReview {
 
     private void permissions() {
         for (var permission : xml.elements("permission")) {
-            var type = permission.getAttribute("type");
-            if (!PERMISSIONS.contains(type) && !DEPRECATED_PERMISSIONS.contains(type)) {
-                findings.add(ConfigFinding.mistake(SourceLocation.of(permission) + ": unknown permission type '" + type
-                        + "' grants nothing; allowed: " + String.join(", ", PERMISSIONS)));
-            }
+            unknownPermission(permission.getAttribute("type"))
+                    .ifPresent(
+                            text -> findings.add(ConfigFinding.mistake(SourceLocation.of(permission) + ": " + text)));
         }
+    }
+
+    /** Describes the mistake if Artemis has no permission of this type. */
+    static Optional<String> unknownPermission(String type) {
+        return PERMISSIONS.contains(type) || DEPRECATED_PERMISSIONS.contains(type)
+                ? Optional.empty()
+                : Optional.of("unknown permission type '" + type + "' grants nothing; allowed: "
+                        + String.join(", ", PERMISSIONS));
     }
 
     private String describe(Transport transport, String option, String text) {

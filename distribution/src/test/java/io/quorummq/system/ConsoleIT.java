@@ -264,7 +264,8 @@ final class ConsoleIT {
             browser.click("Connections").click("spare", "Close…").click("Close connection");
             browser.awaitText("Closed the connection.").awaitNoText("spare");
         }
-        browser.click("Queues").click("warehouse.labels").click("Attributes").click("Change…");
+        browser.click("Queues").fill("search", "labels").click("warehouse.labels");
+        browser.awaitText("Depth").click("Attributes").click("Change…");
         browser.fill("seconds", "120").click("Save").awaitText("Acknowledgement timeout: 2 min");
 
         assertThat(logs()).containsPattern("audit.*operator.*closed consumer .* of queue org.held");

@@ -133,7 +133,9 @@ public final class Node implements AutoCloseable {
                     adminSettings,
                     new NodeHealth(),
                     metrics::scrape,
-                    request -> metrics.scrapeFor(new BasicAuthAuthenticator(logins).authenticate(request)),
+                    request -> new BasicAuthAuthenticator(logins)
+                            .authenticate(request)
+                            .thenApply(metrics::scrapeFor),
                     console);
             watchTls();
             housekeeping = new PeriodicTaskRunner(this::periodicTasks);

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.cluster.Json;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.credential.LoginRequest;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.DaemonThreadFactory;
 import io.quorummq.core.thread.FutureFailure;
@@ -111,20 +112,29 @@ public final class Console implements Request.Handler, AutoCloseable {
         exchange.requireMethod("POST");
         exchange.site().requireSameOrigin(exchange.request().getHeaders().get(HttpHeader.ORIGIN));
         var call = name.substring(CALLS.length());
-        var answer = call.equals("LogIn")
-                ? logIn(exchange)
-                : logins.userForToken(exchange.token()).thenCompose(user -> admit(call, user, exchange));
+        CompletableFuture<byte[]> answer = switch (call) {
+            case "LogIn" -> logIn(exchange);
+            case "LogOut" -> logOut(exchange);
+            default ->
+                logins.sessionUser(exchange.cookie(), exchange.certificates(), exchange.address(), threads)
+                        .thenCompose(user -> admit(call, user, exchange));
+        };
         return answer.thenAccept(json -> exchange.respond(HttpStatus.OK_200, "application/json", json));
     }
 
     private CompletableFuture<byte[]> logIn(ConsoleExchange exchange) {
-        var address = exchange.site().client().getHostAddress();
+        var address = exchange.address();
+        var certificates = exchange.certificates();
         return exchange.form(LOGIN_BYTES_MAX)
-                .thenComposeAsync(
-                        form -> logins.logIn(form.getOrDefault("user", ""), form.getOrDefault("key", ""), address),
-                        threads)
+                .thenApply(form -> new LoginRequest(form.get("user"), form.get("key"), certificates, null))
+                .thenComposeAsync(login -> logins.logIn(login, address, threads), threads)
                 .thenAccept(exchange::setToken)
                 .thenApply(set -> DONE);
+    }
+
+    private CompletableFuture<byte[]> logOut(ConsoleExchange exchange) {
+        exchange.setToken("");
+        return logins.logOut(exchange.cookie(), threads).thenApply(ended -> DONE);
     }
 
     /**
@@ -143,10 +153,6 @@ public final class Console implements Request.Handler, AutoCloseable {
         var roles = form.getOrDefault("roles", "");
         return switch (call) {
             case "DescribeSession" -> CompletableFuture.completedFuture(Json.bytes(cluster.describe(user)));
-            case "LogOut" -> {
-                exchange.setToken("");
-                yield logins.logOut(exchange.token()).thenApply(ended -> DONE);
-            }
             case "DescribeCluster" -> cluster.status(user);
             case "DescribeUsers" -> cluster.listUsers(user);
             case "AddUser" -> cluster.addUser(user, other, roles, form.getOrDefault("tenant", ""));

@@ -84,7 +84,7 @@ public final class ConsoleActionHandler {
         }
         var parameters = new HashMap<>(form);
         parameters.put("Action", action);
-        parameters.put("SecretId", user.secretId());
+        parameters.put("SecretId", user.account());
         var id = requests.nextId();
         requests.inFlight().requestStarted();
         Request.addCompletionListener(

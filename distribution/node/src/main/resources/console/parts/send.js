@@ -104,9 +104,15 @@ export function askToSend(queueName) {
   openDialog({
     title: `Send to ${queueName}`,
     submit: "Send",
-    body: html`<${MessageInputs} />`,
+    body: html`
+      <${MessageInputs}>
+        <div class="whole"><${Field} label="Delay (seconds)" name="delaySeconds" type="number" min="1" /></div>
+      <//>`,
     perform: async (values) => {
-      const { msgId } = await call("PutMessage", { queueName, ...(await messageParameters(values)) });
+      // PutMessage reaches queues of every kind, but cannot delay a message.
+      const delaySeconds = values.delaySeconds || undefined;
+      const parameters = { queueName, delaySeconds, ...(await messageParameters(values)) };
+      const { msgId } = await call(delaySeconds ? "SendMessage" : "PutMessage", parameters);
       return `Sent message ${msgId}.`;
     },
   });

@@ -168,6 +168,20 @@ public final class Browser implements AutoCloseable {
         return this;
     }
 
+    /**
+     * Adds members to the node's responses to one API call, until the next page is opened. This shows states that a test
+     * cluster cannot reach in time.
+     */
+    public Browser amendResponses(String call, String jsonObject) {
+        driver.executeScript("""
+            const [path, members, original] = ["api/" + arguments[0], JSON.parse(arguments[1]), window.fetch];
+            window.fetch = async (url, options) => {
+              const response = await original(url, options);
+              return url === path && response.ok ? Response.json({ ...(await response.json()), ...members }) : response;
+            };""", call, jsonObject);
+        return this;
+    }
+
     /** Waits until all given texts are shown. Runs of whitespace are treated as a single space. */
     public Browser awaitText(String... texts) {
         return eventually(() -> assertThat(text()).contains(texts));

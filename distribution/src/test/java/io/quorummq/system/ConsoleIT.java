@@ -64,7 +64,11 @@ final class ConsoleIT {
         cluster = TestCluster.in(directory).create();
         for (var node : cluster.nodes()) {
             var xml = node.home().resolve("etc/broker.xml");
-            Files.writeString(xml, Files.readString(xml).replace("<address-settings>", SETTINGS));
+            Files.writeString(
+                    xml,
+                    Files.readString(xml)
+                            .replace("<address-settings>", SETTINGS)
+                            .replace("${quorummq.push.allowed.networks:}", "127.0.0.1"));
         }
         cluster.startAll();
         cluster.awaitHealthy(TestCluster.PATIENCE);
@@ -122,7 +126,41 @@ final class ConsoleIT {
                 .fill("name", "news")
                 .choose("CMQ:")
                 .click("Create")
-                .awaitText("CMQ subscriptions");
+                .awaitText("No subscriptions.");
+    }
+
+    @Test
+    void chartsBeginBeforeThePageWasOpened() {
+        var beginsEarlier = "Date.parse(document.querySelector('time')?.dateTime) < performance.timeOrigin - 1000";
+
+        logIn(follower(), OPERATOR).awaitCondition(beginsEarlier);
+        browser.click("Queues").click("orders").awaitText("warehouse").awaitCondition(beginsEarlier);
+    }
+
+    @Test
+    void effectiveAddressSettingsCombineAllMatches() throws Exception {
+        logIn(follower(), OPERATOR).click("Queues").click("com.acme.shipping").click("Address settings");
+
+        browser.awaitText("dead-letter-address DLQ max-delivery-attempts 1 ", "No diverts.")
+                .screenshot("address-settings");
+        browser.click("Settings with default values").awaitText("redelivery-delay 0");
+    }
+
+    @Test
+    void failingWebhookIsReportedAndRetried() throws Exception {
+        new ConsoleScenarios(logIn(follower(), OPERATOR), shop).repairFailingWebhook();
+
+        assertThat(logs()).containsPattern("audit.*operator.*RetrySubscription.*carrier");
+    }
+
+    @Test
+    void topicIsCreatedChangedTracedAndDeleted() {
+        new ConsoleScenarios(logIn(follower(), OPERATOR), shop).createChangeTraceAndDeleteTopic();
+    }
+
+    @Test
+    void tenantIsCreatedLimitedAndDeleted() throws Exception {
+        new ConsoleScenarios(logIn(follower(), OPERATOR), shop).createLimitAndDeleteTenant();
     }
 
     /**
@@ -260,6 +298,7 @@ final class ConsoleIT {
             browser.click("idler", "Close…").awaitText("2 unacknowledged messages");
             browser.click("Close consumer").awaitText("and its connection.", "No consumers are connected.");
             awaitBodies("org.held", List.of("one", "two"));
+            browser.click("Overview").awaitText("org.held is paused.").click("org.held");
             browser.click("Resume…").click("Resume").awaitNoText("This queue is paused");
             browser.click("Connections").click("spare", "Close…").click("Close connection");
             browser.awaitText("Closed the connection.").awaitNoText("spare");
@@ -459,7 +498,7 @@ final class ConsoleIT {
                 .awaitText("Browse 7");
         browser.click("Connections").awaitText("No connections").click("Users").awaitText("quorummq-admin");
 
-        last.command("cluster", "transfer", last.label());
+        browser.click("Overview").click("Make " + last.label() + " the leader").click("Transfer");
         browser.awaitText("The leader changed from " + second.label() + " to " + last.label());
         second.kill();
         browser.awaitText("The cluster has no leader.");
@@ -502,9 +541,18 @@ final class ConsoleIT {
         browser.click("Shards")
                 .awaitText("Shard 0 healthy", "Shard 1 healthy " + here.label() + " 3 of 3 1")
                 .screenshot("shards");
-        transferShard1(here, others.get(0));
+        browser.awaitText("No messages are waiting to be forwarded")
+                .click("Shard 1" + others.get(0).label(), "Make leader…")
+                .click("Transfer");
         browser.awaitText("The leader of shard 1 changed from " + here.label());
 
+        browser.chooseTenant("initech").click("Users").click("of-initech", "Near…");
+        browser.fill("near", "reports").click("Save").awaitText("of-initech quorummq-admin reports");
+        browser.chooseTenant("default").click("Tenants").awaitText("Name Shard", "initech 1");
+        new ConsoleScenarios(browser.click("Overview"), shop).showStalledWorkAndPartialLists();
+        assertThat(logs()).contains("operator (console): requested the transfer of shard 1 to node");
+
+        browser.click("Shards");
         others.get(0).kill();
         browser.awaitText("Shard 1 degraded", "Shard 1 " + others.get(0).label() + " unreachable");
         others.get(1).kill();

@@ -64,18 +64,28 @@ final class ScheduledBackupTest {
             assertThat(cluster.commandOn(successor, "backup", "--verify", directory.toString()).exitCode())
                     .isOne();
         }
-        assertRestorable(backup);
+        try (var restored = new ShardedCluster(directory.resolve("restored"), 1, 1)) {
+            var brokerXml = schedule(restored, "n1", Files.createDirectory(backupsOf("restored")));
+            brokerXml.replace("BackupPlugin\">", "$0<property key='min-free-bytes' value='" + (1L << 60) + "'/>");
+            assertRestorable(restored, backup);
+            fullDiskIsReportedAndLeavesNoFiles(restored);
+        }
     }
 
     private ShardedCluster create() throws IOException {
         var cluster = new ShardedCluster(directory.resolve("cluster"), NODES.size(), 2, 0);
         for (var node : NODES) {
-            var brokerXml = new BrokerXmlEditor(cluster.home(node).directory());
-            brokerXml.replace("backup.directory:", "$0" + Matcher.quoteReplacement(backupsOf(node).toString()));
-            brokerXml.replace("backup.interval.seconds:86400", "backup.interval.seconds:2");
-            brokerXml.replace("backup.keep:7", "backup.keep:1");
+            schedule(cluster, node, backupsOf(node));
         }
         return cluster;
+    }
+
+    private static BrokerXmlEditor schedule(ShardedCluster cluster, String node, Path backups) throws IOException {
+        var brokerXml = new BrokerXmlEditor(cluster.home(node).directory());
+        brokerXml.replace("backup.directory:", "$0" + Matcher.quoteReplacement(backups.toString()));
+        brokerXml.replace("backup.interval.seconds:86400", "backup.interval.seconds:2");
+        brokerXml.replace("backup.keep:7", "backup.keep:1");
+        return brokerXml;
     }
 
     private static Optional<String> nodeWithoutShardOne(ShardedCluster cluster) {
@@ -105,15 +115,20 @@ final class ScheduledBackupTest {
         }
     }
 
-    private void assertRestorable(Path backup) throws Exception {
-        try (var restored = new ShardedCluster(directory.resolve("restored"), 1, 1)) {
-            assertThat(restored.commandOn("n1", "restore", backup.toString()).exitCode()).isZero();
-            restored.start("n1");
-            try (var connection = restored.amqp("n1", ACME)) {
-                var session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
-                var message = session.createConsumer(session.createQueue("acme.orders")).receive(PATIENCE.toMillis());
-                assertThat(message.getBody(String.class)).isEqualTo("saved");
-            }
+    private static void assertRestorable(ShardedCluster restored, Path backup) throws Exception {
+        assertThat(restored.commandOn("n1", "restore", backup.toString()).exitCode()).isZero();
+        restored.start("n1");
+        try (var connection = restored.amqp("n1", ACME)) {
+            var session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
+            var message = session.createConsumer(session.createQueue("acme.orders")).receive(PATIENCE.toMillis());
+            assertThat(message.getBody(String.class)).isEqualTo("saved");
         }
+    }
+
+    private void fullDiskIsReportedAndLeavesNoFiles(ShardedCluster cluster) {
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(cluster.command("cluster", "status")).contains("the disk is too full"));
+        await().atMost(PATIENCE).untilAsserted(() -> assertThat(backupsOf("restored")).isEmptyDirectory());
+        assertThat(cluster.node("n1").isReady()).isTrue();
     }
 }

@@ -66,9 +66,10 @@ public final class UserMigration {
      * Returns the differences between the logins that QuorumMQ accepts and those that Artemis accepted.
      *
      * @param hasPermissions whether the broker configuration has security settings
+     * @param hasExternalLogins whether the login modules whose users are not imported are run
      */
-    public List<ConfigFinding> findings(boolean hasPermissions) {
-        var findings = new ArrayList<>(modules.findings());
+    public List<ConfigFinding> findings(boolean hasPermissions, boolean hasExternalLogins) {
+        var findings = new ArrayList<>(modules.findings(hasExternalLogins));
         findings.addAll(ofFiles);
         roleLines.forEach(line -> findings.addAll(reviewMembers(line)));
         var usual = UserFiles.defaultsIn(home);

@@ -61,18 +61,20 @@ public final class BootstrapXml {
     }
 
     /** Returns the settings that have no effect. */
-    public List<ConfigFinding> findings() {
-        return elements.stream().flatMap(element -> finding(element).stream()).toList();
+    public List<ConfigFinding> findings(boolean hasExternalLogins) {
+        return elements.stream()
+                .flatMap(element -> finding(element, hasExternalLogins).stream())
+                .toList();
     }
 
-    private static Optional<ConfigFinding> finding(Element element) {
+    private static Optional<ConfigFinding> finding(Element element, boolean hasExternalLogins) {
         var prefix = SourceLocation.of(element) + ": <" + element.getTagName() + ">: ";
         return switch (element.getLocalName()) {
             case "server" -> Optional.empty();
             case "jaas-security" ->
-                element.hasAttribute("certificate-domain")
-                        ? Optional.of(ConfigFinding.warning(prefix + "certificate-domain has no effect: a client with a"
-                                + " certificate also needs a credential, see 'quorummq credential add'"))
+                element.hasAttribute("certificate-domain") && !hasExternalLogins
+                        ? Optional.of(ConfigFinding.warning(prefix + "certificate-domain has no effect unless external"
+                                + " logins are enabled; until then, a client with a certificate also needs a credential"))
                         : Optional.empty();
             case "security-manager" ->
                 Optional.of(ConfigFinding.warning(prefix + element.getAttribute("class-name") + " is not used, and its"

@@ -68,8 +68,9 @@ public final class SecurityReview {
         var options = acceptor.getCombinedParams();
         for (var option : List.of("securityDomain", "saslLoginConfigScope")) {
             if (options.containsKey(option)) {
-                findings.add(ConfigFinding.warning(describe(
-                        transport, option, option + " has no effect: every credential can log in on every acceptor")));
+                var effect = option.equals("securityDomain") ? " applies only to external logins" : " has no effect";
+                findings.add(ConfigFinding.warning(
+                        describe(transport, option, option + effect + ": every credential can log in on every acceptor")));
             }
         }
     }

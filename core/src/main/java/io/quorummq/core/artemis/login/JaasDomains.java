@@ -116,10 +116,14 @@ public final class JaasDomains {
      * @throws ConfigurationException if it is missing or is not a login module
      */
     public static Class<? extends LoginModule> classOf(LoginModuleEntry module) {
+        return classOf(module, JaasDomains.class.getClassLoader());
+    }
+
+    /** Works like {@link #classOf(LoginModuleEntry)}, for an instance whose jars are not on this process's class path. */
+    public static Class<? extends LoginModule> classOf(LoginModuleEntry module, ClassLoader loader) {
         var name = module.entry().getLoginModuleName();
         try {
-            return Class.forName(name, false, JaasDomains.class.getClassLoader())
-                    .asSubclass(LoginModule.class);
+            return Class.forName(name, false, loader).asSubclass(LoginModule.class);
         } catch (ClassNotFoundException | LinkageError e) {
             throw new ConfigurationException(
                     module.describe("class " + name + " cannot be loaded (" + e

@@ -15,6 +15,9 @@ import java.util.Map;
 public record LoginSettings(boolean isEnabled, Duration cacheTime, Duration timeout, int threads, RoleMapping mapping) {
     public static final String ENABLED_KEY = "external-logins";
 
+    /** Artemis closes a connection whose first frame is held back for 10 seconds. */
+    private static final int TIMEOUT_SECONDS_MAX = 8;
+
     /**
      * Reads the properties of a {@code <broker-plugin>} element.
      *
@@ -25,7 +28,7 @@ public record LoginSettings(boolean isEnabled, Duration cacheTime, Duration time
         var settings = new LoginSettings(
                 properties.isTrue(ENABLED_KEY, false),
                 properties.seconds("cache-seconds", Duration.ofSeconds(60), 2, 3600),
-                properties.seconds("timeout-seconds", Duration.ofSeconds(5), 1, 8),
+                properties.seconds("timeout-seconds", Duration.ofSeconds(5), 1, TIMEOUT_SECONDS_MAX),
                 properties.integer("threads", 8, 1, 256),
                 RoleMapping.of(properties, values.keySet()));
         properties.rejectUnknownKeys();

@@ -7,13 +7,16 @@ import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.core.credential.ExternalAccount;
 import io.quorummq.core.tenant.TenantName;
+import java.text.Normalizer;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,8 +32,11 @@ public record RoleMapping(boolean areGroupsRoles, Map<String, Rule> rules) {
     private static final String ROLES = "roles=";
     private static final String TENANT = "tenant=";
     private static final String RULE_FORM = "roles=ROLE,ROLE or tenant=TENANT, or both separated by a space";
-    private static final int ROLES_MAX = 1000;
+    private static final int ROLES_MAX = 128;
     private static final int SHOWN_GROUPS_MAX = 20;
+
+    /** Matches the spaces, invisible characters and accents that a directory may ignore when it compares names. */
+    private static final Pattern INSIGNIFICANT = Pattern.compile("[\\p{Z}\\p{C}\\p{M}]");
 
     public RoleMapping {
         rules = Map.copyOf(rules);
@@ -58,6 +64,7 @@ public record RoleMapping(boolean areGroupsRoles, Map<String, Rule> rules) {
      * @throws CredentialException if the user has no role, or belongs to several tenants
      */
     Credential credentialOf(DirectoryUser user, ConfiguredRoles configured) {
+        requireExactSpelling(USER + user.name());
         var matching = Stream.concat(
                         Stream.of(USER + user.name()), user.groups().stream().map(group -> GROUP + group))
                 .flatMap(key -> Stream.ofNullable(rules.get(key)))
@@ -80,6 +87,30 @@ public record RoleMapping(boolean areGroupsRoles, Map<String, Rule> rules) {
             throw new CredentialException("the user has " + roles.size() + " roles; allowed: at most " + ROLES_MAX);
         }
         return ExternalAccount.of(user.name(), tenantOf(matching), roles);
+    }
+
+    /**
+     * LDAP accepts {@code ALICE} for {@code alice}, and the module reports the name as the client wrote it. Such a login
+     * must not escape the tenant of its rule. It cannot be given the rule either, because other modules tell the names apart.
+     */
+    private void requireExactSpelling(String key) {
+        if (rules.containsKey(key)) {
+            return;
+        }
+        var folded = fold(key);
+        for (var other : rules.keySet()) {
+            if (other.startsWith(USER) && fold(other).equals(folded)) {
+                throw new CredentialException(
+                        "the user name differs from that of the rule '" + other + "' only in case, accents or spaces");
+            }
+        }
+    }
+
+    private static String fold(String text) {
+        return INSIGNIFICANT
+                .matcher(Normalizer.normalize(text, Normalizer.Form.NFKD))
+                .replaceAll("")
+                .toUpperCase(Locale.ROOT);
     }
 
     private static CredentialException noRole(DirectoryUser user, ConfiguredRoles configured) {

@@ -35,6 +35,9 @@ public interface FeatureLevel {
     /** The level at which external users may log in, own stored objects and appear in forwarded requests. */
     int EXTERNAL_LOGINS = 4;
 
+    /** The level at which {@code config apply} may replace the live settings of {@code broker.xml}. */
+    int LIVE_CONFIGURATION = 4;
+
     /** The level of a broker that does not share its data with nodes of another version. */
     FeatureLevel LATEST = needed -> true;
 

@@ -52,6 +52,7 @@ import io.quorummq.core.artemis.queue.send.FederationDurabilityPlugin;
 import io.quorummq.core.artemis.queue.send.MemoryAlarmRule;
 import io.quorummq.core.artemis.queue.send.ProducerRulesPlugin;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
+import io.quorummq.core.artemis.reload.ConfigurationReloader;
 import io.quorummq.core.artemis.security.AcceptorSecurity;
 import io.quorummq.core.artemis.security.AuthorizationPolicy;
 import io.quorummq.core.artemis.security.CallerPermissions;
@@ -95,6 +96,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
     private final IncomingFlowControl incomingFlow;
     private final EngineContext context;
     private final Credentials credentials;
+    private final AuthorizationPolicy authorization;
     private final CredentialSecurityManager security;
     private final EngineServer server;
     private volatile @Nullable ArtemisBroker broker;
@@ -123,11 +125,8 @@ public final class EmbeddedArtemis implements AutoCloseable {
         this.context = new EngineContext(settings.leaseLimits(), settings.budget(), clock, random, level);
         new AcceptorSecurity(random).applyTo(configuration.artemis(), credentials.haveHashes());
         OpenWireDefaults.applyTo(configuration.artemis());
-        this.security = new CredentialSecurityManager(
-                credentials,
-                new AuthorizationPolicy(configuration.artemis(), configuration.shard(), this::server),
-                clock,
-                random);
+        this.authorization = new AuthorizationPolicy(configuration.artemis(), configuration.shard(), this::server);
+        this.security = new CredentialSecurityManager(credentials, authorization, clock, random);
         configuration.artemis().getIncomingInterceptorClassNames().add(CoreSelectorInterceptor.class.getName());
         var sendLimits = settings.sendLimits(new MemoryAlarmRule(alarm, System::nanoTime));
         this.server = new EngineServer(configuration.artemis(), security, storage, context, sendLimits);
@@ -178,7 +177,8 @@ public final class EmbeddedArtemis implements AutoCloseable {
                         sendPolicy,
                         server.repeatedSends(),
                         settings.limits().max(ResourceLimit.QUEUES)),
-                new ForeignAddressGuard(server, security.owners()));
+                new ForeignAddressGuard(server, security.owners()),
+                new ConfigurationReloader(server, context, authorization, configuration));
     }
 
     /**
@@ -317,6 +317,11 @@ public final class EmbeddedArtemis implements AutoCloseable {
     /** Returns the component that forwards messages between the shards of spread tenants. */
     public OutboxEngine outboxes() {
         return context.part(OutboxEngine.class);
+    }
+
+    /** Returns the component that applies configuration changes while the engine runs. */
+    public ConfigurationReloader reloader() {
+        return context.part(ConfigurationReloader.class);
     }
 
     /** Returns whether clients can connect. */

@@ -193,7 +193,7 @@ final class EngineServer extends TenantSessionServer {
     @Override
     public void reloadConfigurationFile() {
         throw new IllegalStateException(
-                "reloading is not supported; changes to broker.xml take effect when the node is restarted");
+                "reloading is not supported; use 'quorummq config apply', which changes the whole cluster");
     }
 
     @Override

@@ -34,11 +34,11 @@ public final class AuthorizationPolicy {
     private static final String ADVISORIES = "ActiveMQ.Advisory.";
     private static final Set<CheckType> READS = Set.of(CheckType.CONSUME, CheckType.BROWSE);
 
-    private final boolean areSet;
     private final TenantResolver owners;
     private final ShardBoundary boundary;
     private final Supplier<ActiveMQServer> server;
     private final TemporaryQueueExemption temporaryQueues;
+    private volatile boolean areSet;
 
     /**
      * Creates the permissions for a configuration.
@@ -58,6 +58,16 @@ public final class AuthorizationPolicy {
     public static boolean areConfiguredIn(Configuration configuration) {
         return !configuration.getSecurityRoles().isEmpty()
                 || !configuration.getSecuritySettingPlugins().isEmpty();
+    }
+
+    /** Returns whether the engine currently has security settings. */
+    public boolean isEnforced() {
+        return areSet;
+    }
+
+    /** Records that a reload has added the first security settings or removed the last. */
+    public void enforce(boolean areConfigured) {
+        areSet = areConfigured;
     }
 
     /**

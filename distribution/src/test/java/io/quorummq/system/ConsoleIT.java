@@ -550,7 +550,7 @@ final class ConsoleIT {
         browser.fill("near", "reports").click("Save").awaitText("of-initech quorummq-admin reports");
         browser.chooseTenant("default").click("Tenants").awaitText("Name Shard", "initech 1");
         new ConsoleScenarios(browser.click("Overview"), shop).showStalledWorkAndPartialLists();
-        assertThat(logs()).contains("operator (console): requested the transfer of shard 1 to node");
+        assertThat(logs()).contains("operator (console): requested cluster command shard-transfer");
 
         browser.click("Shards");
         others.get(0).kill();

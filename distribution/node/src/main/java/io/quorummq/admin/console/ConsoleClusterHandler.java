@@ -9,7 +9,6 @@ import io.quorummq.cluster.CredentialListing;
 import io.quorummq.cluster.Json;
 import io.quorummq.cluster.LeadershipTransferResponse;
 import io.quorummq.cluster.PlacementStatus;
-import io.quorummq.core.Audit;
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.tenant.TenantName;
@@ -159,9 +158,7 @@ public final class ConsoleClusterHandler {
                 : ClusterRequest.of(ClusterRequest.SHARD_TRANSFER)
                         .with(ClusterRequest.NODE, node)
                         .with(ClusterRequest.SHARD, shard);
-        // Logged beforehand, because a transfer may take effect although its response is lost.
-        Audit.log(by.secretId() + " (console)", "requested the transfer of shard " + shard + " to node " + node);
-        return cluster.apply(request)
+        return cluster.apply(request.with(ClusterRequest.BY, by.secretId() + " (console)"))
                 .orTimeout(TRANSFER_SECONDS_MAX, TimeUnit.SECONDS)
                 .thenApply(response -> {
                     var trouble = LeadershipTransferResponse.parse(response).trouble();

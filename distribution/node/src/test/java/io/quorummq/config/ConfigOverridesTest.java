@@ -217,6 +217,17 @@ final class ConfigOverridesTest {
     }
 
     @Test
+    void turningOnLoginsOrBackupsKeepsThePortOverridesOfAMigratedFile() throws Exception {
+        var file = Files.writeString(directory.resolve("migrated.xml"), """
+                <configuration><core xmlns="urn:activemq:core"><broker-plugins>
+                  <broker-plugin class-name="io.quorummq.core.artemis.LoginPlugin"/>
+                  <broker-plugin class-name="io.quorummq.node.backup.BackupPlugin"/>
+                </broker-plugins></core></configuration>""");
+
+        assertThat(BrokerConfiguration.read(file, directory).isPlainArtemis()).isTrue();
+    }
+
+    @Test
     void plainArtemisFileGetsPluginSettingsOfTemplate() throws Exception {
         var template = BrokerConfiguration.read(home.brokerXml(), home.directory());
         var plain = BrokerConfiguration.read(

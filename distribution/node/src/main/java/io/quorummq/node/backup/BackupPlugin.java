@@ -7,6 +7,11 @@ import java.util.Map;
 /** The broker plugin through which {@link BackupSettings} are configured in {@code broker.xml}. */
 public final class BackupPlugin extends PluginSettings {
     @Override
+    public boolean marksOwnFile() {
+        return false;
+    }
+
+    @Override
     protected Map<String, String> defaults() {
         return Map.of(
                 "directory",

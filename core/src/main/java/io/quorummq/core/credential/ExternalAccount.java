@@ -81,7 +81,11 @@ public final class ExternalAccount {
         return ID.matcher(text).matches();
     }
 
-    static String nameIn(String id) {
+    /** Returns the name that the login module reported for the user with this ID. Any other ID is returned unchanged. */
+    public static String nameIn(String id) {
+        if (!isId(id)) {
+            return id;
+        }
         return URLDecoder.decode(id.substring(id.indexOf(':') + 1).replace("+", "%2B"), UTF_8);
     }
 }

@@ -88,6 +88,7 @@ public final class ClusterMember implements AutoCloseable {
     private final DiskSpaceMonitor disk;
     private final ReplicatedFeatureLevel level;
     private final ClusterCredentials credentials;
+    private final NodeLogins logins;
     private final ReplicatedLayout layout;
     private final LeaderInitializer duties;
     private final Splits splits;
@@ -132,6 +133,7 @@ public final class ClusterMember implements AutoCloseable {
         var files = new ClusterFiles(this::metadataStore);
         level = new ReplicatedFeatureLevel(files, ReplicatedFeatureLevel.OWN);
         credentials = new ClusterCredentials(files, new DurableFile(home.credentials()));
+        logins = new NodeLogins(node, node::configuration, credentials, level);
         layout = new ReplicatedLayout(files, new DurableFile(home.data().resolve("layout")));
         duties = leaderInitializer(files);
         splits = new Splits(
@@ -438,6 +440,7 @@ public final class ClusterMember implements AutoCloseable {
         });
         placement.bindTo(metrics);
         backups.bindTo(metrics.registry());
+        logins.bindTo(metrics.registry());
         disk.bindTo(metrics.registry());
         acceptors.bindTo(metrics.registry());
         new GatewayMeters(gateway, router).bindTo(metrics.registry());
@@ -509,6 +512,7 @@ public final class ClusterMember implements AutoCloseable {
         disk.close();
         shards.close();
         gateway.close();
+        logins.close();
         node.close();
     }
 }

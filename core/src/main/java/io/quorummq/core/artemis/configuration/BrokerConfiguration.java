@@ -211,7 +211,7 @@ public final class BrokerConfiguration {
         new KeyStorePathResolver(home).resolvePaths(artemis);
         ArtemisDefaults.applyAfterParsing(artemis);
         var ignoredProtocols = AcceptorProtocols.ofThisInstallation().removeUnavailable(artemis);
-        if (ours.isEmpty()) {
+        if (isPlainArtemis(ours)) {
             AcceptorOverrides.ofThisProcess().applyTo(artemis);
         }
         return new BrokerConfiguration(xml, properties, home, 0, artemis, ours, ignoredProtocols, propertyFindings);
@@ -282,7 +282,11 @@ public final class BrokerConfiguration {
      * overrides apply to all acceptors of such a file.
      */
     public boolean isPlainArtemis() {
-        return ours.isEmpty();
+        return isPlainArtemis(ours);
+    }
+
+    private static boolean isPlainArtemis(List<PluginSettings> ours) {
+        return ours.stream().noneMatch(PluginSettings::marksOwnFile);
     }
 
     /** Returns warnings for the operator about problems that do not prevent startup. */

@@ -56,7 +56,9 @@ import io.quorummq.core.artemis.reload.ConfigurationReloader;
 import io.quorummq.core.artemis.security.AcceptorSecurity;
 import io.quorummq.core.artemis.security.AuthorizationPolicy;
 import io.quorummq.core.artemis.security.CallerPermissions;
+import io.quorummq.core.artemis.security.CoreLoginInterceptor;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import io.quorummq.core.artemis.security.ExternalLoginMonitor;
 import io.quorummq.core.artemis.security.RevokedConnectionCloser;
 import io.quorummq.core.artemis.security.SessionlessCreateQueueBlocker;
 import io.quorummq.core.artemis.split.LoadSampler;
@@ -137,6 +139,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
     /** Creates the engine's parts. The order matters: each part is invoked after those listed before it. */
     private List<EnginePart> parts() {
         var queues = context.queues();
+        var accounts = security.accounts();
         var permissions = new CallerPermissions(server, security);
         var creationTimes = new QueueCreationTimes(server);
         var limits = new ResourceLimitEngine(server, settings.limits(), alarm, context.clock());
@@ -146,8 +149,8 @@ public final class EmbeddedArtemis implements AutoCloseable {
         return List.of(
                 limits,
                 tenants,
-                new ConsumerTracker(server, tenants, credentials, context.clock(), context.level()),
-                new SplitCheck(server, security.owners(), server.owners(), credentials),
+                new ConsumerTracker(server, tenants, accounts, context.clock(), context.level()),
+                new SplitCheck(server, security.owners(), server.owners(), accounts),
                 new LoadSampler(server, security.owners(), System::nanoTime),
                 creationTimes,
                 new QueueAliases(server, queues),
@@ -165,7 +168,8 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new HalfMessageEngine(server, context, sendPolicy, server.answers(), permissions::mayManageItsTenant),
                 new ManagementEngine(server, context, permissions, sendPolicy, System::nanoTime),
                 new HistorySampler(server, context),
-                new MqttEngine(server, context, security, credentials, incomingFlow.frameBytesMax()),
+                new MqttEngine(server, context, security, accounts, incomingFlow.frameBytesMax()),
+                new ExternalLoginMonitor(server, security),
                 new ClientStateLimits(server, context.budget()),
                 new BlockedGroupMonitor(server, queues::all),
                 new MessageAgeScanner(server, queues, settings.ageScan()),
@@ -241,7 +245,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
      * @throws ConfigurationException if a configured component cannot be loaded
      */
     public void start(Gateway gateway, int shard) {
-        var acceptors = gateway.installIn(server.getServiceRegistry(), shard);
+        var acceptors = gateway.installIn(server.getServiceRegistry(), shard, credentials.externalLogins());
         load();
         acceptors.open();
     }
@@ -249,6 +253,9 @@ public final class EmbeddedArtemis implements AutoCloseable {
     private void load() {
         var failure = new AtomicReference<Throwable>();
         server.registerActivationFailureListener(failure::set);
+        if (credentials.externalLogins().isEnabled()) {
+            server.getServiceRegistry().addIncomingInterceptor(new CoreLoginInterceptor(server));
+        }
         server.getServiceRegistry().addIncomingInterceptor(server.returning());
         server.getServiceRegistry().addIncomingInterceptor(new SessionlessCreateQueueBlocker());
         server.getServiceRegistry().addIncomingInterceptor(incomingFlow);
@@ -276,7 +283,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
             throw e;
         }
         broker = new ArtemisBroker(
-                server, context, security, sendPolicy, server.repeatedSends(), server.answers(), credentials);
+                server, context, security, sendPolicy, server.repeatedSends(), server.answers(), security.accounts());
     }
 
     /** Returns the broker interface that the CMQ API uses. Must be called after {@link #start()}. */

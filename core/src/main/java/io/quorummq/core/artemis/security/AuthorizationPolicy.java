@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Evaluates {@code <security-settings>} as Artemis does, and adds the checks that Artemis omits. Without such settings,
- * every user has all permissions.
+ * every built-in credential has all permissions.
  */
 public final class AuthorizationPolicy {
     /**
@@ -89,7 +89,7 @@ public final class AuthorizationPolicy {
      * credential.
      */
     boolean isOnlyExempt(Credential credential, CheckType permission, String address) {
-        return areSet
+        return (areSet || credential.isExternal())
                 && temporaryQueues.exempt(credential, permission, address, null)
                 && !rolesAllow(credential, server.get().getSecurityRepository().getMatch(address), permission, address);
     }
@@ -99,7 +99,7 @@ public final class AuthorizationPolicy {
     }
 
     private boolean rolesAllow(Credential credential, Set<Role> granted, CheckType permission, String address) {
-        if (!areSet || credential.isUnlimited()) {
+        if (credential.isUnlimited() || (!areSet && !credential.isExternal())) {
             return true;
         }
         if (address.startsWith(BETWEEN_BROKERS)) {
@@ -110,7 +110,7 @@ public final class AuthorizationPolicy {
 
     /** Works like {@link #allow}, but looks up the security setting for the address. */
     boolean allow(Credential credential, CheckType permission, SimpleString address) {
-        return !areSet
+        return !areSet && !credential.isExternal()
                 ? isVisibleTo(credential, address.toString())
                 : allow(
                         credential,

@@ -10,6 +10,8 @@ import io.quorummq.core.artemis.gateway.Gateway;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.credential.ExternalLogins;
 import io.quorummq.core.limit.ResourceLimit;
 import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.message.Delivery;
@@ -74,6 +76,7 @@ public final class TestEngine implements AutoCloseable {
             new ConcurrentHashMap<>(Map.of(CREDENTIAL.secretId(), CREDENTIAL));
     private UnaryOperator<String> edit;
     private volatile int featureLevel = Integer.MAX_VALUE;
+    private ExternalLogins externalLogins = ExternalLogins.DISABLED;
     private int shard;
     private Storage storage;
     private EmbeddedArtemis engine;
@@ -191,7 +194,7 @@ public final class TestEngine implements AutoCloseable {
                     engineSettings,
                     alarm,
                     storage,
-                    id -> Optional.ofNullable(credentials.get(id)),
+                    new TestCredentials(credentials, externalLogins),
                     clock,
                     new SecureRandom(),
                     needed -> needed <= featureLevel);
@@ -221,6 +224,14 @@ public final class TestEngine implements AutoCloseable {
     /** Restarts the engine with a different {@code broker.xml}. */
     void restart(UnaryOperator<String> edited) {
         edit = edited;
+        restart();
+    }
+
+    /** Restarts the engine with external logins, and with a further change to its {@code broker.xml}. */
+    void restartWith(ExternalLogins logins, UnaryOperator<String> moreEdits) {
+        var before = edit;
+        externalLogins = logins;
+        edit = xml -> moreEdits.apply(before.apply(xml));
         restart();
     }
 
@@ -473,6 +484,13 @@ public final class TestEngine implements AutoCloseable {
             } catch (Exception e) {
                 throw new IllegalStateException(e);
             }
+        }
+    }
+
+    private record TestCredentials(Map<String, Credential> byId, ExternalLogins externalLogins) implements Credentials {
+        @Override
+        public Optional<Credential> find(String secretId) {
+            return Optional.ofNullable(byId.get(secretId));
         }
     }
 

@@ -5,7 +5,9 @@ import io.quorummq.core.artemis.gateway.Gateway;
 import io.quorummq.core.artemis.gateway.LoginRouting;
 import io.quorummq.core.artemis.gateway.Route;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.credential.ExternalLogins;
 import io.quorummq.core.memory.MemoryBudget;
+import io.quorummq.core.tenant.TenantName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,6 +106,16 @@ final class TwoShardGateways implements LoginRouting, AutoCloseable {
     public int shardOf(String user) {
         lookups.incrementAndGet();
         return user.equals(BOB.secretId()) ? shardOfBob : 0;
+    }
+
+    @Override
+    public int shardOf(TenantName tenant) {
+        return 0;
+    }
+
+    @Override
+    public ExternalLogins externalLogins() {
+        return ExternalLogins.DISABLED;
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.quorummq.core.credential.ClusterCredentialStore;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.credential.ExternalLogins;
 import io.quorummq.core.credential.HashedKey;
 import io.quorummq.core.file.DurableFile;
 import io.quorummq.core.tenant.TenantName;
@@ -35,6 +36,7 @@ public final class ClusterCredentials implements Credentials {
     private final DurableFile copy;
     private volatile @Nullable FileId read;
     private volatile boolean haveHashes;
+    private volatile ExternalLogins externalLogins = ExternalLogins.DISABLED;
     private boolean isToldWhoNeedsNoRole;
 
     /**
@@ -69,6 +71,16 @@ public final class ClusterCredentials implements Credentials {
     public boolean haveHashes() {
         refresh();
         return haveHashes;
+    }
+
+    @Override
+    public ExternalLogins externalLogins() {
+        return externalLogins;
+    }
+
+    /** Enables external logins, which themselves need these credentials. Must be called before any client is served. */
+    public void enable(ExternalLogins logins) {
+        externalLogins = logins;
     }
 
     /** Scans the credentials once per change, because the gateway of a sharded cluster asks for every connection. */

@@ -31,7 +31,7 @@ record ClientInventory(ActiveMQServer server, OperatorAccess operator, Acknowled
         return server.getRemotingService().getConnections().stream()
                 .map(connection -> figuresOf(connection, sessions.getOrDefault(connection.getID(), List.of())))
                 .filter(connection -> operator.isTenantUser(connection.peer().user()))
-                .filter(connection -> isManager || connection.peer().user().equals(operator.account()))
+                .filter(connection -> isManager || connection.peer().user().equals(operator.userId()))
                 .sorted(Comparator.comparingLong(connection -> connection.peer().since()))
                 .toList();
     }

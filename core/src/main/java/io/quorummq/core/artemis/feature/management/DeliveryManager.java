@@ -83,7 +83,7 @@ record DeliveryManager(OperatorAccess operator, DeliverySettings settings, Ackno
     /** Records whose client it was, which the request's own ID no longer tells once the client is gone. */
     private void audit(String what, ClientInfo client) {
         Audit.log(
-                operator.account(),
+                operator.userId(),
                 "closed %s (user %s, %s from %s)"
                         .formatted(what, client.user(), client.protocol(), client.remoteAddress()));
     }

@@ -6,6 +6,7 @@ import io.quorummq.core.Permission;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.feature.tenant.TenantEngine;
 import io.quorummq.core.artemis.security.CallerPermissions;
+import io.quorummq.core.credential.ExternalAccount;
 import io.quorummq.core.tenant.TenantName;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -17,7 +18,7 @@ import org.apache.activemq.artemis.core.server.Queue;
 /**
  * Determines which queues one credential may manage.
  *
- * @param account the credential's id, or empty for this process itself
+ * @param account the credential's account, or empty for this process itself
  * @param tenant the tenant that access is restricted to, or empty for all tenants
  */
 record OperatorAccess(
@@ -26,6 +27,11 @@ record OperatorAccess(
         String account,
         TenantEngine tenants,
         Optional<TenantName> tenant) {
+    /** Returns the ID of the credential, without the roles that the account of an external user includes. */
+    String userId() {
+        return ExternalAccount.idOf(account);
+    }
+
     Stream<Queue> queues() {
         var isManager = isManager();
         return server.getPostOffice()
@@ -93,7 +99,7 @@ record OperatorAccess(
 
     /** Returns whether the credential may list and close the connections of the user. */
     boolean managesClientsOf(String user) {
-        return isTenantUser(user) && (user.equals(account) || isManager());
+        return isTenantUser(user) && (user.equals(userId()) || isManager());
     }
 
     boolean managesAllTenants() {

@@ -7,6 +7,7 @@ import io.quorummq.core.artemis.extension.ForwardMode;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.feature.tenant.TenantEngine;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import io.quorummq.core.credential.ExternalAccount;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -127,7 +128,8 @@ record DestinationResolver(ActiveMQServer server, TenantEngine tenants, Credenti
                 needsQueue ? Stream.of(CheckType.CREATE_DURABLE_QUEUE) : Stream.empty());
         var lacking = security.missingPermission(user, name, needed.toArray(CheckType[]::new));
         if (lacking.isPresent()) {
-            throw NotStoredException.permanent(missing + ", and user " + user + " lacks permission " + lacking.get());
+            throw NotStoredException.permanent(
+                    missing + ", and user " + ExternalAccount.idOf(user) + " lacks permission " + lacking.get());
         }
         if (needsQueue) {
             create(QueueConfiguration.of(CompositeAddress.extractQueueName(envelope.address()))

@@ -77,7 +77,7 @@ public final class TenantSession extends ServerSessionImpl {
     /** Creates a session with the same arguments that Artemis uses for its own. */
     public TenantSession(
             String name,
-            String username,
+            @Nullable String username,
             String password,
             String validatedUser,
             int minLargeMessageSize,

@@ -27,6 +27,8 @@ import io.quorummq.node.layout.LayoutLoginRouting;
 import io.quorummq.node.layout.PlacementPolicy;
 import io.quorummq.node.layout.ReplicaMove;
 import io.quorummq.node.layout.ReplicatedLayout;
+import io.quorummq.node.liveconfig.AppliedConfiguration;
+import io.quorummq.node.liveconfig.LiveConfiguration;
 import io.quorummq.node.metadata.ClusterCredentials;
 import io.quorummq.node.metadata.ClusterFiles;
 import io.quorummq.node.metadata.FeatureLevelMonitor;
@@ -90,7 +92,9 @@ public final class ClusterMember implements AutoCloseable {
     private final ClusterCredentials credentials;
     private final NodeLogins logins;
     private final ReplicatedLayout layout;
+    private final AppliedConfiguration applied;
     private final LeaderInitializer duties;
+    private final LiveConfiguration liveConfiguration;
     private final Splits splits;
     private final Gateway gateway;
     private final RelayPortService relayPort;
@@ -131,11 +135,13 @@ public final class ClusterMember implements AutoCloseable {
                 cluster, address(), new IdentityFiles(home.data()), port, peers, node.threads(), node.random());
         disk = new DiskSpaceMonitor(shards, home.data(), configuration, HaltHandler.process());
         var files = new ClusterFiles(this::metadataStore);
+        applied = new AppliedConfiguration(files, home, configuration);
         level = new ReplicatedFeatureLevel(files, ReplicatedFeatureLevel.OWN);
         credentials = new ClusterCredentials(files, new DurableFile(home.credentials()));
-        logins = new NodeLogins(node, node::configuration, credentials, level);
+        logins = new NodeLogins(node, applied::effective, credentials, level);
         layout = new ReplicatedLayout(files, new DurableFile(home.data().resolve("layout")));
         duties = leaderInitializer(files);
+        liveConfiguration = new LiveConfiguration(cluster.self(), home, applied, shards, duties);
         splits = new Splits(
                 cluster.self(),
                 shards,
@@ -206,13 +212,14 @@ public final class ClusterMember implements AutoCloseable {
 
     private LeaderInitializer leaderInitializer(ClusterFiles files) {
         var configuration = node.configuration();
+        var properties = configuration.clusterWideProperties();
+        var journalFileBytes = configuration.journalFileBytes();
+        var whole =
+                BrokerConfigFingerprint.of(home.brokerXml(), configuration.included(), properties, journalFileBytes);
+        var remainder = BrokerConfigFingerprint.ofRestartSections(applied.ownDocument(), properties, journalFileBytes);
         return new LeaderInitializer(
                 cluster.self(),
-                BrokerConfigFingerprint.of(
-                        home.brokerXml(),
-                        configuration.included(),
-                        configuration.clusterWideProperties(),
-                        configuration.journalFileBytes()),
+                () -> applied.current().isPresent() ? remainder : whole,
                 files,
                 credentials,
                 new UserMigration(home, node.random()).users(),
@@ -225,6 +232,7 @@ public final class ClusterMember implements AutoCloseable {
                 level,
                 credentials,
                 layout,
+                applied,
                 duties,
                 splits,
                 new PeerShardTransport(shards, layout, node.peers()),
@@ -268,7 +276,8 @@ public final class ClusterMember implements AutoCloseable {
                 .register(commands);
         new ShardCommandHandler(shards, layout, level, newShardCheck, placement.founders(), propagation, balancer)
                 .register(commands);
-        new CredentialCommandHandler(credentials, level, node.configuration().hasPermissions())
+        liveConfiguration.register(layout, level, node.peers(), node.wall());
+        new CredentialCommandHandler(credentials, level, applied::hasPermissions)
                 .register(commands, propagation::awaitAllNodes);
         var certificates = new CertificateRenewalHandler(
                 cluster.self(),
@@ -406,8 +415,8 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     private List<PeriodicTask> nodeTasks() {
-        var configurationWatch =
-                new ConfigChangeMonitor(home, node.configuration().included());
+        var configurationWatch = new ConfigChangeMonitor(
+                home, node.configuration().included(), () -> applied.current().isPresent());
         var nodes = new ClusterConfigUpdater(home.cluster(), cluster, shards.metadata());
         return List.of(
                 new PeriodicTask("check for removed credentials", credentials::poll),
@@ -419,7 +428,9 @@ public final class ClusterMember implements AutoCloseable {
                 new PeriodicTask("check certificate expiration", certificateWatch::check),
                 new PeriodicTask("reload TLS files", tlsMonitor::check),
                 new PeriodicTask("check clock skew", clockWatch::check),
-                new PeriodicTask("check for configuration changes", configurationWatch::check),
+                new PeriodicTask(
+                        "check for configuration changes",
+                        () -> liveConfiguration.check(configurationWatch.check().isPresent())),
                 new PeriodicTask("check feature level", levelWatch::check),
                 new PeriodicTask("refresh CMQ endpoints", cmqEndpoints::check),
                 new PeriodicTask("process pending admissions", joinCoordinator::advanceAdmissions),
@@ -458,7 +469,8 @@ public final class ClusterMember implements AutoCloseable {
                         certificateWatch.warning())
                 .flatMap(Optional::stream);
         var ofGateway = router.warnings().stream().map(warning -> cluster.self() + ": " + warning);
-        return Stream.concat(Stream.concat(warnings, ofGateway), tlsMonitor.warnings().stream())
+        return Stream.of(warnings, ofGateway, tlsMonitor.warnings().stream(), liveConfiguration.warnings().stream())
+                .flatMap(Function.identity())
                 .toList();
     }
 
@@ -480,6 +492,11 @@ public final class ClusterMember implements AutoCloseable {
     /** Returns the cluster's credentials. */
     ClusterCredentials credentials() {
         return credentials;
+    }
+
+    /** Returns the settings that are in effect, which {@code config apply} can change. */
+    AppliedConfiguration applied() {
+        return applied;
     }
 
     ReplicatedLayout layout() {
@@ -511,6 +528,7 @@ public final class ClusterMember implements AutoCloseable {
         newShardCheck.close();
         disk.close();
         shards.close();
+        liveConfiguration.close();
         gateway.close();
         logins.close();
         node.close();

@@ -128,7 +128,7 @@ public final class Node implements AutoCloseable {
                     logins,
                     new ConsoleActionHandler(routing.requests()),
                     new ConsoleClusterHandler(
-                            shard.commands()::execute, this::shardOf, configuration.hasPermissions(), random));
+                            shard.commands()::execute, this::shardOf, member.applied()::hasPermissions, random));
             admin = new AdminServer(
                     adminSettings,
                     new NodeHealth(),

@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import org.eclipse.jetty.http.HttpStatus;
@@ -36,20 +37,19 @@ public final class ConsoleClusterHandler {
 
     private final Function<ClusterRequest, CompletableFuture<byte[]>> cluster;
     private final ToIntFunction<TenantName> shardOf;
-    private final boolean hasPermissions;
+    private final BooleanSupplier hasPermissions;
     private final SecureRandom random;
 
     /**
      * Creates the handler for cluster calls.
      *
      * @param shardOf returns the number of the shard on which a tenant lives
-     * @param hasPermissions whether {@code broker.xml} has {@code <security-settings>}, which grant permissions to
-     *     roles
+     * @param hasPermissions tells whether there are {@code <security-settings>}, which grant permissions to roles
      */
     public ConsoleClusterHandler(
             Function<ClusterRequest, CompletableFuture<byte[]>> cluster,
             ToIntFunction<TenantName> shardOf,
-            boolean hasPermissions,
+            BooleanSupplier hasPermissions,
             SecureRandom random) {
         this.cluster = cluster;
         this.shardOf = shardOf;
@@ -102,7 +102,7 @@ public final class ConsoleClusterHandler {
                     var users = CredentialListing.parse(answer).credentials().stream()
                             .map(this::describe)
                             .toList();
-                    return Json.bytes(Map.of("userList", users, "hasPermissions", hasPermissions));
+                    return Json.bytes(Map.of("userList", users, "hasPermissions", hasPermissions.getAsBoolean()));
                 });
     }
 

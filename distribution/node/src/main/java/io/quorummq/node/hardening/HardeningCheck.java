@@ -10,6 +10,7 @@ import io.quorummq.core.credential.CredentialFile;
 import io.quorummq.core.file.FileFailure;
 import io.quorummq.node.backup.BackupPlugin;
 import io.quorummq.node.backup.BackupSettings;
+import io.quorummq.node.liveconfig.AppliedConfiguration;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -76,7 +77,8 @@ public final class HardeningCheck {
             case TRUSTED_PROXIES -> network.unrestrictedProxies();
             case BROKER_TLS -> network.unverifiedBrokers();
             case PUSH_NETWORKS -> network.sensitivePushTargets();
-            case PERMISSIONS -> when(!configuration.hasPermissions(), "there are no <security-settings>");
+            case PERMISSIONS ->
+                when(!AppliedConfiguration.hadPermissionsIn(home, configuration), "there are no <security-settings>");
             case CREDENTIAL_ROLES -> credentials(credential -> credential.roles() == null, "has full access");
             case KEY_LENGTH -> credentials(HardeningCheck::hasShortKey, "has a shorter key");
             case KEY_ROTATION -> credentials(credential -> credential.olderKey() != null, "has two valid keys");

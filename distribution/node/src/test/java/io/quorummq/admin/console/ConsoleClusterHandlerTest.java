@@ -39,7 +39,7 @@ final class ConsoleClusterHandlerTest {
                     ? plan
                     : CompletableFuture.completedFuture(STATUS.bytes()),
             tenant -> 1,
-            false,
+            () -> false,
             new SecureRandom());
 
     @Test

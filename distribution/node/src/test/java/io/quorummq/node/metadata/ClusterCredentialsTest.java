@@ -53,7 +53,7 @@ final class ClusterCredentialsTest {
         var clusterFiles = new ClusterFiles(leadership::store);
         new LeaderInitializer(
                         "n1",
-                        BEHAVIOUR,
+                        () -> BEHAVIOUR,
                         clusterFiles,
                         credentials,
                         new ArtemisUsers(List.of(users)),

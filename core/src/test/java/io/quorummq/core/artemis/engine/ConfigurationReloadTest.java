@@ -140,7 +140,7 @@ final class ConfigurationReloadTest {
 
             var ofTenant = engine.engine().server().getAddressSettingsRepository().getMatch("acme.orders");
             assertThat(ofTenant.getMaxDeliveryAttempts()).isEqualTo(3);
-            assertThat(ofTenant.getDeadLetterAddress()).isEqualTo(SimpleString.of("acme.DLQ"));
+            assertThat(ofTenant.getDeadLetterAddress().toString()).isEqualTo("acme.DLQ");
             topics.publish("news", "published");
             assertThat(engine.take("orders", 1)).containsExactly("published");
             assertThat(engine.gate("DLQ").getMessagesAdded()).isZero();

@@ -6,6 +6,7 @@ import static io.quorummq.cli.ArtemisFixture.filesModule;
 import static io.quorummq.cli.ArtemisFixture.module;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.cli.output.CliErrorHandler;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

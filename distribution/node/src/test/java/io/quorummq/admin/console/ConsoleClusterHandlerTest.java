@@ -81,7 +81,7 @@ final class ConsoleClusterHandlerTest {
         var troubled = new ConsoleClusterHandler(
                 request -> CompletableFuture.completedFuture(new LeadershipTransferResponse("n2 is broken").bytes()),
                 tenant -> 0,
-                false,
+                () -> false,
                 new SecureRandom());
 
         assertThatThrownBy(() -> troubled.transferLeadership(OPERATOR, "n2", "first"))

@@ -313,6 +313,20 @@ class PushQueueTest {
         assertThat(now(next)).extracting(PushMessage::id).containsExactly(first);
     }
 
+    @Test
+    void throttledMessageOfAnOrderedSubscriptionIsNotOvertaken() {
+        var queue = subscribed("throttled-in-line", Optional.empty(), true);
+        var first = topics.publish("throttled-in-line", "first");
+        topics.publish("throttled-in-line", "second");
+        var posted = take(queue);
+        var next = queue.take(8, LEASE).toCompletableFuture();
+        await().during(Duration.ofMillis(300)).until(() -> !next.isDone());
+
+        now(queue.releaseThrottled(posted));
+
+        assertThat(now(next)).extracting(PushMessage::id).containsExactly(first);
+    }
+
     private long retry(PushQueue queue) {
         return now(topics.domain()
                 .retry(queue.subscription().topic(), queue.subscription().name()));

@@ -271,8 +271,15 @@ final class LeasedPushQueue implements PushQueue {
     private void requeueWithoutAttempt(MessageReference ref) throws Exception {
         ref.decrementDeliveryCount();
         gate.leases().remember(ref, 0);
-        gate.addSorted(ref, true);
-        gate.deliverAsync();
+        requeue(ref);
+    }
+
+    /**
+     * Returns a message to its position. Only the overload for lists rewinds the queue's consumers, which would
+     * otherwise continue with the message behind it.
+     */
+    private void requeue(MessageReference ref) {
+        gate.addSorted(List.of(ref), true);
     }
 
     @Override
@@ -369,8 +376,7 @@ final class LeasedPushQueue implements PushQueue {
         try {
             settlement.of(ref);
         } catch (Throwable e) {
-            gate.addSorted(ref, true); // Otherwise the message would be in no queue until the next engine loads it.
-            gate.deliverAsync();
+            requeue(ref); // Otherwise the message would be in no queue until the next engine loads it.
             throw e;
         }
     }

@@ -171,7 +171,7 @@ final class LiveSettingsTest {
             <security-settings><security-setting match='a'><permission type='Send' roles='r'/></security-setting></security-settings> | unknown permission type 'Send'
             <addresses><address name='${no.such.property}'/></addresses>                                    | placeholder ${no.such.property} has no value
             <addresses><address name='${open'/></addresses>                                                 | no closing brace
-            <addresses><address name='quorummq.delay.1'/></addresses>                                       | is reserved
+            <addresses><address name='quorummq.delay.1'><anycast/></address></addresses>                    | is reserved
             <addresses><address name='a'><anycast><queue name='a'><filter string='a = = 1'/></queue></anycast></address></addresses> | filter 'a = = 1' is invalid
             <diverts><divert name='d'><address>a</address><forwarding-address>b</forwarding-address><transformer-class-name>no.Such</transformer-class-name></divert></diverts> | class no.Such was not found
             <bridges><bridge name='b'><queue-name>q</queue-name><static-connectors><connector-ref>far</connector-ref></static-connectors></bridge></bridges> | connector far is not declared

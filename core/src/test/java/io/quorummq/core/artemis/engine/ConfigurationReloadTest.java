@@ -236,10 +236,8 @@ final class ConfigurationReloadTest {
     @Test
     void previewReportsSettingsThatDropMessagesAndDeclarationsThatConflict() throws Exception {
         try (var engine = TestEngine.withBrokerXml(home, with("", "orders"))) {
-            var dropping = engine.preview(xml -> withSetting(
-                    xml,
-                    "<default-ring-size>5</default-ring-size>"
-                            + "<default-purge-on-no-consumers>true</default-purge-on-no-consumers>"));
+            var dropping = engine.preview(xml -> xml.replace(
+                    "<queue name='orders'/>", "<queue name='orders' ring-size='5' purge-on-no-consumers='true'/>"));
             var moved = engine.preview(xml -> xml.replace("<address name='orders'>", "<address name='other'>"));
             var withoutDeadLetters =
                     engine.preview(xml -> withSetting(xml, FORCE).replace("<queue name=\"DLQ\"/>", ""));

@@ -3,8 +3,8 @@ package io.quorummq.rest.request;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorummq.core.Accounts;
 import io.quorummq.core.Page;
-import io.quorummq.core.credential.ExternalAccount;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.RequestParams;
 import java.io.ByteArrayOutputStream;
@@ -102,7 +102,7 @@ public record AuthenticatedRequest(
 
     /** Returns the ID of the caller's credential, without the roles that the account of an external user contains. */
     String callerId() {
-        return ExternalAccount.idOf(account());
+        return Accounts.idOf(account());
     }
 
     /**

@@ -3,6 +3,7 @@ package io.quorummq.core.credential;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorummq.core.Accounts;
 import io.quorummq.core.tenant.TenantName;
 import java.net.URLDecoder;
 import java.util.HexFormat;
@@ -55,7 +56,7 @@ public final class ExternalAccount {
         if (!account.startsWith(PREFIX)) {
             return Optional.empty();
         }
-        var id = idOf(account);
+        var id = Accounts.idOf(account);
         var form = ID.matcher(id);
         if (!form.matches()) {
             return Optional.empty();
@@ -69,12 +70,6 @@ public final class ExternalAccount {
         } catch (CredentialException invalidRole) {
             return Optional.empty();
         }
-    }
-
-    /** Returns the ID in the account of any credential. The account of a built-in credential is its ID. */
-    public static String idOf(String account) {
-        var space = account.indexOf(' ');
-        return space < 0 ? account : account.substring(0, space);
     }
 
     static boolean isId(String text) {

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.queue;
 
+import io.quorummq.core.Accounts;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.Limits;
 import io.quorummq.core.Page;
 import io.quorummq.core.Permission;
-import io.quorummq.core.credential.ExternalAccount;
 import io.quorummq.core.management.Inventory;
 import io.quorummq.core.management.MessageMove;
 import io.quorummq.core.management.QueueManagement;
@@ -206,7 +206,7 @@ public final class CmqQueueService {
                 .filter(this::isOperator)
                 .orElseThrow(() -> CmqError.NO_PERMISSION.because(
                         "SecretId",
-                        ExternalAccount.idOf(account.orElse("")),
+                        Accounts.idOf(account.orElse("")),
                         "a credential of the default tenant that has the manage permission"));
     }
 

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.topic;
 
+import io.quorummq.core.Accounts;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.Limits;
 import io.quorummq.core.Page;
 import io.quorummq.core.Permission;
-import io.quorummq.core.credential.ExternalAccount;
 import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NameRules;
@@ -58,7 +58,7 @@ public final class CmqTopicService {
             if (name.isCmqName() && topics >= TOPICS_MAX) {
                 throw CmqError.TOO_MANY_TOPICS.because("topics", topics, "at most " + TOPICS_MAX);
             }
-            return broker.create(name, ExternalAccount.idOf(account.id()), bytes, filterType, trace);
+            return broker.create(name, Accounts.idOf(account.id()), bytes, filterType, trace);
         });
     }
 
@@ -195,7 +195,7 @@ public final class CmqTopicService {
                 throw CmqError.TOO_MANY_SUBSCRIPTIONS.because(
                         "subscriptions", others.size(), "at most " + SUBSCRIPTIONS_MAX);
             }
-            return broker.subscribe(now, name, ExternalAccount.idOf(account.id()), checked(target), filter);
+            return broker.subscribe(now, name, Accounts.idOf(account.id()), checked(target), filter);
         });
     }
 

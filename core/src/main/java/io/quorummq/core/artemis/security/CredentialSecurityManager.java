@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.security;
 
+import io.quorummq.core.Accounts;
 import io.quorummq.core.artemis.feature.tenant.TenantResolver;
 import io.quorummq.core.artemis.feature.tenant.WrongShardException;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.Credentials;
-import io.quorummq.core.credential.ExternalAccount;
 import io.quorummq.core.credential.LoginRequest;
 import io.quorummq.core.credential.LoginResult;
 import io.quorummq.core.credential.PasswordVerifier;
@@ -346,7 +346,7 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
     /** Logs that an operation was denied for lack of a permission. */
     public void logDenial(String secretId, @Nullable String from, String permission, String address) {
         denials.addOnce(
-                ExternalAccount.idOf(secretId),
+                Accounts.idOf(secretId),
                 from,
                 "the user lacks permission " + permission + " on address " + address);
     }

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.management;
 
+import io.quorummq.core.Accounts;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.Permission;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.feature.tenant.TenantEngine;
 import io.quorummq.core.artemis.security.CallerPermissions;
-import io.quorummq.core.credential.ExternalAccount;
 import io.quorummq.core.tenant.TenantName;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -29,7 +29,7 @@ record OperatorAccess(
         Optional<TenantName> tenant) {
     /** Returns the ID of the credential, without the roles that the account of an external user includes. */
     String userId() {
-        return ExternalAccount.idOf(account);
+        return Accounts.idOf(account);
     }
 
     Stream<Queue> queues() {

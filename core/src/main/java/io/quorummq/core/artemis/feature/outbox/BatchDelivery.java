@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.outbox;
 
+import io.quorummq.core.Accounts;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.extension.ForwardMode;
@@ -19,7 +20,6 @@ import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.storage.commit.DuplicateSendHandler;
 import io.quorummq.core.artemis.storage.message.DeadLetterHistory;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
-import io.quorummq.core.credential.ExternalAccount;
 import io.quorummq.core.message.DeadLetter;
 import io.quorummq.core.message.DeadLetterEvent;
 import io.quorummq.core.queue.QueueRecord;
@@ -283,7 +283,7 @@ final class BatchDelivery {
             message.reencode();
         }
         var stored = LargeServerMessageImpl.checkLargeMessage(message, server.getStorageManager());
-        new ForwardOrigin(source, ExternalAccount.idOf(user)).applyTo(stored);
+        new ForwardOrigin(source, Accounts.idOf(user)).applyTo(stored);
         var routing = new RoutingContextImpl(tx).setRoutingType(destination.routing());
         routing.setAddress(destination.address());
         routing.setDuplicateDetection(deduplicates);

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.outbox;
 
+import io.quorummq.core.Accounts;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.extension.ForwardMode;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.feature.tenant.TenantEngine;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
-import io.quorummq.core.credential.ExternalAccount;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -129,7 +129,7 @@ record DestinationResolver(ActiveMQServer server, TenantEngine tenants, Credenti
         var lacking = security.missingPermission(user, name, needed.toArray(CheckType[]::new));
         if (lacking.isPresent()) {
             throw NotStoredException.permanent(
-                    missing + ", and user " + ExternalAccount.idOf(user) + " lacks permission " + lacking.get());
+                    missing + ", and user " + Accounts.idOf(user) + " lacks permission " + lacking.get());
         }
         if (needsQueue) {
             create(QueueConfiguration.of(CompositeAddress.extractQueueName(envelope.address()))

@@ -22,8 +22,11 @@ import javax.naming.directory.InitialDirContext;
 
 /** An OpenLDAP server with users and groups. It runs as a child process and listens on loopback. */
 final class Slapd implements AutoCloseable {
-    /** The roots of a package that .ci/run has unpacked, and of an installed one. */
-    private static final Optional<Path> ROOT = Stream.of(Path.of("/opt/slapd"), Path.of("/"))
+    /** Where .ci/run unpacks the package. */
+    private static final Path UNPACKED = Path.of("/opt/slapd");
+
+    /** The root of the unpacked package, or else of an installed one. */
+    private static final Optional<Path> ROOT = Stream.of(UNPACKED, Path.of("/"))
             .filter(root -> Files.isExecutable(root.resolve("usr/sbin/slapd")))
             .findFirst();
 
@@ -65,10 +68,23 @@ final class Slapd implements AutoCloseable {
         log = directory.resolve("slapd.log");
         // With -d, the server stays in the foreground.
         var program = root.resolve("usr/sbin/slapd").toString();
-        process = new NodeProcess(new ProcessBuilder(program, "-d", "stats", "-f", configuration.toString(), "-h", url)
+        var command = new ProcessBuilder(program, "-d", "stats", "-f", configuration.toString(), "-h", url)
                 .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start());
+                .redirectOutput(log.toFile());
+        if (root.equals(UNPACKED)) {
+            command.environment().put("LD_LIBRARY_PATH", unpackedLibraries());
+        }
+        process = new NodeProcess(command.start());
+    }
+
+    /** Returns the directory of the package's own library, whose name depends on the machine's architecture. */
+    private static String unpackedLibraries() throws IOException {
+        try (var files = Files.walk(UNPACKED.resolve("usr/lib"))) {
+            return files.filter(file -> String.valueOf(file.getFileName()).startsWith("libslapi"))
+                    .map(file -> String.valueOf(file.getParent()))
+                    .findFirst()
+                    .orElseThrow();
+        }
     }
 
     /** Waits until the server listens, and creates the entries that hold the users and groups. */
@@ -91,6 +107,7 @@ final class Slapd implements AutoCloseable {
                     connectionURL="%s"
                     connectionUsername="%s"
                     connectionPassword="%s"
+                    connectionProtocol=s
                     authentication=simple
                     userBase="%s"
                     userSearchMatching="(cn={0})"

@@ -26,7 +26,10 @@ final class ExternalLoginCheckTest {
             <broker-plugins><broker-plugin class-name='io.quorummq.core.artemis.LoginPlugin'>
               <property key='external-logins' value='true'/>
             </broker-plugin></broker-plugins>""";
-    private static final String LDAP = module("LDAP", "required connectionURL='ldap://localhost:389'");
+    private static final String LDAP = module(
+            "LDAP",
+            "required connectionURL='ldap://localhost:389' connectionProtocol='' authentication=simple"
+                    + " initialContextFactory='com.sun.jndi.ldap.LdapCtxFactory'");
 
     private ArtemisFixture old;
     private ArtemisFixture created;
@@ -56,6 +59,7 @@ final class ExternalLoginCheckTest {
             OIDC | provider='http://localhost.invalid' audience=a              | provider does not use HTTPS
             OIDC | provider='https://id.invalid' audience=a caCertificate='ca' | caCertificate ca is not the absolute path
             LDAP | connectionPassword=topSecret                                | connectionURL is missing
+            LDAP | connectionURL='ldap://localhost' authentication=simple      | every login fails because these options are missing: initialContextFactory, connectionProtocol
             TextFileCertificate | org.apache.activemq.jaas.textfiledn.user=dns | the file dns does not exist
             """)
     void defectOfAModuleIsAWarningUntilExternalLoginsAreEnabled(String kind, String options, String expected) {

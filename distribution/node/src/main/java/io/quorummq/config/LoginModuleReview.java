@@ -17,6 +17,11 @@ record LoginModuleReview(LoginModuleEntry module, InstanceDirectory home) {
             "org.apache.activemq.jaas.textfiledn.user",
             "org.apache.activemq.jaas.textfiledn.role",
             "org.apache.activemq.jaas.kubernetes.role");
+
+    /** Artemis' module has no defaults for these, and fails with a NullPointerException without them. */
+    private static final List<String> LDAP_OPTIONS =
+            List.of("initialContextFactory", "connectionProtocol", "authentication");
+
     private static final Pattern REMOTE_HTTP =
             Pattern.compile("(?i)http://(?!(localhost|127(\\.\\d{1,3}){3}|\\[::1])([:/]|$))");
 
@@ -26,8 +31,8 @@ record LoginModuleReview(LoginModuleEntry module, InstanceDirectory home) {
         if (module.name().equals("OIDCLoginModule")) {
             reviewOidc(defects);
         }
-        if (module.name().equals("LDAPLoginModule") && option("connectionURL").isEmpty()) {
-            defects.add("connectionURL is missing");
+        if (module.name().equals("LDAPLoginModule")) {
+            reviewLdap(defects);
         }
         for (var name : FILE_OPTIONS) {
             if (!option(name).isEmpty() && filesNamed(option(name)).isEmpty()) {
@@ -35,6 +40,19 @@ record LoginModuleReview(LoginModuleEntry module, InstanceDirectory home) {
             }
         }
         return defects.stream().map(module::describe).toList();
+    }
+
+    private void reviewLdap(List<String> defects) {
+        if (option("connectionURL").isEmpty()) {
+            defects.add("connectionURL is missing");
+            return;
+        }
+        var missing = LDAP_OPTIONS.stream()
+                .filter(name -> !module.entry().getOptions().containsKey(name))
+                .toList();
+        if (!missing.isEmpty()) {
+            defects.add("every login fails because these options are missing: " + String.join(", ", missing));
+        }
     }
 
     private void reviewOidc(List<String> defects) {

@@ -182,6 +182,7 @@ final class ExternalLoginsIT {
 
         assertRejected(follower(), new Login(user.name(), "wrongPassword"));
         assertRejected(follower(), cook);
+        assertThat(rest(follower(), user, "GET", "/queues").statusCode()).isEqualTo(200);
     }
 
     @Test

@@ -48,12 +48,10 @@ final class TortureIT {
 
     static final String ALL_FAULTS = "quorummq.test.all-faults";
 
-    /**
-     * The faults that run by default. They cover processes, the network, disks, membership and queues. {@link
-     * ClockSkewIT} covers clocks.
-     */
+    /** The faults that run by default. They cover processes, the network, clocks, disks, membership and queues. */
     private static final Set<String> SELECTION = Set.of(
             "churn",
+            "clock-forward",
             "disk-full-leader",
             "fsync-error-leader",
             "kill-leader",

@@ -40,9 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that the receive count of a paged message stays exact however many leaders fail in between. */
 @Tag("fault")
 final class ReceiveCountFailoverIT {
-    /** The second failover is the first that loads counts which a new leader has increased. */
-    private static final int KILLS = Boolean.getBoolean(TortureIT.ALL_FAULTS) ? 5 : 2;
-
+    private static final int KILLS = 5;
     private static final int RECEIVES_MAX = KILLS + 1;
     private static final int MESSAGES = 60;
     private static final int BATCH = 4;

@@ -28,7 +28,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -37,7 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
  * load.
  */
 @Tag("fault")
-@EnabledIfSystemProperty(named = TortureIT.ALL_FAULTS, matches = "true", disabledReason = "tests only the checker")
 class FaultyBuildIT {
     private static final long SEED = 20_261_129;
     private static final int SOUND_SENDS = 800;

@@ -4,9 +4,11 @@ package io.quorummq.junit;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.cmqclient.CmqClient;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -74,13 +76,44 @@ final class PublicApiTest {
                 """);
     }
 
+    /** The command line uses the same client, so it may have more methods. */
+    @Test
+    void cmqClient() {
+        var released = """
+                new(URI, Credential, CmqClientSettings, InstantSource, RandomGenerator)
+                CmqClient blocking(URI, Credential, InstantSource, RandomGenerator)
+                CompletableFuture createQueue(String, Map)
+                CompletableFuture listQueue(String, int, int)
+                CompletableFuture queueAttributes(String)
+                CompletableFuture setQueueAttributes(String, Map)
+                CompletableFuture previewQueueAttributes(String, Map)
+                CompletableFuture deleteQueue(String)
+                CompletableFuture clearQueue(String)
+                CompletableFuture sendMessage(String, String, Duration)
+                CompletableFuture batchSendMessage(String, List, Duration)
+                CompletableFuture receiveMessage(String, Duration)
+                CompletableFuture batchReceiveMessage(String, int, Duration)
+                CompletableFuture deleteMessage(String, String)
+                CompletableFuture batchDeleteMessage(String, List)
+                CompletableFuture call(String, Map)
+                Row answer(String, Map)
+                CmqClient actingFor(String)
+                void close()
+                """;
+
+        assertThat(members(CmqClient.class)).containsAll(released.lines().toList());
+    }
+
     private static void assertMembers(Class<?> type, String released) {
-        var members = Stream.<Executable>concat(Stream.of(type.getConstructors()), Stream.of(type.getDeclaredMethods()))
+        assertThat(members(type))
+                .containsExactlyInAnyOrderElementsOf(released.lines().toList());
+    }
+
+    private static List<String> members(Class<?> type) {
+        return Stream.<Executable>concat(Stream.of(type.getConstructors()), Stream.of(type.getDeclaredMethods()))
                 .filter(member -> Modifier.isPublic(member.getModifiers()))
                 .map(PublicApiTest::signature)
                 .toList();
-
-        assertThat(members).containsExactlyInAnyOrderElementsOf(released.lines().toList());
     }
 
     private static String signature(Executable member) {

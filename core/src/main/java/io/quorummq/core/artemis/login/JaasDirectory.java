@@ -104,8 +104,9 @@ public final class JaasDirectory implements Directory {
     @Override
     public DirectoryUser authenticate(LoginRequest request) throws DirectoryException {
         var failures = new ArrayList<Failure>();
+        var subject = new Subject();
         var entries = domains.modulesFor(request).stream()
-                .map(module -> entryFor(module, cause -> failures.add(new Failure(module.name(), cause))))
+                .map(module -> entryFor(module, cause -> failures.add(new Failure(module.name(), cause, hasUser(subject)))))
                 .toList();
         var configuration = new Configuration() {
             @Override
@@ -113,7 +114,6 @@ public final class JaasDirectory implements Directory {
                 return entries.toArray(AppConfigurationEntry[]::new);
             }
         };
-        var subject = new Subject();
         var thread = Thread.currentThread();
         var loader = thread.getContextClassLoader();
         thread.setContextClassLoader(JaasDirectory.class.getClassLoader());
@@ -124,7 +124,15 @@ public final class JaasDirectory implements Directory {
         } finally {
             thread.setContextClassLoader(loader);
         }
+        // JAAS ignores the failure of an optional module, but without its groups the user would seem to have lost them.
+        if (failures.stream().anyMatch(failure -> failure.isRoleLookup() && failure.isOutage())) {
+            throw errorOf(failures, request);
+        }
         return userOf(subject);
+    }
+
+    private static boolean hasUser(Subject subject) {
+        return !subject.getPrincipals(UserPrincipal.class).isEmpty();
     }
 
     private AppConfigurationEntry entryFor(LoginModuleEntry module, Consumer<Exception> onFailure) {
@@ -181,7 +189,12 @@ public final class JaasDirectory implements Directory {
         return expiry;
     }
 
-    private record Failure(String module, Exception cause) {
+    /**
+     * The failure of one module.
+     *
+     * @param isRoleLookup whether the user had already been authenticated, so that the module could only have added roles
+     */
+    private record Failure(String module, Exception cause, boolean isRoleLookup) {
         String describe() {
             var root = CauseChain.root(cause);
             return module + ": " + Objects.toString(cause.getMessage(), cause.toString())

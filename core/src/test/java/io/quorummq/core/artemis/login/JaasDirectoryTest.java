@@ -52,6 +52,14 @@ final class JaasDirectoryTest {
         return name + " {\n" + modules + "};\n";
     }
 
+    private static String ldapModule(String flagAndOptions, ServerSocket server) {
+        return MODULES + """
+                LDAPLoginModule %s initialContextFactory="com.sun.jndi.ldap.LdapCtxFactory"
+                    connectionURL="ldap://127.0.0.1:%d" connectionUsername="cn=broker" connectionPassword="secret"
+                    connectionProtocol="s" authentication="simple";
+                """.formatted(flagAndOptions, server.getLocalPort());
+    }
+
     private static void requireRejected(JaasDirectory directory, LoginRequest request) {
         assertThatThrownBy(() -> directory.authenticate(request))
                 .isInstanceOfSatisfying(
@@ -84,11 +92,7 @@ final class JaasDirectoryTest {
     @Test
     void silentLdapServerIsAnOutageEvenAfterAnotherModuleHasRejectedTheLogin() throws IOException {
         try (var silent = new ServerSocket(0, 10, InetAddress.getByName("127.0.0.1"))) {
-            var ldap = MODULES + """
-                    LDAPLoginModule sufficient initialContextFactory="com.sun.jndi.ldap.LdapCtxFactory"
-                        connectionURL="ldap://127.0.0.1:%d" connectionUsername="cn=broker" connectionPassword="secret"
-                        connectionProtocol="s" authentication="simple";
-                    """.formatted(silent.getLocalPort());
+            var ldap = ldapModule("sufficient", silent);
             var files = FILES.formatted("sufficient", "partners");
             var directory =
                     directory(domain("company", FILES.formatted("required", "users")) + domain("partners", files + ldap));
@@ -98,6 +102,25 @@ final class JaasDirectoryTest {
                     .isInstanceOfSatisfying(
                             DirectoryException.class,
                             failure -> assertThat(failure.isOutage()).isTrue());
+        }
+    }
+
+    @Test
+    void silentLdapServerIsAnOutageIfItSuppliesGroupsButNotIfAnotherModuleReplacesIt() throws Exception {
+        try (var silent = new ServerSocket(0, 10, InetAddress.getByName("127.0.0.1"))) {
+            var company = domain("company", FILES.formatted("required", "users"));
+            var partner = new LoginRequest(ALICE.user(), ALICE.password(), List.of(), "partners");
+            var groupsFromLdap =
+                    FILES.formatted("required", "partners") + ldapModule("optional authenticateUser=false", silent);
+            var fallback = ldapModule("sufficient", silent) + FILES.formatted("sufficient", "partners");
+
+            assertThatThrownBy(() -> directory(company + domain("partners", groupsFromLdap))
+                            .authenticate(partner))
+                    .isInstanceOfSatisfying(
+                            DirectoryException.class,
+                            failure -> assertThat(failure.isOutage()).isTrue());
+            assertThat(directory(company + domain("partners", fallback)).authenticate(partner))
+                    .isEqualTo(new DirectoryUser("alice", Set.of("shop"), Instant.MAX));
         }
     }
 

@@ -183,9 +183,12 @@ final class GatewayAcceptor extends NettyAcceptor {
         return new LoginGate(new LoginScanner(opening), ofConnection);
     }
 
-    /** Accepts the SASL mechanisms that gateways offer now, which may differ from those at the engine's start. */
+    /**
+     * Accepts the SASL mechanisms that any gateway may offer now, which may differ from those at the engine's start.
+     * External logins do not restrict them, because a node that has not been restarted with those still offers SCRAM.
+     */
     void updateSaslMechanisms(LoginRouting routing) {
-        acceptSaslMechanisms(port.settings().saslMechanisms(routing.needsPasswords()));
+        acceptSaslMechanisms(port.settings().saslMechanisms(routing.hasHashedPasswords()));
     }
 
     private void acceptSaslMechanisms(List<String> mechanisms) {

@@ -31,6 +31,7 @@ final class TwoShardGateways implements LoginRouting, AutoCloseable {
     private volatile int shardCount = 2;
     private volatile int shardOfBob = 1;
     private volatile boolean hasHashedPasswords;
+    private volatile boolean hasDirectoryPasswords;
 
     TwoShardGateways(Path home, String... moreAcceptors) throws Exception {
         cluster = new GatewayCluster(home, moreAcceptors).serve();
@@ -92,6 +93,10 @@ final class TwoShardGateways implements LoginRouting, AutoCloseable {
         hasHashedPasswords = hasAny;
     }
 
+    void hasDirectoryPasswords(boolean hasAny) {
+        hasDirectoryPasswords = hasAny;
+    }
+
     @Override
     public int shardCount() {
         return shardCount;
@@ -131,6 +136,11 @@ final class TwoShardGateways implements LoginRouting, AutoCloseable {
     @Override
     public boolean hasHashedPasswords() {
         return hasHashedPasswords;
+    }
+
+    @Override
+    public boolean needsPasswords() {
+        return hasHashedPasswords || hasDirectoryPasswords;
     }
 
     @Override

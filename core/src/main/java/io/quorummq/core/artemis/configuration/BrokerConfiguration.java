@@ -117,13 +117,19 @@ public final class BrokerConfiguration {
     }
 
     /**
-     * Returns a fresh configuration with applied settings, for changing a running engine. It has no plugins, so that
-     * their code does not run again.
+     * Returns a fresh configuration with applied settings, for changing a running engine. It has none of the user's
+     * plugins, so that their code does not run again.
      *
      * @throws ConfigurationException if this node cannot use the settings
      */
     public BrokerConfiguration forReload(AppliedSettings applied) {
-        return forShard(0, applied, BrokerDocument::withoutPlugins);
+        return forShard(0, applied, this::withoutUserPlugins);
+    }
+
+    /** Keeps QuorumMQ's own plugin elements, without which the acceptors would be treated as those of a plain file. */
+    private BrokerDocument withoutUserPlugins(BrokerDocument document) {
+        return document.withoutPluginsExcept(
+                ours.stream().map(plugin -> plugin.getClass().getName()).collect(Collectors.toSet()));
     }
 
     private BrokerConfiguration forShard(int number, AppliedSettings applied, UnaryOperator<BrokerDocument> edit) {
@@ -143,7 +149,7 @@ public final class BrokerConfiguration {
 
     /** Returns a check of this configuration with the live settings of a document whose placeholders are resolved. */
     ConfigurationCheck checkWith(BrokerDocument settings) {
-        var combined = document(xml).withLiveSettingsOf(settings).withoutPlugins();
+        var combined = withoutUserPlugins(document(xml).withLiveSettingsOf(settings));
         return new ConfigurationCheck(BrokerXml.of(combined, file()), properties, home, usable -> {});
     }
 

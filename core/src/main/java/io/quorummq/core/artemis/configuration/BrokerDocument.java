@@ -30,9 +30,10 @@ public final class BrokerDocument {
     private static final String SECURITY = "security-settings";
     private static final String SECURITY_PLUGIN = "security-setting-plugin";
     private static final String CONNECTORS = "connectors";
+    private static final String BROKER_PLUGINS = "broker-plugins";
     private static final Set<String> LIVE_SECTIONS =
             Set.of("address-settings", SECURITY, "addresses", "queues", "diverts", "bridges");
-    private static final Set<String> PLUGIN_SECTIONS = Set.of("broker-plugins", "metrics", "metrics-plugin");
+    private static final Set<String> PLUGIN_SECTIONS = Set.of(BROKER_PLUGINS, "metrics", "metrics-plugin");
     private static final Pattern TEXT_LOCATION = Pattern.compile(TEXT_ORIGIN + " line (\\d{1,9})");
 
     private final XmlElement core;
@@ -177,11 +178,17 @@ public final class BrokerDocument {
         return new BrokerDocument(core.withChildren(sections), siblings);
     }
 
-    /** Returns a copy that can be parsed without creating the user's plugins. */
-    BrokerDocument withoutPlugins() {
+    /** Returns a copy that can be parsed without creating any plugins but the broker plugins of the given classes. */
+    BrokerDocument withoutPluginsExcept(Set<String> classNames) {
         var sections = new ArrayList<>(core.children());
         sections.removeIf(section -> PLUGIN_SECTIONS.contains(section.name())
                 || section.child(SECURITY_PLUGIN).isPresent());
+        core.child(BROKER_PLUGINS)
+                .map(all -> all.withChildren(all.children().stream()
+                        .filter(plugin -> classNames.contains(plugin.attribute("class-name")))
+                        .toList()))
+                .filter(kept -> !kept.children().isEmpty())
+                .ifPresent(sections::add);
         return new BrokerDocument(core.withChildren(sections), siblings);
     }
 

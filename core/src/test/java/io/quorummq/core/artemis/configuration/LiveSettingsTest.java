@@ -118,6 +118,23 @@ final class LiveSettingsTest {
     }
 
     @Test
+    void reloadOmitsThePluginsOfTheUserWithoutTreatingTheFileAsAPlainOne() throws IOException {
+        var own = running("""
+                <broker-plugins>
+                  <broker-plugin class-name="io.quorummq.core.artemis.QueuePlugin"/>
+                  <broker-plugin class-name="org.apache.activemq.artemis.core.server.plugin.impl.LoggingActiveMQServerPlugin"/>
+                </broker-plugins>
+                """);
+        var next = document(attempts("3"));
+
+        var reloaded = own.forReload(new AppliedSettings(1, next.liveSettings().text()));
+
+        assertThat(reloaded.artemis().getBrokerPlugins()).isEmpty();
+        assertThat(reloaded.isPlainArtemis()).isFalse();
+        assertThat(LiveSettingsCheck.faults(own, next.text())).isEmpty();
+    }
+
+    @Test
     void diffNamesEachChangedSettingAndIgnoresFormatting() throws IOException {
         var before = document(attempts("10") + "<addresses><address name='gone'/></addresses>");
         var after = document("<!-- a comment -->\n" + attempts(" 3 ")

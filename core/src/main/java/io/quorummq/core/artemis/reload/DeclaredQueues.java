@@ -34,6 +34,7 @@ final class DeclaredQueues {
     private final List<CoreAddressConfiguration> addresses;
     private final HierarchicalRepository<AddressSettings> settings;
     private final Map<SimpleString, QueueConfiguration> queues;
+    private final Set<SimpleString> queuesInAddresses;
     private final List<SimpleString> addressesToDelete = new ArrayList<>();
     private final Map<SimpleString, Queue> queuesToDelete = new LinkedHashMap<>();
 
@@ -48,6 +49,10 @@ final class DeclaredQueues {
         this.addresses = next.getAddressConfigurations();
         this.settings = settings;
         this.queues = queuesIn(next);
+        this.queuesInAddresses = addresses.stream()
+                .flatMap(address -> address.getQueueConfigs().stream())
+                .map(QueueConfiguration::getName)
+                .collect(Collectors.toSet());
         for (var queue : queues.values()) {
             QueueConfigurationUtils.applyDynamicDefaults(
                     queue, settings.getMatch(queue.getAddress().toString()));
@@ -142,6 +147,10 @@ final class DeclaredQueues {
         queuesToDelete.forEach((name, queue) ->
                 risks.add("queue " + name + " is deleted with all its messages (now " + queue.getMessageCount() + ")"));
         queues.forEach((name, declared) -> {
+            if (isDeletedAtEveryStart(declared)) {
+                risks.add("queue " + name + " is deleted with all its messages at every failover, because"
+                        + " config-delete-queues is FORCE and ignores <queues>; declare it in <addresses> instead");
+            }
             var queue = server.locateQueue(name);
             if (queue == null) {
                 return;
@@ -157,6 +166,12 @@ final class DeclaredQueues {
             }
         });
         return risks;
+    }
+
+    /** When it starts, Artemis creates the queues of the legacy {@code <queues>} and then treats them as undeclared. */
+    private boolean isDeletedAtEveryStart(QueueConfiguration declared) {
+        return settings.getMatch(declared.getAddress().toString()).getConfigDeleteQueues() == DeletionPolicy.FORCE
+                && !queuesInAddresses.contains(declared.getName());
     }
 
     /** Returns a warning for each queue that remains although its declaration is removed. */

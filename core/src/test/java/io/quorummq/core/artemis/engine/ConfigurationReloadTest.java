@@ -234,6 +234,23 @@ final class ConfigurationReloadTest {
     }
 
     @Test
+    void previewReportsALegacyDeclarationThatTheNextStartWouldDelete() throws Exception {
+        var legacy = with("<queues><queue name='old'><address>old</address></queue></queues>");
+        try (var engine = TestEngine.withBrokerXml(home, legacy)) {
+            assertThat(engine.preview(xml -> xml).risks()).isEmpty();
+            assertThat(engine.preview(xml -> withSetting(xml, FORCE)).risks())
+                    .singleElement()
+                    .asString()
+                    .startsWith("queue old is deleted with all its messages at every failover");
+
+            engine.restartWithRevision(xml -> withSetting(xml, FORCE));
+
+            assertThat(engine.engine().server().locateQueue(SimpleString.of("old")))
+                    .isNull();
+        }
+    }
+
+    @Test
     void previewReportsSettingsThatDropMessagesAndDeclarationsThatConflict() throws Exception {
         try (var engine = TestEngine.withBrokerXml(home, with("", "orders"))) {
             var dropping = engine.preview(xml -> xml.replace(

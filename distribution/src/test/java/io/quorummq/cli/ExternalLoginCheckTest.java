@@ -81,6 +81,14 @@ final class ExternalLoginCheckTest {
     }
 
     @Test
+    void kerberosIsReportedAsUnsupportedEvenWithExternalLogins() {
+        withModules(module("Krb5", "optional"));
+
+        assertThat(old.check(0)).contains("Kerberos is not supported").doesNotContain("external-logins=true");
+        assertThat(enabled(old, "").check(0)).contains("Kerberos is not supported");
+    }
+
+    @Test
     void configurationThatPreventsAStartIsOneError() {
         withModules("example.OwnLoginModule required;");
         old.check(0);

@@ -156,6 +156,9 @@ final class LoginModules {
         if (module.name().equals("GuestLoginModule")) {
             findings.add(ConfigFinding.ignored(module.describe(
                     "there is no anonymous access: create credentials for its clients with 'quorummq credential add'")));
+        } else if (module.name().equals("Krb5LoginModule")) {
+            findings.add(ConfigFinding.ignored(module.describe(
+                    "Kerberos is not supported: create credentials for its clients with 'quorummq credential add'")));
         } else if (!module.isNeutral()) {
             withoutExternalLogins.add(
                     ConfigFinding.ignored(module.describe("its users are not imported, and " + ENABLE_EXTERNAL)));

@@ -110,7 +110,7 @@ public final class AuthorizationPolicy {
 
     /** Works like {@link #allow}, but looks up the security setting for the address. */
     boolean allow(Credential credential, CheckType permission, SimpleString address) {
-        return !areSet && !credential.isExternal()
+        return (!areSet && !credential.isExternal())
                 ? isVisibleTo(credential, address.toString())
                 : allow(
                         credential,

@@ -64,7 +64,7 @@ public final class AcknowledgementMonitor implements EnginePart, ActiveMQServerQ
     @Override
     public void start() {
         checks = server.getScheduledPool()
-                .scheduleWithFixedDelay(this::check, PERIOD.toMillis(), PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+                .scheduleWithFixedDelay(this::tryCheck, PERIOD.toMillis(), PERIOD.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Returns a queue's settings, and the state of its consumers at the last check. */
@@ -101,6 +101,15 @@ public final class AcknowledgementMonitor implements EnginePart, ActiveMQServerQ
             var count = consumer.getMessagesInTransit() + (acks == null ? 0 : acks.count());
             return new HeldMessages(count, ref, since, acks != null, isStuck);
         });
+    }
+
+    /** The timer would silently stop after a failure, and no timeout would expire under this leader again. */
+    private void tryCheck() {
+        try {
+            check();
+        } catch (RuntimeException | Error e) {
+            LOG.error("Failed to check the consumers for unacknowledged messages; they will be checked again", e);
+        }
     }
 
     private void check() {

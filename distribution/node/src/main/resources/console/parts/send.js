@@ -100,16 +100,15 @@ async function messageParameters(values) {
   };
 }
 
-export function askToSend(queueName) {
+/** Only SendMessage can delay a message, and it cannot reach a queue without a `queueId`. */
+export function askToSend({ queueName, queueId }) {
+  const delay = html`
+    <div class="whole"><${Field} label="Delay (seconds)" name="delaySeconds" type="number" min="1" /></div>`;
   openDialog({
     title: `Send to ${queueName}`,
     submit: "Send",
-    body: html`
-      <${MessageInputs}>
-        <div class="whole"><${Field} label="Delay (seconds)" name="delaySeconds" type="number" min="1" /></div>
-      <//>`,
+    body: html`<${MessageInputs}>${queueId && delay}<//>`,
     perform: async (values) => {
-      // PutMessage reaches queues of every kind, but cannot delay a message.
       const delaySeconds = values.delaySeconds || undefined;
       const parameters = { queueName, delaySeconds, ...(await messageParameters(values)) };
       const { msgId } = await call(delaySeconds ? "SendMessage" : "PutMessage", parameters);

@@ -89,5 +89,5 @@ export function QueueButtons({ queue, timeMillis }) {
     ${queue.durable === 1 && html`<${PauseButton} queue=${queue} />`}
     <button class="danger" onClick=${() => askToPurge(queue)}>Purge…</button>
     <button class="danger" onClick=${() => askToDelete(queue)}>Delete…</button>
-    <button class="primary" onClick=${() => askToSend(queue.queueName)}>Send…</button>`;
+    <button class="primary" onClick=${() => askToSend(queue)}>Send…</button>`;
 }

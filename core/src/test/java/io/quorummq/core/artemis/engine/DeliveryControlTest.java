@@ -9,6 +9,9 @@ import static org.awaitility.Awaitility.await;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.Limits;
 import io.quorummq.core.management.DeliveryStatus;
+import io.quorummq.core.management.MessageMove;
+import io.quorummq.core.management.MessageSelection;
+import io.quorummq.core.management.QueueManagement.BrowseRequest;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.queue.AttributeChanges;
 import io.quorummq.core.queue.QueueAttribute;
@@ -93,6 +96,27 @@ class DeliveryControlTest {
             assertThat(engine.take("orders", 2)).containsExactly("first", "second");
             engine.restart();
             assertThat(status(engine).isPaused()).isFalse();
+        }
+    }
+
+    @Test
+    void pagedBacklogCanBeBrowsedDiscardedAndPurgedWhilePaused() {
+        try (var engine = TestEngine.paging(home)) {
+            engine.create();
+            setPaused(engine, true);
+            engine.send("first", "second", "third");
+            var management = engine.broker().management("");
+            var all = new BrowseRequest(MessageSelection.ALL, false, 0, 10, 10);
+            assertThat(now(management.browse("orders", all)).messages()).hasSize(3);
+
+            management.move(new MessageMove.Request(MessageMove.Kind.DISCARD, "orders", MessageSelection.ALL, "", 1, 100));
+            await().atMost(PATIENCE).until(() -> management.moves().get(0).state() == MessageMove.State.DONE);
+            assertThat(now(management.browse("orders", all)).messages()).hasSize(2);
+            now(management.purge("orders"));
+            engine.send("later");
+            setPaused(engine, false);
+
+            assertThat(engine.take("orders", 1)).containsExactly("later");
         }
     }
 

@@ -6,7 +6,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.quorummq.core.Accounts;
 import io.quorummq.core.tenant.TenantName;
 import java.net.URLDecoder;
+import java.text.Normalizer;
 import java.util.HexFormat;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -30,6 +32,9 @@ public final class ExternalAccount {
 
     /** Matches the characters that are percent-encoded, so that an ID is one visible word. */
     private static final Pattern RESERVED = Pattern.compile("[%\\p{Z}\\p{C}]");
+
+    /** Matches the spaces, invisible characters and accents that a directory may ignore when it compares names. */
+    private static final Pattern INSIGNIFICANT = Pattern.compile("[\\p{Z}\\p{C}\\p{M}]");
 
     private static final HexFormat ENCODING = HexFormat.of().withPrefix("%").withUpperCase();
 
@@ -70,6 +75,14 @@ public final class ExternalAccount {
         } catch (CredentialException invalidRole) {
             return Optional.empty();
         }
+    }
+
+    /** Returns a text that is equal for names that differ only in case, accents or spaces. */
+    public static String fold(String text) {
+        return INSIGNIFICANT
+                .matcher(Normalizer.normalize(text, Normalizer.Form.NFKD))
+                .replaceAll("")
+                .toUpperCase(Locale.ROOT);
     }
 
     static boolean isId(String text) {

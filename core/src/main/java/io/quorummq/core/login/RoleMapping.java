@@ -7,16 +7,13 @@ import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.core.credential.ExternalAccount;
 import io.quorummq.core.tenant.TenantName;
-import java.text.Normalizer;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,9 +31,6 @@ public record RoleMapping(boolean areGroupsRoles, Map<String, Rule> rules) {
     private static final String RULE_FORM = "roles=ROLE,ROLE or tenant=TENANT, or both separated by a space";
     private static final int ROLES_MAX = 128;
     private static final int SHOWN_GROUPS_MAX = 20;
-
-    /** Matches the spaces, invisible characters and accents that a directory may ignore when it compares names. */
-    private static final Pattern INSIGNIFICANT = Pattern.compile("[\\p{Z}\\p{C}\\p{M}]");
 
     public RoleMapping {
         rules = Map.copyOf(rules);
@@ -97,20 +91,13 @@ public record RoleMapping(boolean areGroupsRoles, Map<String, Rule> rules) {
         if (rules.containsKey(key)) {
             return;
         }
-        var folded = fold(key);
+        var folded = ExternalAccount.fold(key);
         for (var other : rules.keySet()) {
-            if (other.startsWith(USER) && fold(other).equals(folded)) {
+            if (other.startsWith(USER) && ExternalAccount.fold(other).equals(folded)) {
                 throw new CredentialException(
                         "the user name differs from that of the rule '" + other + "' only in case, accents or spaces");
             }
         }
-    }
-
-    private static String fold(String text) {
-        return INSIGNIFICANT
-                .matcher(Normalizer.normalize(text, Normalizer.Form.NFKD))
-                .replaceAll("")
-                .toUpperCase(Locale.ROOT);
     }
 
     private static CredentialException noRole(DirectoryUser user, ConfiguredRoles configured) {

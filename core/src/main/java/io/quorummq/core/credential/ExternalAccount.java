@@ -85,6 +85,14 @@ public final class ExternalAccount {
                 .toUpperCase(Locale.ROOT);
     }
 
+    /**
+     * Returns a key for limits per user, which all spellings of an external user's name share. Any other ID is returned
+     * unchanged.
+     */
+    public static String foldId(String id) {
+        return isId(id) ? id.substring(0, id.indexOf(':') + 1) + fold(nameIn(id)) : id;
+    }
+
     static boolean isId(String text) {
         return ID.matcher(text).matches();
     }

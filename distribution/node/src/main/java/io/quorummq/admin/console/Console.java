@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.cluster.Json;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.credential.ExternalAccount;
 import io.quorummq.core.credential.LoginRequest;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.DaemonThreadFactory;
@@ -142,8 +143,9 @@ public final class Console implements Request.Handler, AutoCloseable {
      * logged-in users, and only a few at a time.
      */
     private CompletableFuture<byte[]> admit(String call, Credential user, ConsoleExchange exchange) {
-        calls.acquire(user.secretId());
-        Request.addCompletionListener(exchange.request(), failure -> calls.release(user.secretId()));
+        var caller = ExternalAccount.foldId(user.secretId());
+        calls.acquire(caller);
+        Request.addCompletionListener(exchange.request(), failure -> calls.release(caller));
         return exchange.form(CALL_BYTES_MAX).thenComposeAsync(form -> perform(call, user, form, exchange), threads);
     }
 

@@ -51,7 +51,7 @@ public record ConsoleSession(String id, String user, Instant end, String keyProo
         return !now.isBefore(end);
     }
 
-    boolean isExternal() {
+    public boolean isExternal() {
         return keyProof.startsWith(EXTERNAL);
     }
 

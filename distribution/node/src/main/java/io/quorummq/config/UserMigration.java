@@ -59,7 +59,10 @@ public final class UserMigration {
     }
 
     public ArtemisUsers users() {
-        return new ArtemisUsers(List.copyOf(users.values()));
+        var names = modules.active().stream()
+                .map(files -> ArtemisUsers.nameOf(files.users(), home))
+                .toList();
+        return new ArtemisUsers(List.copyOf(users.values()), names);
     }
 
     /**

@@ -4,6 +4,7 @@ package io.quorummq.node;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorummq.config.ArtemisUsers;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.LoginPlugin;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
@@ -49,7 +50,10 @@ final class NodeLogins implements AutoCloseable {
             logins = null;
             return;
         }
-        var domains = new JaasDomains(configuration, node.home().directory());
+        var domains = new JaasDomains(
+                configuration,
+                node.home().directory(),
+                file -> credentials.hasImported(ArtemisUsers.nameOf(file, node.home())));
         var hasSecurityPlugin = JaasDirectory.rolesIn(configuration).isOpenEnded();
         var enabled = new DirectoryLogins(
                 settings,

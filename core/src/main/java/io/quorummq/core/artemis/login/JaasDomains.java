@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import javax.security.auth.spi.LoginModule;
@@ -27,15 +28,21 @@ public final class JaasDomains {
     private final String domain;
     private final Optional<String> certificateDomain;
     private final Map<String, List<LoginModuleEntry>> modules = new LinkedHashMap<>();
-    private final Set<Path> importedFiles;
+    private final Predicate<Path> isImported;
+
+    /** Reads the domains without asking a cluster, so only the user files of the main domain count as imported. */
+    public JaasDomains(BrokerConfiguration configuration, Path home) {
+        this(configuration, home, file -> false);
+    }
 
     /**
      * Reads {@code bootstrap.xml}, {@code login.config} and {@code broker.properties} beside the {@code broker.xml}.
      *
      * @param home the instance directory
+     * @param wasImported tells whether the cluster has imported a user file, which the main domain may no longer name
      * @throws ConfigurationException if a file is invalid, or a domain that is in use has no module
      */
-    public JaasDomains(BrokerConfiguration configuration, Path home) {
+    public JaasDomains(BrokerConfiguration configuration, Path home, Predicate<Path> wasImported) {
         this.home = home;
         var brokerXml = configuration.file();
         var bootstrap = BootstrapXml.beside(brokerXml, home);
@@ -55,7 +62,8 @@ public final class JaasDomains {
         for (var name : names) {
             modules.put(name, read(name, brokerXml, home));
         }
-        importedFiles = importedFiles(modules.getOrDefault(domain, List.of()), home);
+        var ofMainDomain = importedFiles(modules.getOrDefault(domain, List.of()), home);
+        isImported = wasImported.or(ofMainDomain::contains);
     }
 
     private static List<LoginModuleEntry> read(String domain, Path brokerXml, Path home) {
@@ -104,7 +112,7 @@ public final class JaasDomains {
         if (module.name().equals("GuestLoginModule")) {
             return Optional.of("there is no anonymous access");
         }
-        if (module.readsUserFiles() && importedFiles.contains(module.file("user", home))) {
+        if (module.readsUserFiles() && isImported.test(module.file("user", home))) {
             return Optional.of("its users were imported as credentials, and the file is not read again");
         }
         return Optional.empty();

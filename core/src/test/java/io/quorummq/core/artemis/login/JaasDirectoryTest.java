@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -32,6 +33,8 @@ final class JaasDirectoryTest {
     @TempDir
     Path home;
 
+    private final Set<Path> imported = new HashSet<>();
+
     private JaasDirectory directory(String loginConfig) throws IOException {
         var etc = Files.createDirectories(home.resolve("etc"));
         Files.writeString(etc.resolve("login.config"), loginConfig);
@@ -45,7 +48,8 @@ final class JaasDirectoryTest {
                 </acceptors></core></configuration>
                 """.formatted(loginConfig.contains("partners {") ? "partners" : "company"));
         return new JaasDirectory(
-                new JaasDomains(BrokerConfiguration.read(brokerXml, home), home), Duration.ofMillis(300));
+                new JaasDomains(BrokerConfiguration.read(brokerXml, home), home, imported::contains),
+                Duration.ofMillis(300));
     }
 
     private static String domain(String name, String modules) {
@@ -87,6 +91,18 @@ final class JaasDirectoryTest {
 
         var both = FILES.formatted("required", "users") + FILES.formatted("required", "partners");
         requireRejected(directory(company + domain("partners", both)), partner);
+    }
+
+    @Test
+    void importedFileIsNotReadAgainIfOnlyAnotherDomainNamesIt() throws Exception {
+        var directory = directory(domain("company", MODULES + "GuestLoginModule sufficient;\n")
+                + domain("partners", FILES.formatted("required", "users")));
+        var partner = new LoginRequest(ALICE.user(), ALICE.password(), List.of(), "partners");
+        assertThat(directory.authenticate(partner).name()).isEqualTo("alice");
+
+        imported.add(home.resolve("etc/users.properties"));
+
+        requireRejected(directory, partner);
     }
 
     @Test

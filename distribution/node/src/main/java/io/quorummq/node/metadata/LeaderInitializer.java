@@ -11,6 +11,7 @@ import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.replication.leadership.LeaderFiles;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -99,7 +100,8 @@ public final class LeaderInitializer {
                     + " they will be imported by the first leader elected after all nodes are upgraded");
             return false;
         }
-        return credentials.importUsers(users.credentials());
+        return credentials.importUsers(
+                users.credentials(), level >= FeatureLevel.EXTERNAL_LOGINS ? users.files() : List.of());
     }
 
     /** Raises the feature level. The future completes once the new level is in effect. */

@@ -154,7 +154,7 @@ final class FeatureLevelMonitorTest {
                 () -> BEHAVIOUR,
                 clusterFiles,
                 new ClusterCredentials(clusterFiles, new DurableFile(credentials)),
-                new ArtemisUsers(List.of()),
+                new ArtemisUsers(List.of(), List.of()),
                 NEW);
     }
 

@@ -24,14 +24,18 @@ import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.activemq.artemis.core.security.Role;
+import org.apache.activemq.artemis.core.server.impl.LegacyLDAPSecuritySettingPlugin;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Keeps the hardening checklist of the manual and {@code check --production} in step, and fails each item once. */
@@ -128,6 +132,27 @@ final class HardeningChecklistTest {
         assertThat(failedItems()).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "ldap://rights.example:389, s, true",
+        "ldaps://rights.example, s, false",
+        "ldap://rights.example:636, ssl, false",
+        "ldap://localhost:389, s, false"
+    })
+    void ldapServerThatSuppliesPermissionsNeedsTlsAndIsNotContacted(String url, String protocol, boolean fails)
+            throws IOException {
+        brokerXml.replace("<security-settings><.*</security-settings>", Matcher.quoteReplacement("""
+                <security-settings><security-setting-plugin class-name='%s'>
+                  <setting name='connectionURL' value='%s'/><setting name='connectionProtocol' value='%s'/>
+                </security-setting-plugin></security-settings>
+                """.formatted(OfflineLdapPlugin.class.getName(), url, protocol)));
+
+        assertThat(check("--production")).as(output).isEqualTo(fails ? 1 : 0);
+        assertThat(output.contains("<security-setting-plugin>: rights.example is reached without TLS"))
+                .as(output)
+                .isEqualTo(fails);
+    }
+
     @Test
     void commandReportsFailedItemsWithoutKeysUnlessTheyAreSkipped() throws IOException {
         assertThat(check("--production")).as(output).isZero();
@@ -210,5 +235,13 @@ final class HardeningChecklistTest {
 
     private static void edit(Path file, String pattern, String replacement) throws IOException {
         Files.writeString(file, Files.readString(file).replaceAll(pattern, replacement));
+    }
+
+    /** Artemis' plugin, which fails where it would connect to its server. */
+    public static final class OfflineLdapPlugin extends LegacyLDAPSecuritySettingPlugin {
+        @Override
+        public Map<String, Set<Role>> getSecurityRoles() {
+            throw new AssertionError("the check must not contact the LDAP server");
+        }
     }
 }

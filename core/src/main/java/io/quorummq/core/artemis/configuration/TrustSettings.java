@@ -9,6 +9,7 @@ import org.apache.activemq.artemis.api.config.ActiveMQDefaultConfiguration;
 import org.apache.activemq.artemis.api.core.TransportConfiguration;
 import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.remoting.impl.netty.TransportConstants;
+import org.apache.activemq.artemis.core.server.impl.LegacyLDAPSecuritySettingPlugin;
 
 /** Tells code outside the engine which parties a configuration trusts without a credential. */
 public final class TrustSettings {
@@ -36,6 +37,16 @@ public final class TrustSettings {
                 .filter(acceptor -> !acceptor.getCombinedParams().containsKey(TrustedProxies.OPTION)
                         && TrustedProxies.of(acceptor).isPresent())
                 .map(TransportConfiguration::getName)
+                .toList();
+    }
+
+    /** Returns the URLs of the LDAP servers that supply permissions, unless their plugin forces TLS for any URL. */
+    public List<String> permissionServerUrls() {
+        return artemis.getSecuritySettingPlugins().stream()
+                .filter(LegacyLDAPSecuritySettingPlugin.class::isInstance)
+                .map(LegacyLDAPSecuritySettingPlugin.class::cast)
+                .filter(plugin -> !"ssl".equals(plugin.getConnectionProtocol()))
+                .map(LegacyLDAPSecuritySettingPlugin::getConnectionURL)
                 .toList();
     }
 

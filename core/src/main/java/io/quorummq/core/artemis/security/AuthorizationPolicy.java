@@ -56,8 +56,9 @@ public final class AuthorizationPolicy {
 
     /** Returns whether the configuration defines security settings, without which roles have no effect. */
     public static boolean areConfiguredIn(Configuration configuration) {
-        return !configuration.getSecurityRoles().isEmpty()
-                || !configuration.getSecuritySettingPlugins().isEmpty();
+        // Plugins come first, because getSecurityRoles makes them contact their servers.
+        return !configuration.getSecuritySettingPlugins().isEmpty()
+                || !configuration.getSecurityRoles().isEmpty();
     }
 
     /** Returns whether the engine currently has security settings. */

@@ -83,7 +83,7 @@ public final class HardeningCheck {
             case KEY_LENGTH -> credentials(HardeningCheck::hasShortKey, "has a shorter key");
             case KEY_ROTATION -> credentials(credential -> credential.olderKey() != null, "has two valid keys");
             case CLUSTER_USER -> when(new TrustSettings(configuration).hasClusterPassword(), "cluster-password is set");
-            case DIRECTORY_TLS -> network.plainLoginServers();
+            case DIRECTORY_TLS -> network.plainDirectoryServers();
             case FILE_PERMISSIONS -> accessibleDirectories();
             case CA_KEY -> when(Files.exists(authorityKey()), authorityKey() + " exists");
             case THREE_NODES ->

@@ -115,7 +115,15 @@ final class NetworkExposure {
         }
     }
 
-    Stream<String> plainLoginServers() {
+    Stream<String> plainDirectoryServers() {
+        var ofPermissions = new TrustSettings(configuration)
+                .permissionServerUrls().stream()
+                        .flatMap(NetworkExposure::plainHostsIn)
+                        .map(host -> "<security-setting-plugin>: " + host + " is reached without TLS");
+        return Stream.concat(plainLoginServers(), ofPermissions);
+    }
+
+    private Stream<String> plainLoginServers() {
         var settings = LoginSettings.of(LoginPlugin.class, configuration.pluginSettings(new LoginPlugin()));
         return settings.isEnabled()
                 ? new JaasDomains(configuration, home.directory())
@@ -129,10 +137,12 @@ final class NetworkExposure {
             return Stream.empty();
         }
         return Stream.of("connectionURL", "provider")
-                .flatMap(option -> PLAIN_URL.matcher(Objects.toString(options.get(option), "")).results())
-                .map(url -> url.group(1))
-                .filter(NetworkExposure::isRemote)
+                .flatMap(option -> plainHostsIn(Objects.toString(options.get(option), "")))
                 .map(host -> module.describe(host + " is reached without TLS"));
+    }
+
+    private static Stream<String> plainHostsIn(String urls) {
+        return PLAIN_URL.matcher(urls).results().map(url -> url.group(1)).filter(NetworkExposure::isRemote);
     }
 
     private static String describe(Acceptor acceptor) {

@@ -35,6 +35,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
 import java.util.stream.Collectors;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -72,6 +74,8 @@ final class ExternalLoginsIT {
                 org.apache.activemq.jaas.textfiledn.user="cert-users.properties"
                 org.apache.activemq.jaas.textfiledn.role="cert-roles.properties";
             """;
+    private static final String CUSTOM_MODULE = SingleUserLoginModule.class.getName()
+            + " sufficient user=partner password=\"passwordOf-partner\" group=writers;\n";
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -123,10 +127,22 @@ final class ExternalLoginsIT {
                 "<broker><jaas-security domain='company' certificate-domain='machines'/></broker>");
         Files.writeString(
                 etc.resolve("login.config"),
-                "company {\n" + issuer.loginModule() + slapd.loginModule() + "};\nmachines {\n" + CERTIFICATE_MODULE
-                        + "};\n");
+                "company {\n" + CUSTOM_MODULE + issuer.loginModule() + slapd.loginModule() + "};\nmachines {\n"
+                        + CERTIFICATE_MODULE + "};\n");
         Files.writeString(etc.resolve("cert-users.properties"), "robot=CN=localhost\n");
         Files.writeString(etc.resolve("cert-roles.properties"), "writers=robot\n");
+        addCustomModule(home);
+    }
+
+    /** The nodes do not have the test classes, so they can find the module only in this jar. */
+    private static void addCustomModule(Path home) throws IOException {
+        var entry = SingleUserLoginModule.class.getName().replace('.', '/') + ".class";
+        var jar = Files.createDirectories(home.resolve("lib")).resolve("custom-login.jar");
+        try (var out = new JarOutputStream(Files.newOutputStream(jar));
+                var bytecode = SingleUserLoginModule.class.getResourceAsStream("/" + entry)) {
+            out.putNextEntry(new JarEntry(entry));
+            bytecode.transferTo(out);
+        }
     }
 
     /** The server's self-signed certificate is also that of the client, and its own authority. */
@@ -324,6 +340,36 @@ final class ExternalLoginsIT {
         assertThat(session.call("DescribeSession", Map.of()).body()).contains("external:robot", "writers");
         assertThat(new ConsoleClient(anonymous, session.origin(), session.cookie()).status("DescribeSession"))
                 .isEqualTo(401);
+    }
+
+    @Test
+    void customModuleFromLibLogsInOverEveryProtocol() throws Exception {
+        var partner = new Login("partner", "passwordOf-partner");
+        var node = follower();
+        createQueue("deliveries");
+
+        sendOverEveryProtocol(node, partner, "deliveries");
+
+        assertThat(console(node, partner).call("DescribeSession", Map.of()).body())
+                .contains("external:partner", "writers");
+        assertRejected(node, new Login(partner.name(), "wrongPassword"));
+    }
+
+    @Test
+    void spellingsOfAnLdapNameShareOneLimitOfConsoleSessions() throws Exception {
+        var user = addUser("heidi", "writers");
+        var node = follower();
+        var operator = console(node, builtIn);
+        var oldest = console(node, user);
+        var second = console(node, user);
+
+        for (var i = 0; i < 19; i++) {
+            console(node, new Login(i % 2 == 0 ? "Heidi" : "HEIDI", user.password()));
+        }
+
+        await().atMost(PATIENCE).until(() -> oldest.status("DescribeSession") == 401);
+        assertThat(second.call("DescribeSession", Map.of()).body()).contains("external:heidi", "writers");
+        assertThat(operator.status("DescribeSession")).isEqualTo(200);
     }
 
     private static Login addUser(String name, String group) throws Exception {

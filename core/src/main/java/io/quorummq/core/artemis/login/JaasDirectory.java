@@ -87,13 +87,16 @@ public final class JaasDirectory implements Directory {
 
     /** Returns the roles that the security settings of a configuration name. */
     public static ConfiguredRoles rolesIn(BrokerConfiguration configuration) {
-        var artemis = configuration.artemis();
+        if (configuration.hasSecurityPlugin()) {
+            // Asking for the names would make the plugin contact its server.
+            return new ConfiguredRoles(Set.of(), true);
+        }
         return new ConfiguredRoles(
-                artemis.getSecurityRoles().values().stream()
+                configuration.artemis().getSecurityRoles().values().stream()
                         .flatMap(Set::stream)
                         .map(Role::getName)
                         .collect(Collectors.toSet()),
-                !artemis.getSecuritySettingPlugins().isEmpty());
+                false);
     }
 
     @Override

@@ -207,6 +207,33 @@ final class ConfigCommandTest {
         }
     }
 
+    @Test
+    @Order(7)
+    void nodeDoesNotServeUntilAMissingPlaceholderIsRestored() throws Exception {
+        var property = "quorummq.test.open.match";
+        var permissions = PERMISSIONS.replace("*.open", "${" + property + "}");
+        try {
+            System.setProperty(property, "*.open");
+            cluster.command("config", "apply", file(xml -> xml.replace("<addresses>", permissions + "<addresses>")));
+            var revision = history().revisions().get(0).number();
+            cluster.stop("n1");
+            System.clearProperty(property);
+
+            assertThatThrownBy(() -> cluster.start("n1"))
+                    .hasMessageContainingAll(
+                            "cannot use configuration revision " + revision,
+                            "placeholder ${" + property + "} has no value",
+                            "restart this node");
+
+            System.setProperty(property, "*.open");
+            cluster.start("n1");
+            cluster.leaderOf(2);
+            assertOnlyOpenQueueAccepts(cluster);
+        } finally {
+            System.clearProperty(property);
+        }
+    }
+
     private static void assertOnlyOpenQueueAccepts(ShardedCluster where) throws JMSException {
         try (var connection = where.amqp("n1", new Credential("AKIDbeta", "key"))) {
             var session = connection.createSession(Session.AUTO_ACKNOWLEDGE);

@@ -9,7 +9,9 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.config.Configuration;
@@ -48,6 +50,26 @@ public final class LiveSettingsCheck {
             check.faults.add(String.valueOf(e.getMessage()));
         }
         return List.copyOf(check.faults);
+    }
+
+    /**
+     * Checks that this node still has the placeholder values and classes of settings that were valid when they were
+     * applied. Artemis would use an empty string for a missing value, which could drop a security setting.
+     *
+     * @throws ConfigurationException if any is missing
+     */
+    public static void requireDependencies(BrokerConfiguration running, AppliedSettings applied) {
+        var placeholders = new Placeholders(running.home());
+        var values = placeholdersWithoutValue(applied.xml(), placeholders).stream()
+                .map(placeholder -> "placeholder " + placeholder + " has no value");
+        var classes = transformerClasses(BrokerDocument.parse(applied.xml()).core()).stream()
+                .map(className -> placeholders.fill(className.text()))
+                .filter(name -> !name.isEmpty() && loadClass(name).isEmpty())
+                .map(name -> "class " + name + " was not found");
+        var missing = Stream.concat(values, classes).distinct().toList();
+        if (!missing.isEmpty()) {
+            throw new ConfigurationException("this node cannot use " + applied + ": " + String.join(", ", missing));
+        }
     }
 
     /** Returns a warning if {@code broker.properties} can override applied settings on this node. */
@@ -94,14 +116,20 @@ public final class LiveSettingsCheck {
                 faults.add(line.location() + ": a password is hidden as " + SecretMask.MASK
                         + "; enter it, or use the output of 'quorummq config show --with-secrets'");
             }
-            PLACEHOLDER_WITHOUT_DEFAULT
-                    .matcher(line.text())
-                    .results()
-                    .filter(found -> placeholders.fill(found.group()).isEmpty())
-                    .forEach(found -> faults.add(line.location() + ": placeholder " + found.group()
+            placeholdersWithoutValue(line.text(), placeholders)
+                    .forEach(placeholder -> faults.add(line.location() + ": placeholder " + placeholder
                             + " has no value in the node's system properties or environment; set it and restart the"
                             + " node, or write ${name:default}"));
         }
+    }
+
+    private static List<String> placeholdersWithoutValue(String text, Placeholders placeholders) {
+        return PLACEHOLDER_WITHOUT_DEFAULT
+                .matcher(text)
+                .results()
+                .map(MatchResult::group)
+                .filter(placeholder -> placeholders.fill(placeholder).isEmpty())
+                .toList();
     }
 
     private void checkDeclarations(XmlElement live, Configuration configuration) {
@@ -130,9 +158,7 @@ public final class LiveSettingsCheck {
             SecurityReview.unknownPermission(permission.attribute("type"))
                     .ifPresent(text -> require(false, permission, text));
         }
-        live.descendants("transformer-class-name").forEach(this::checkTransformer);
-        live.descendants("transformer")
-                .forEach(transformer -> transformer.child("class-name").ifPresent(this::checkTransformer));
+        transformerClasses(live).forEach(this::checkTransformer);
         checkBridgeTargets(live, configuration);
     }
 
@@ -166,14 +192,30 @@ public final class LiveSettingsCheck {
         }
     }
 
-    private void checkTransformer(XmlElement className) {
+    private static List<XmlElement> transformerClasses(XmlElement live) {
+        return Stream.concat(
+                        live.descendants("transformer-class-name").stream(),
+                        live.descendants("transformer").stream()
+                                .flatMap(transformer -> transformer.child("class-name").stream()))
+                .toList();
+    }
+
+    private static Optional<Class<?>> loadClass(String name) {
         try {
-            var type = Class.forName(className.text(), false, Transformer.class.getClassLoader());
+            return Optional.of(Class.forName(name, false, Transformer.class.getClassLoader()));
+        } catch (ClassNotFoundException | LinkageError e) {
+            return Optional.empty();
+        }
+    }
+
+    private void checkTransformer(XmlElement className) {
+        var type = loadClass(className.text());
+        if (type.isPresent()) {
             require(
-                    Transformer.class.isAssignableFrom(type),
+                    Transformer.class.isAssignableFrom(type.get()),
                     className,
                     "class " + className.text() + " does not implement " + Transformer.class.getName());
-        } catch (ClassNotFoundException | LinkageError e) {
+        } else {
             require(
                     false,
                     className,

@@ -176,6 +176,28 @@ final class LiveSettingsTest {
     }
 
     @Test
+    void storedRevisionNamesAllMissingPlaceholdersAndClasses() throws IOException {
+        var own = running("");
+        var complete = document(attempts("${no.such.property:4}")).liveSettings();
+        var incomplete = document("""
+                <security-settings><security-setting match='${no.such.property}'/></security-settings>
+                <diverts>
+                  <divert name='d'>
+                    <address>a</address>
+                    <forwarding-address>b</forwarding-address>
+                    <transformer><class-name>no.Such</class-name></transformer>
+                  </divert>
+                </diverts>
+                """).liveSettings();
+
+        LiveSettingsCheck.requireDependencies(own, new AppliedSettings(6, complete.text()));
+        assertThatThrownBy(() -> LiveSettingsCheck.requireDependencies(own, new AppliedSettings(7, incomplete.text())))
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessage("this node cannot use configuration revision 7: placeholder ${no.such.property} has no"
+                        + " value, class no.Such was not found");
+    }
+
+    @Test
     void validSettingsHaveNoFaults() throws IOException {
         assertThat(faults(BRIDGE.formatted("secret") + attempts("3"))).isEmpty();
     }

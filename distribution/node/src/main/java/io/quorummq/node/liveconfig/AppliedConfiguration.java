@@ -7,6 +7,7 @@ import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.configuration.AppliedSettings;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.configuration.BrokerDocument;
+import io.quorummq.core.artemis.configuration.LiveSettingsCheck;
 import io.quorummq.core.file.DurableFile;
 import io.quorummq.node.metadata.ClusterFiles;
 import io.quorummq.replication.leadership.LeaderFiles;
@@ -14,6 +15,7 @@ import io.quorummq.replication.store.FileId;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,6 +28,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class AppliedConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(AppliedConfiguration.class);
+    private static final String REPAIR = "Restore what the revision needs (jars in lib/, placeholder values in the"
+            + " environment or in QUORUMMQ_JAVA_OPTS) and restart this node. 'quorummq config rollback' works only"
+            + " while the cluster has a leader";
 
     private final ClusterFiles files;
     private final DurableFile copy;
@@ -80,7 +85,7 @@ public final class AppliedConfiguration {
         }
     }
 
-    static AppliedSettings settingsOf(ConfigRevision revision) {
+    private static AppliedSettings settingsOf(ConfigRevision revision) {
         return new AppliedSettings(revision.number(), revision.xml());
     }
 
@@ -126,7 +131,7 @@ public final class AppliedConfiguration {
     private synchronized void parse(ConfigRevision revision) {
         if (revision.number() > parsedRevision) {
             try {
-                effective = own.forReload(settingsOf(revision));
+                effective = forReload(revision);
             } catch (ConfigurationException e) {
                 LOG.error("This node cannot become the leader of any shard: {}", e.getMessage());
             }
@@ -163,7 +168,28 @@ public final class AppliedConfiguration {
             return own.forShard(shard);
         }
         stored.advanceTo(newest.get());
-        return own.forShard(shard, settingsOf(newest.get()));
+        return combine(newest.get(), settings -> own.forShard(shard, settings));
+    }
+
+    /**
+     * Returns the configuration with which a running engine changes to a committed revision.
+     *
+     * @throws ConfigurationException if this node cannot use the revision
+     */
+    BrokerConfiguration forReload(ConfigRevision revision) {
+        return combine(revision, own::forReload);
+    }
+
+    /** Never falls back to other settings, because they could grant permissions that the revision has removed. */
+    private BrokerConfiguration combine(
+            ConfigRevision revision, Function<AppliedSettings, BrokerConfiguration> withOwnFile) {
+        var settings = settingsOf(revision);
+        try {
+            LiveSettingsCheck.requireDependencies(own, settings);
+            return withOwnFile.apply(settings);
+        } catch (ConfigurationException e) {
+            throw new ConfigurationException(e.getMessage() + ". " + REPAIR, e);
+        }
     }
 
     /** Brings the node's copy and the {@linkplain #effective() effective settings} up to date. */

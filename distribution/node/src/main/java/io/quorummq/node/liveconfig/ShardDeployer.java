@@ -85,7 +85,7 @@ final class ShardDeployer {
             synchronized (reloader) {
                 if (reloader.revision() < revision.number()) {
                     new RevisionFiles(leader.files()).advanceTo(revision);
-                    reloader.reload(applied.own().forReload(AppliedConfiguration.settingsOf(revision)));
+                    reloader.reload(applied.forReload(revision));
                     initializer.refreshFingerprint(leader.files());
                     leader.files().sync();
                     LOG.info("Shard {} has reloaded with {}", shard.name(), revision);

@@ -175,7 +175,7 @@ public final class ClusterMember implements AutoCloseable {
         dataReplicas = new DataReplicas(node, shared, shards, newShardCheck);
         propagation = new MetadataPropagation(shard, layout, peers, node.threads(), this::actOnMetadata);
         backups = new NodeBackups(node, shared, shards);
-        placement = new ReplicaPlacement(node, shared, shards, dataReplicas, propagation, backups::isRunning);
+        placement = new ReplicaPlacement(node, shared, shards, dataReplicas, propagation, backups::isAdvancing);
         joinCoordinator = new JoinCoordinator(shard, peers);
         reports = new ClusterReports(cluster.self(), shards, layout, metadata.status(), metadata.verifier(), peers);
         balancer = new LeaderBalancer(
@@ -269,7 +269,7 @@ public final class ClusterMember implements AutoCloseable {
         splitCommands.register();
         placement.splitAutomatically(splitCommands);
         new OutboxCommandHandler(shards, layout).register();
-        splits.register(dataReplicas::update, backups::isRunning);
+        splits.register(dataReplicas::update, backups::isAdvancing);
         reports.register(commands, splitCommands::lastSplit);
         new ClusterCommandHandler(
                         cluster.self(), shards.metadata(), joinCoordinator, placement.nodeChanges(), node.peers())

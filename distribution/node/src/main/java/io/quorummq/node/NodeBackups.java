@@ -7,6 +7,7 @@ import io.quorummq.cluster.ScheduledBackupStatus;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.DaemonThreadFactory;
 import io.quorummq.node.administration.BackupHandler;
+import io.quorummq.node.administration.BackupProgress;
 import io.quorummq.node.backup.BackupPeers;
 import io.quorummq.node.backup.BackupPlugin;
 import io.quorummq.node.backup.BackupScheduler;
@@ -35,6 +36,7 @@ final class NodeBackups implements BackupWriter {
     private final NodeResources node;
     private final ShardReplica.NodeComponents shared;
     private final BackupSettings settings;
+    private final BackupProgress progress = new BackupProgress(System::nanoTime);
     private final BackupHandler handler;
     private final Optional<BackupScheduler> scheduler;
     private final ScheduledExecutorService timer =
@@ -46,7 +48,8 @@ final class NodeBackups implements BackupWriter {
         var self = node.cluster().self();
         var cluster = node.cluster().clusterId();
         settings = BackupSettings.of(node.configuration().pluginSettings(new BackupPlugin()));
-        handler = new BackupHandler(cluster, shards, shared.layout(), node.peers(), node.wall(), node.threads());
+        handler = new BackupHandler(
+                cluster, shards, shared.layout(), node.peers(), node.wall(), node.threads(), progress);
         var peers = new BackupPeers(self, shards.metadata()::members, shared.level(), node.peers());
         scheduler = settings.directory().isPresent()
                 ? Optional.of(new BackupScheduler(self, cluster, settings, this, peers::ask, node.wall()))
@@ -72,15 +75,15 @@ final class NodeBackups implements BackupWriter {
         });
     }
 
-    /** Returns whether this node is copying the shards for a backup. */
-    boolean isRunning() {
-        return handler.isRunning();
+    /** Returns whether this node is copying the shards for a backup, for which replica moves and splits wait. */
+    boolean isAdvancing() {
+        return progress.isAdvancing();
     }
 
     @Override
     public boolean isReady() {
         return shared.router().isReady()
-                && !handler.isRunning()
+                && !progress.isRunning()
                 && shared.layout().current().runningSplit().isEmpty();
     }
 
@@ -99,7 +102,11 @@ final class NodeBackups implements BackupWriter {
     }
 
     Optional<String> warning() {
-        return scheduler.flatMap(BackupScheduler::problem).map(problem -> node.cluster().self() + ": " + problem);
+        return progress.problem().or(this::scheduleProblem).map(problem -> node.cluster().self() + ": " + problem);
+    }
+
+    private Optional<String> scheduleProblem() {
+        return scheduler.flatMap(BackupScheduler::problem);
     }
 
     void bindTo(MeterRegistry registry) {
@@ -111,7 +118,7 @@ final class NodeBackups implements BackupWriter {
         Gauge.builder("quorummq.backup.interval.seconds", () -> intervalSeconds)
                 .description("Time between scheduled backups; 0 if this node has no backup directory")
                 .register(registry);
-        Gauge.builder("quorummq.backup.failed", () -> warning().isPresent() ? 1 : 0)
+        Gauge.builder("quorummq.backup.failed", () -> scheduleProblem().isPresent() ? 1 : 0)
                 .description("1 if this node cannot read its backup directory, or failed to write its last scheduled"
                         + " backup or to delete an old one, otherwise 0")
                 .register(registry);

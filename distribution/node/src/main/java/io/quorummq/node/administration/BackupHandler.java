@@ -19,7 +19,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Writes online backups of all shards, and fetches those of which this node has no replica from other nodes. A backup
@@ -32,7 +31,7 @@ public final class BackupHandler {
     private final Shards shards;
     private final Backup backup;
     private final Executor threads;
-    private final AtomicBoolean busy = new AtomicBoolean();
+    private final BackupProgress progress;
 
     public BackupHandler(
             UUID cluster,
@@ -40,10 +39,12 @@ public final class BackupHandler {
             ReplicatedLayout layout,
             PeerClient peers,
             InstantSource wall,
-            Executor threads) {
+            Executor threads,
+            BackupProgress progress) {
         this.shards = shards;
         this.backup = new Backup(new LocalBackupSource(shards, layout, peers), cluster, APPLIED_MAX, wall);
         this.threads = threads;
+        this.progress = progress;
     }
 
     /** Registers the backup command on shard 0, and the commands that a backup needs on every shard. */
@@ -54,20 +55,15 @@ public final class BackupHandler {
         ClusterForwardingPause.register(shards);
     }
 
-    /** Returns whether this node is writing a backup. */
-    public boolean isRunning() {
-        return busy.get();
-    }
-
     /** Writes a backup on the calling thread. */
     public void writeNow(Path directory, WriteGuard guard) throws IOException, InterruptedException {
-        if (!busy.compareAndSet(false, true)) {
+        if (!progress.tryBegin()) {
             throw new IOException(BUSY);
         }
         try {
-            backup.write(directory, guard);
+            backup.write(directory, progress.tracking(guard));
         } finally {
-            busy.set(false);
+            progress.end();
         }
     }
 
@@ -76,17 +72,17 @@ public final class BackupHandler {
         if (!directory.isAbsolute()) {
             throw new PeerRejectedException("the backup directory must be an absolute path: " + directory);
         }
-        if (!busy.compareAndSet(false, true)) {
+        if (!progress.tryBegin()) {
             throw new PeerRejectedException(BUSY + ": try again when it has finished");
         }
         return CompletableFuture.completedFuture(directory)
                 .thenApplyAsync(this::write, threads)
-                .whenComplete((made, failure) -> busy.set(false));
+                .whenComplete((made, failure) -> progress.end());
     }
 
     private byte[] write(Path directory) {
         try {
-            var written = backup.write(directory);
+            var written = backup.write(directory, progress.tracking(WriteGuard.NONE));
             return new BackupResponse(
                             shards.metadata().name(),
                             written.shards().get(0).position().index(),

@@ -25,6 +25,7 @@ import io.quorummq.core.visibility.VisibilityTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.apache.activemq.artemis.api.core.Pair;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
@@ -64,6 +65,7 @@ public final class GateQueue extends QueueImpl
     private final QueueTrace trace;
     private final OrderedGroups groups;
     private final NonDurableArrivals arrivals = new NonDurableArrivals();
+    private final AtomicInteger runningRewinds = new AtomicInteger();
     private volatile boolean closed;
     private volatile boolean isPausedByOperator;
 
@@ -195,10 +197,24 @@ public final class GateQueue extends QueueImpl
         isPausedByOperator = isPaused;
     }
 
+    /**
+     * Stops deliveries until {@link #endRewind()}, whether or not the queue is resumed meanwhile. Synchronized to wait
+     * for a delivery that has already found the queue unpaused.
+     */
+    public synchronized void beginRewind() {
+        runningRewinds.incrementAndGet();
+    }
+
+    /** Restarts deliveries, unless the queue is paused or another rewind is running. */
+    public void endRewind() {
+        runningRewinds.decrementAndGet();
+        forceDelivery();
+    }
+
     @Override
     @SuppressWarnings("UnsynchronizedOverridesSynchronized")
     public boolean isPaused() {
-        return isPausedByOperator || super.isPaused();
+        return isPausedByOperator || runningRewinds.get() > 0 || super.isPaused();
     }
 
     @Override

@@ -22,6 +22,7 @@ import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -117,6 +118,32 @@ class DeliveryControlTest {
             setPaused(engine, false);
 
             assertThat(engine.take("orders", 1)).containsExactly("later");
+        }
+    }
+
+    @Test
+    void resumeDoesNotEndThePauseOfARunningRewind() {
+        try (var engine = TestEngine.withClock(clock, home)) {
+            var queue = engine.create(TestQueueAttributes.rewind(Duration.ofHours(1)));
+            clock.advance(Duration.ofSeconds(1));
+            var since = clock.instant();
+            engine.send("first", "second");
+            assertThat(engine.take("orders", 2)).containsExactly("first", "second");
+            // A rewind runs on the paging thread, so it cannot finish while that thread is blocked.
+            var unblocked = new CompletableFuture<Void>();
+            engine.gate().getPagingStore().execute(unblocked::join);
+            var rewound = engine.broker().rewind(queue, since);
+            try {
+                await().atMost(PATIENCE).until(() -> engine.gate().isPaused());
+
+                setPaused(engine, false);
+
+                assertThat(engine.gate().isPaused()).isTrue();
+            } finally {
+                unblocked.complete(null);
+            }
+            now(rewound);
+            assertThat(engine.take("orders", 2)).containsExactly("first", "second");
         }
     }
 

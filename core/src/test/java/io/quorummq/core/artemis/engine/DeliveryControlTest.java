@@ -22,11 +22,14 @@ import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests when a consumer counts as stuck or times out, and how a pause interacts with paging and feature levels. */
 @Execution(ExecutionMode.CONCURRENT)
@@ -145,6 +148,35 @@ class DeliveryControlTest {
             now(rewound);
             assertThat(engine.take("orders", 2)).containsExactly("first", "second");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "<default-last-value-key>key</default-last-value-key>"})
+    void pausedQueueIsAutoDeletedOnlyAfterItIsResumed(String setting) throws Exception {
+        try (var engine = TestEngine.withBrokerXml(home, xml -> withAutoDelete(xml, setting));
+                var connection = engine.core()) {
+            var server = engine.engine().server();
+            var session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
+            var consumer = session.createConsumer(session.createQueue("orders"));
+            setPaused(engine, true);
+            consumer.close();
+
+            // The second deletion shows that the scan that made the first one has finished.
+            for (var unused : List.of("first", "second")) {
+                session.createConsumer(session.createQueue(unused)).close();
+                await().atMost(PATIENCE).until(() -> server.locateQueue(unused) == null);
+            }
+            assertThat(status(engine).isPaused()).isTrue();
+
+            setPaused(engine, false);
+
+            await().atMost(PATIENCE).until(() -> server.locateQueue("orders") == null);
+        }
+    }
+
+    private static String withAutoDelete(String xml, String setting) {
+        return xml.replace("<auto-delete-queues>false", setting + "<auto-delete-queues>true")
+                .replace("<acceptors>", "<address-queue-scan-period>50</address-queue-scan-period><acceptors>");
     }
 
     @Test

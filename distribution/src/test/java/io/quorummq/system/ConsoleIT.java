@@ -543,8 +543,9 @@ final class ConsoleIT {
                 .screenshot("shards");
         browser.awaitText("No messages are waiting to be forwarded")
                 .click("Shard 1" + others.get(0).label(), "Make leader…")
-                .click("Transfer");
-        browser.awaitText("The leader of shard 1 changed from " + here.label());
+                .clickUntilText("Transfer", "Shard 1 healthy " + others.get(0).label());
+        // A failed attempt can make any node the leader in between.
+        browser.awaitText("The leader of shard 1 changed from", " to " + others.get(0).label() + ".");
 
         browser.chooseTenant("initech").click("Users").click("of-initech", "Near…");
         browser.fill("near", "reports").click("Save").awaitText("of-initech quorummq-admin reports");

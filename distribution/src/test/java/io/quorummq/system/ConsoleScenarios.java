@@ -74,7 +74,7 @@ record ConsoleScenarios(Browser browser, SampleShopApplication shop) {
                 .isEqualTo(2048);
         browser.click("forecasts").awaitText("Messages 1").click("Send…").fill("msgBody", "snow");
         browser.click("More options").fill("delaySeconds", "600").click("Send").awaitText("Delayed 1");
-        browser.click("Topics").click("weather").click("Trace").awaitText("Stage", "Subscription");
+        browser.click("Topics").click("weather").click("Trace").clickUntilText("Search", "Stage", "Subscription");
 
         browser.click("Delete topic…").click("Delete").awaitText("topicName=weather").click("Cancel");
         browser.click("Subscribers").click("europe", "Delete…").click("Delete").awaitText("No subscriptions.");

@@ -45,6 +45,9 @@ public final class DelayTargets implements DelayDestinations {
 
     @Override
     public void postponed(Transaction tx, Queue queue, MessageReference ref) throws Exception {
+        if (queue instanceof GateQueue gate) {
+            gate.transit().startIn(tx);
+        }
         for (var part : context.parts()) {
             part.postponed(tx, queue, ref);
         }

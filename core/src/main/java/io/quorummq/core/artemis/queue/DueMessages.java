@@ -44,10 +44,20 @@ public final class DueMessages {
         if (!context.isServing()) {
             return; // Delivery counts and queue rules are still being loaded.
         }
+        var now = context.now();
+        if (queue.table().nextDue().orElse(Long.MAX_VALUE) <= now) {
+            var move = queue.transit().start();
+            try (move) {
+                release(queue.table().due(now, MESSAGES_MAX), now);
+            }
+        }
+        queue.gate().scheduleWakeUp();
+    }
+
+    private void release(List<MessageReference> refs, long now) {
         var returned = new ArrayList<MessageReference>();
         var arrived = new ArrayList<MessageReference>();
-        var now = context.now();
-        for (var ref : queue.table().due(now, MESSAGES_MAX)) {
+        for (var ref : refs) {
             var due = ref.getScheduledDeliveryTime();
             // A leased message that was read from its page again still carries the time that its producer set.
             var isNew = due > 0 && ref.getDeliveryCount() == 0 && due == MessageMapper.dueMillis(ref.getMessage());
@@ -63,7 +73,6 @@ public final class DueMessages {
         }
         requeue(returned);
         append(arrived);
-        queue.gate().scheduleWakeUp();
     }
 
     /**
@@ -114,12 +123,19 @@ public final class DueMessages {
                     queue.getName(),
                     e);
         }
-        queue.flushOnIntermediate(() -> arrived.forEach(ref -> {
-            if (!queue.purger().deleteIfCleared(ref, false)) { // This check needs the old sequence number.
-                queue.reloadSequence(ref);
-                queue.addSorted(ref, true);
+        var move = queue.transit().start();
+        queue.flushOnIntermediate(() -> {
+            try (move) {
+                arrived.forEach(this::appendUnlessCleared);
             }
-        }));
+        });
+    }
+
+    private void appendUnlessCleared(MessageReference ref) {
+        if (!queue.purger().deleteIfCleared(ref, false)) { // This check needs the old sequence number.
+            queue.reloadSequence(ref);
+            queue.addSorted(ref, true);
+        }
     }
 
     /**

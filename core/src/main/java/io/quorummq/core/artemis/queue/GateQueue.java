@@ -10,6 +10,7 @@ import io.quorummq.core.artemis.feature.trace.TraceEngine;
 import io.quorummq.core.artemis.feature.trace.TraceableQueue;
 import io.quorummq.core.artemis.protocol.convert.DeliveryAttemptTracker;
 import io.quorummq.core.artemis.queue.gate.HiddenMessages;
+import io.quorummq.core.artemis.queue.gate.MessageTransit;
 import io.quorummq.core.artemis.queue.gate.QueuePositionJournal;
 import io.quorummq.core.artemis.queue.gate.VisibilityGate;
 import io.quorummq.core.artemis.queue.group.OrderedGroups;
@@ -63,6 +64,7 @@ public final class GateQueue extends QueueImpl implements TraceableQueue, DeadLe
     private final QueueTrace trace;
     private final OrderedGroups groups;
     private final NonDurableArrivals arrivals = new NonDurableArrivals();
+    private final MessageTransit transit = new MessageTransit();
     private volatile boolean closed;
 
     GateQueue(
@@ -172,6 +174,10 @@ public final class GateQueue extends QueueImpl implements TraceableQueue, DeadLe
         return hidden;
     }
 
+    public MessageTransit transit() {
+        return transit;
+    }
+
     public MessageEvictor evictor() {
         return evictor;
     }
@@ -185,7 +191,7 @@ public final class GateQueue extends QueueImpl implements TraceableQueue, DeadLe
      * state.
      */
     public long activeCount() {
-        return Math.max(0, getMessageCount() - table.leased() - hidden.delayed() - getDeliveringCount());
+        return Math.max(0, countInPlace() - table.leased() - hidden.delayed() - getDeliveringCount());
     }
 
     @Override
@@ -472,11 +478,19 @@ public final class GateQueue extends QueueImpl implements TraceableQueue, DeadLe
         return hidden.firstDelayed();
     }
 
+    /** Returns the number of messages. It can be too low while messages change state, but is then never zero. */
     @Override
     public long getMessageCount() {
+        var mark = transit.mark();
+        var count = countInPlace();
+        return count <= 0 && transit.hasMovedSince(mark) ? 1 : count;
+    }
+
+    private long countInPlace() {
         // For a queue without pages, the superclass count already excludes cleared messages.
         var gone = pageSubscription == null ? 0 : purger.heldCount(super.getDeliveringCount());
-        return super.getMessageCount() + hidden.count() - gone;
+        // A message enters the queue before it leaves its bucket, so the hidden messages must be counted first.
+        return hidden.count() + super.getMessageCount() - gone;
     }
 
     /**

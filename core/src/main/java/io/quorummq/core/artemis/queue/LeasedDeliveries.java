@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.artemis.queue.gate.MessageTransit;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.visibility.Lease;
 import java.util.ArrayDeque;
@@ -33,9 +34,10 @@ final class LeasedDeliveries {
      * Completes the receive request with as many of the messages as the lease limits allow, and returns the others to
      * the queue.
      *
+     * @param move ended before the response, so that a caller that deletes the messages sees an empty queue
      * @return false if none of the messages is readable, in which case the request is still pending
      */
-    <D> boolean leaseAndRespond(PendingReceive<D> receive, List<MessageReference> refs) {
+    <D> boolean leaseAndRespond(PendingReceive<D> receive, List<MessageReference> refs, MessageTransit.Move move) {
         var unleased = new ArrayDeque<>(refs);
         try (var operation = new StorageOperation(server)) {
             var fitting = refs.subList(0, queue.leases().leasableCount(refs));
@@ -56,6 +58,7 @@ final class LeasedDeliveries {
                 read(receive.reading(), ref, lease).ifPresent(deliveries::add);
             }
             release(unleased);
+            move.close();
             if (deliveries.isEmpty()) {
                 return false;
             }

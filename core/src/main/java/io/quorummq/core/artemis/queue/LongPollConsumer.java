@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.artemis.queue.gate.MessageTransit;
 import io.quorummq.core.artemis.storage.message.BodySizeLimit;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.queue.BrokerClosedException;
@@ -40,7 +41,7 @@ public final class LongPollConsumer implements Consumer {
     private final LeasedDeliveries deliveries;
     private final BodySizeLimit sizes;
     private final Set<PendingReceive<?>> waiting = new LinkedHashSet<>();
-    private final List<PendingReceive<?>> served = new ArrayList<>();
+    private final List<Served> served = new ArrayList<>();
     /** All requests that have not been completed yet, in any state. */
     private final Set<PendingReceive<?>> open = ConcurrentHashMap.newKeySet();
 
@@ -204,7 +205,7 @@ public final class LongPollConsumer implements Consumer {
             next.take(ref, 0);
         }
         if (next.taken().size() == 1) {
-            served.add(next);
+            served.add(new Served(next, queue.transit().start()));
         }
         if (next.isFull(sizes)) {
             waiting.remove(next);
@@ -233,20 +234,20 @@ public final class LongPollConsumer implements Consumer {
     public void proceedDeliver(MessageReference ref) {}
 
     private void respondToServed() {
-        List<PendingReceive<?>> answers;
+        List<Served> answers;
         synchronized (queue) {
             answers = List.copyOf(served);
             served.clear();
             closing = false;
             answering += answers.size();
-            answers.forEach(waiting::remove);
-            answers.forEach(request -> request.taken().forEach(this::resetGroup));
+            answers.forEach(answer -> waiting.remove(answer.request()));
+            answers.forEach(answer -> answer.request().taken().forEach(this::resetGroup));
         }
-        for (var request : answers) {
-            try {
-                respond(request);
+        for (var answer : answers) {
+            try (var move = answer.move()) {
+                respond(answer.request(), move);
             } catch (Throwable e) {
-                fail(request, e);
+                fail(answer.request(), e);
             }
         }
         synchronized (queue) {
@@ -267,7 +268,7 @@ public final class LongPollConsumer implements Consumer {
         }
     }
 
-    private void respond(PendingReceive<?> request) {
+    private void respond(PendingReceive<?> request, MessageTransit.Move move) {
         var fresh = new ArrayList<MessageReference>();
         for (var ref : request.taken()) {
             if (!queue.evictor().tryEvict(ref)) {
@@ -277,12 +278,9 @@ public final class LongPollConsumer implements Consumer {
         request.taken().clear();
         if (request.isCompleted()) {
             queue.addSorted(fresh, true);
-        } else if (fresh.isEmpty()) {
+        } else if (fresh.isEmpty() || !deliveries.leaseAndRespond(request, fresh, move)) {
+            move.close();
             waitAgain(request);
-        } else {
-            if (!deliveries.leaseAndRespond(request, fresh)) {
-                waitAgain(request);
-            }
         }
     }
 
@@ -358,4 +356,7 @@ public final class LongPollConsumer implements Consumer {
     public long sequentialID() {
         return queue.getID();
     }
+
+    /** A request that has been given messages, which have left the queue and are not leased yet. */
+    private record Served(PendingReceive<?> request, MessageTransit.Move move) {}
 }

@@ -126,18 +126,25 @@ public final class QueueLeaseControl implements LeaseControl {
      */
     private boolean tryRemove(long handle, long now, Step<MessageReference> removal) throws Exception {
         var lease = queue.table().leaseOwnedBy(handle, now);
-        var taken = queue.table().take(handle, now);
-        if (lease.isEmpty() || taken.isEmpty()) {
+        if (lease.isEmpty()) {
             return false;
         }
-        var ref = taken.get();
+        var move = queue.transit().start();
+        try (move) {
+            var taken = queue.table().take(handle, now);
+            return taken.isPresent() && removeOrLeaseAgain(taken.get(), lease.get(), removal);
+        }
+    }
+
+    private boolean removeOrLeaseAgain(MessageReference ref, Lease lease, Step<MessageReference> removal)
+            throws Exception {
         var isRemoved = false;
         try {
             isRemoved = removal.apply(ref);
             return isRemoved;
         } finally {
             if (!isRemoved) {
-                queue.table().lease(ref, VisibilityGate.bytes(ref), lease.get());
+                queue.table().lease(ref, VisibilityGate.bytes(ref), lease);
                 queue.purger().deleteLeasedIfCleared(ref);
                 queue.gate().scheduleWakeUp();
             }

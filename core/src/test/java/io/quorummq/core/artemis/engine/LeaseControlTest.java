@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.core.message.impl.CoreMessage;
@@ -325,6 +326,40 @@ class LeaseControlTest {
 
     private static QueueAttributes enabled(QueueAttribute flag, QueueAttributes attributes) {
         return AttributeChanges.none().with(flag, 1).applyTo(attributes, Limits.DEFAULT);
+    }
+
+    @Test
+    void queueIsNeverReportedEmptyWhileItsMessageChangesState() {
+        start("", Map.of());
+        var orders = engine.create(visibility(600));
+        engine.sendTo("orders", "only", Duration.ofSeconds(1));
+        await().until(() -> engine.gate().getMessageCount() == 1);
+        var isDone = new AtomicBoolean();
+        var emptyReports = CompletableFuture.supplyAsync(() -> {
+            var gate = engine.gate();
+            var reports = 0;
+            while (!isDone.get()) {
+                var counts = engine.broker().counts(orders);
+                reports += gate.getMessageCount() == 0 ? 1 : 0;
+                reports += counts.active() + counts.leased() + counts.delayed() == 0 ? 1 : 0;
+            }
+            return reports;
+        });
+
+        try {
+            for (var round = 0; round < 10; round++) {
+                for (var delay : List.of(Duration.ZERO, Duration.ofSeconds(5), MINUTE.multipliedBy(30))) {
+                    now(leases().release(handles(receive(1), 0), delay));
+                    advance(delay.plusSeconds(1));
+                }
+            }
+        } finally {
+            isDone.set(true);
+        }
+
+        assertThat(now(emptyReports)).isZero();
+        engine.delete("orders", receive(1).get(0));
+        await().until(() -> engine.gate().getMessageCount() == 0);
     }
 
     private LeaseControl leases() {

@@ -330,9 +330,12 @@ final class LeasedPushQueue implements PushQueue {
 
     private void settle(ReceiptHandle handle, Settlement settlement, CompletableFuture<Void> settled) {
         try (var operation = new StorageOperation(server)) {
-            var taken = gate.leases().take(handle.value());
-            if (taken.isPresent()) {
-                settle(taken.get(), settlement);
+            var move = gate.transit().start();
+            try (move) {
+                var taken = gate.leases().take(handle.value());
+                if (taken.isPresent()) {
+                    settle(taken.get(), settlement);
+                }
             }
             operation.whenDurable(() -> settled.complete(null), settled::completeExceptionally);
         } catch (Throwable e) {

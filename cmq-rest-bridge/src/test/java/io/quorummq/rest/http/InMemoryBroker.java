@@ -144,7 +144,7 @@ final class InMemoryBroker implements Broker {
     }
 
     @Override
-    public synchronized long queueCountBound(TenantName tenant) {
+    public synchronized long queueCountBound() {
         return queues.size();
     }
 

@@ -77,9 +77,9 @@ public interface Broker {
         return queues().stream().filter(queue -> queue.name().tenant().equals(tenant));
     }
 
-    /** Returns an upper bound for the number of {@link #queuesOf} the tenant. A broker should not have to scan for it. */
-    default long queueCountBound(TenantName tenant) {
-        return queuesOf(tenant).count();
+    /** Returns an upper bound for the number of {@link #queues}. A broker should not have to scan for it. */
+    default long queueCountBound() {
+        return queues().size();
     }
 
     /** Returns the durable queues that ListQueue omits by default, in no particular order. */

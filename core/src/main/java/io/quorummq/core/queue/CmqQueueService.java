@@ -323,7 +323,7 @@ public final class CmqQueueService {
 
     /** Counts the queues only if the limit may have been reached, so that creating many queues takes linear time. */
     private void requireCapacity(Broker broker) {
-        if (broker.queueCountBound(tenant) < limits.queues()) {
+        if (broker.queueCountBound() < limits.queues()) {
             return;
         }
         var governed = broker.queuesOf(tenant).filter(QueueRecord::governed).count();

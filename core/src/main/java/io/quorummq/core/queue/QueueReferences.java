@@ -19,6 +19,9 @@ import java.util.stream.Stream;
  * {@code local} in their names include those on the tenant's other shards.
  */
 public final class QueueReferences {
+    private static final Comparator<QueueReference> BY_REFERRER =
+            Comparator.comparing(QueueReference::referrer, String.CASE_INSENSITIVE_ORDER);
+
     private final Broker broker;
     private final CmqQueueService queues;
 
@@ -58,7 +61,7 @@ public final class QueueReferences {
     public List<QueueReference> visibleDeadLetterSources(Set<QueueName> targets) {
         return deadLetterSources(targets).stream()
                 .filter(source -> queues.maySee(broker, new QueueName(queues.tenant(), source.referrer())))
-                .sorted(Comparator.comparing(QueueReference::referrer, String.CASE_INSENSITIVE_ORDER))
+                .sorted(BY_REFERRER)
                 .toList();
     }
 
@@ -106,7 +109,7 @@ public final class QueueReferences {
                                 policy.target(),
                                 queue.name().value(),
                                 queue.id())))
-                .sorted(Comparator.comparing(QueueReference::referrer, String.CASE_INSENSITIVE_ORDER));
+                .sorted(BY_REFERRER);
     }
 
     private Stream<QueueReference> subscriptions(Set<QueueName> targets) {

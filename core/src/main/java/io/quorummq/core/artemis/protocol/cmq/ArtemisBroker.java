@@ -174,22 +174,22 @@ public final class ArtemisBroker implements Broker {
 
     @Override
     public List<QueueRecord> queues() {
-        return context.queues().all().stream()
-                .flatMap(queue -> records.of(queue).stream())
+        return unsortedQueues()
                 .sorted(Comparator.comparing(queue -> queue.name().value(), String.CASE_INSENSITIVE_ORDER))
                 .toList();
     }
 
     @Override
     public Stream<QueueRecord> queuesOf(TenantName tenant) {
-        return context.queues().all().stream()
-                .map(records::of)
-                .flatMap(Optional::stream)
-                .filter(queue -> queue.name().tenant().equals(tenant));
+        return unsortedQueues().filter(queue -> queue.name().tenant().equals(tenant));
+    }
+
+    private Stream<QueueRecord> unsortedQueues() {
+        return context.queues().all().stream().map(records::of).flatMap(Optional::stream);
     }
 
     @Override
-    public long queueCountBound(TenantName tenant) {
+    public long queueCountBound() {
         return context.queues().all().size();
     }
 

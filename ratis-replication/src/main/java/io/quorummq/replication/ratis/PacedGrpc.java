@@ -25,13 +25,14 @@ import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ratis' gRPC transport with six changes. First, a healthy follower receives its entries over a {@link FollowerLink}.
+ * Ratis' gRPC transport with seven changes. First, a healthy follower receives its entries over a {@link FollowerLink}.
  * Second, the thread that sends to a follower wakes up only when there is something to send. Third, incoming requests
  * pass through a {@link GuardedServer}. Fourth, a follower that needs a snapshot transfer is notified a few times a
  * second; Ratis 3.3.0 notifies it again after every response, hundreds of times a second for the whole transfer. Fifth,
  * a follower whose files end exactly where the log begins needs no snapshot transfer. Sixth, a follower that has
  * received a snapshot is sent the log after it, even though it once acknowledged more entries than it has now. Without
- * the last two changes, a follower could stay behind forever.
+ * these two changes, a follower could stay behind forever. Seventh, a busy leader abandons the admission of a new member
+ * that has stopped responding.
  */
 public final class PacedGrpc implements RpcType {
     /** Creates the transport. Ratis instantiates it by class name. */
@@ -107,6 +108,7 @@ public final class PacedGrpc implements RpcType {
         private volatile boolean askedForNewest;
 
         private final int followersWaitMillisMin;
+        private final long newMemberSilenceMillisMax;
 
         PacedLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower, Parameters parameters) {
             super(server, state, follower);
@@ -118,6 +120,9 @@ public final class PacedGrpc implements RpcType {
             followersWaitMillisMin = RaftServerConfigKeys.Rpc.timeoutMin(
                             server.getRaftServer().getProperties())
                     .toIntExact(TimeUnit.MILLISECONDS);
+            newMemberSilenceMillisMax = RaftServerConfigKeys.stagingTimeout(
+                            server.getRaftServer().getProperties())
+                    .toLong(TimeUnit.MILLISECONDS);
         }
 
         @Override
@@ -180,12 +185,27 @@ public final class PacedGrpc implements RpcType {
 
         @Override
         public long getWaitTimeMs() {
+            reportSilentNewMember(); // Ratis calls this method after every attempt to send.
             var usual = super.getWaitTimeMs();
             if (shouldNotifyToInstallSnapshot() == null) {
                 return usual;
             }
             // Stay well below the time after which the follower would start an election.
             return Math.max(usual, Math.min(NOTICE_MILLIS_MAX, followersWaitMillisMin / 4));
+        }
+
+        /**
+         * Makes Ratis check the progress of a new member that has been silent for too long. Ratis checks only when that
+         * member responds or when nothing has been committed for an election timeout, so a busy leader would wait
+         * forever and reject every other membership change. For a new member, the callback does nothing but schedule
+         * the check.
+         */
+        private void reportSilentNewMember() {
+            var follower = getFollower();
+            if (follower.getLastRpcResponseTime().elapsedTimeMs() > newMemberSilenceMillisMax
+                    && getLeaderState().isFollowerBootstrapping(follower)) {
+                getLeaderState().onFollowerSuccessAppendEntries(follower);
+            }
         }
 
         /**

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -299,17 +300,27 @@ final class MembershipTest {
     }
 
     @Test
-    void abandonsAdmissionOfUnresponsiveMember() throws Exception {
-        try (var cluster = new TestCluster(directory, 1, TestCluster.singleNodeSettings()).form()) {
+    void abandonsAdmissionOfUnresponsiveMemberWhileEntriesAreCommitted() throws Exception {
+        // Ratis notices the silence by itself only after an election timeout without a commit.
+        var settings = TestCluster.settings().withElectionTimeouts(Duration.ofSeconds(1), Duration.ofSeconds(2));
+        try (var cluster = new TestCluster(directory, 1, settings).form()) {
             var leader = cluster.leader();
             var silent = cluster.joining("n2", null);
             silent.raft.close();
 
-            assertThatThrownBy(() -> cluster.changeMembers(silent, null)).hasMessageContaining("does not respond");
-
+            var log = leader.leadership().orElseThrow().log();
             var acks = new RecordedLogOutcomes();
-            acks.appendAll(leader.leadership().orElseThrow().log(), 0, 10);
-            leader.leadership().orElseThrow().log().barrier().get(30, TimeUnit.SECONDS);
+            var next = new AtomicLong();
+
+            var change = leader.raft.membership().change(List.of(leader.member), List.of(leader.member, silent.member));
+            await().atMost(TestCluster.PATIENCE).until(() -> {
+                acks.appendAll(log, next.getAndIncrement(), 1);
+                return change.isDone();
+            });
+
+            assertThatThrownBy(change::join).hasMessageContaining("does not respond");
+            log.barrier().get(30, TimeUnit.SECONDS);
+            assertThat(acks.failed).isEmpty();
             assertThat(leader.raft.membership().members()).containsExactly(leader.member);
         }
     }

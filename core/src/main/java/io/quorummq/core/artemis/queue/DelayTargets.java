@@ -46,7 +46,7 @@ public final class DelayTargets implements DelayDestinations {
     @Override
     public void postponed(Transaction tx, Queue queue, MessageReference ref) throws Exception {
         if (queue instanceof GateQueue gate) {
-            gate.transit().startIn(tx);
+            gate.transit().startIn(tx, Runnable::run);
         }
         for (var part : context.parts()) {
             part.postponed(tx, queue, ref);
@@ -82,6 +82,12 @@ public final class DelayTargets implements DelayDestinations {
         @Override
         public void restoreCount(Transaction tx, Message stored, int deliveries, long firstReceived) throws Exception {
             gate.leases().restore(tx, stored, deliveries, firstReceived);
+        }
+
+        @Override
+        public void arriving(Transaction tx) {
+            // Artemis counts a new message only when the queue's own thread has added it to the list.
+            gate.transit().startIn(tx, gate::flushOnIntermediate);
         }
     }
 }

@@ -489,8 +489,7 @@ public final class GateQueue extends QueueImpl implements TraceableQueue, DeadLe
     private long countInPlace() {
         // For a queue without pages, the superclass count already excludes cleared messages.
         var gone = pageSubscription == null ? 0 : purger.heldCount(super.getDeliveringCount());
-        // A message enters the queue before it leaves its bucket, so the hidden messages must be counted first.
-        return hidden.count() + super.getMessageCount() - gone;
+        return super.getMessageCount() + hidden.count() - gone;
     }
 
     /**

@@ -36,9 +36,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.core.message.impl.CoreMessage;
@@ -335,13 +337,18 @@ class LeaseControlTest {
         engine.sendTo("orders", "only", Duration.ofSeconds(1));
         await().until(() -> engine.gate().getMessageCount() == 1);
         var isDone = new AtomicBoolean();
+        var step = new AtomicReference<>("the first delay");
         var emptyReports = CompletableFuture.supplyAsync(() -> {
             var gate = engine.gate();
-            var reports = 0;
+            var reports = new TreeSet<String>();
             while (!isDone.get()) {
                 var counts = engine.broker().counts(orders);
-                reports += gate.getMessageCount() == 0 ? 1 : 0;
-                reports += counts.active() + counts.leased() + counts.delayed() == 0 ? 1 : 0;
+                if (counts.active() + counts.leased() + counts.delayed() == 0) {
+                    reports.add("counts by state during " + step.get());
+                }
+                if (gate.getMessageCount() == 0) {
+                    reports.add("total during " + step.get());
+                }
             }
             return reports;
         });
@@ -349,7 +356,11 @@ class LeaseControlTest {
         try {
             for (var round = 0; round < 10; round++) {
                 for (var delay : List.of(Duration.ZERO, Duration.ofSeconds(5), MINUTE.multipliedBy(30))) {
-                    now(leases().release(handles(receive(1), 0), delay));
+                    step.set("the receive before " + delay);
+                    var handles = handles(receive(1), 0);
+                    step.set("the release for " + delay);
+                    now(leases().release(handles, delay));
+                    step.set("the end of " + delay);
                     advance(delay.plusSeconds(1));
                 }
             }
@@ -357,7 +368,7 @@ class LeaseControlTest {
             isDone.set(true);
         }
 
-        assertThat(now(emptyReports)).isZero();
+        assertThat(now(emptyReports)).isEmpty();
         engine.delete("orders", receive(1).get(0));
         await().until(() -> engine.gate().getMessageCount() == 0);
     }

@@ -53,5 +53,8 @@ public interface DelayDestinations {
 
         /** Restores the delivery count of a message that this transaction stores in the queue. */
         void restoreCount(Transaction tx, Message stored, int deliveries, long firstReceived) throws Exception;
+
+        /** Notifies the queue that this transaction has routed a message from a bucket to it. */
+        void arriving(Transaction tx);
     }
 }

@@ -242,6 +242,7 @@ final class DelayedMessageMover {
         DelayTicket.detachFrom(copy);
         destinations.setVisibleId(copy, copy.getMessageID(), ticket.shownId());
         route(copy, to.stream().map(Destination::queue).toList(), tx);
+        to.forEach(destination -> destination.arriving(tx));
         if (ticket.deliveries() > 0) {
             for (var destination : to) {
                 destination.restoreCount(tx, copy, ticket.deliveries(), ticket.firstReceived());

@@ -358,15 +358,12 @@ public final class ArtemisBroker implements Broker {
                 .filter(enqueued -> enqueued > 0)
                 .map(Instant::ofEpochMilli);
         var pages = gate.getPageSubscription();
-        var mark = gate.transit().mark();
+        var total = gate.getMessageCount();
         var delayed = gate.hidden().delayed();
-        var active = gate.activeCount();
         var leased = gate.table().leased() + gate.getDeliveringCount();
-        // A message that is changing state cannot be received, so it is reported like a leased one.
-        var isOnlyInTransit = active + leased + delayed == 0 && gate.transit().hasMovedSince(mark);
         return new QueueCounts(
-                active,
-                isOnlyInTransit ? 1 : leased,
+                Math.max(0, total - leased - delayed),
+                leased,
                 delayed,
                 rewinds().count(gate),
                 pages == null ? 0 : pages.getMessageCount(),

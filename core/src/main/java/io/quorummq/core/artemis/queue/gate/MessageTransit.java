@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.gate;
 
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.artemis.core.transaction.Transaction;
@@ -21,13 +22,17 @@ public final class MessageTransit {
         return new Move();
     }
 
-    /** Starts a move that ends with the transaction. */
-    public void startIn(Transaction tx) {
+    /**
+     * Starts a move that ends with the transaction.
+     *
+     * @param afterArrival is called after the commit, and runs its task when the destination counts the message
+     */
+    public void startIn(Transaction tx, Executor afterArrival) {
         var move = start();
         tx.addOperation(new TransactionOperationAbstract() {
             @Override
             public void afterCommit(Transaction committed) {
-                move.close();
+                afterArrival.execute(move::close);
             }
 
             @Override

@@ -10,6 +10,7 @@ import io.quorummq.core.artemis.feature.trace.TraceEngine;
 import io.quorummq.core.artemis.feature.trace.TraceableQueue;
 import io.quorummq.core.artemis.protocol.convert.DeliveryAttemptTracker;
 import io.quorummq.core.artemis.queue.gate.HiddenMessages;
+import io.quorummq.core.artemis.queue.gate.MessageTransit;
 import io.quorummq.core.artemis.queue.gate.QueuePositionJournal;
 import io.quorummq.core.artemis.queue.gate.VisibilityGate;
 import io.quorummq.core.artemis.queue.group.OrderedGroups;
@@ -66,6 +67,7 @@ public final class GateQueue extends QueueImpl
     private final OrderedGroups groups;
     private final NonDurableArrivals arrivals = new NonDurableArrivals();
     private final AtomicInteger runningRewinds = new AtomicInteger();
+    private final MessageTransit transit = new MessageTransit();
     private volatile boolean closed;
     private volatile boolean isPausedByOperator;
 
@@ -176,6 +178,10 @@ public final class GateQueue extends QueueImpl
         return hidden;
     }
 
+    public MessageTransit transit() {
+        return transit;
+    }
+
     public MessageEvictor evictor() {
         return evictor;
     }
@@ -189,7 +195,7 @@ public final class GateQueue extends QueueImpl
      * state.
      */
     public long activeCount() {
-        return Math.max(0, getMessageCount() - table.leased() - hidden.delayed() - getDeliveringCount());
+        return Math.max(0, countInPlace() - table.leased() - hidden.delayed() - getDeliveringCount());
     }
 
     @Override
@@ -506,8 +512,15 @@ public final class GateQueue extends QueueImpl
         return hidden.firstDelayed();
     }
 
+    /** Returns the number of messages. It can be too low while messages change state, but is then never zero. */
     @Override
     public long getMessageCount() {
+        var mark = transit.mark();
+        var count = countInPlace();
+        return count <= 0 && transit.hasMovedSince(mark) ? 1 : count;
+    }
+
+    private long countInPlace() {
         // For a queue without pages, the superclass count already excludes cleared messages.
         var gone = pageSubscription == null ? 0 : purger.heldCount(super.getDeliveringCount());
         return super.getMessageCount() + hidden.count() - gone;

@@ -361,9 +361,12 @@ final class LeasedPushQueue implements PushQueue {
             Supplier<Stream<MessageReference>> take, Settlement settlement, CompletableFuture<Long> settled) {
         try (var operation = new StorageOperation(server)) {
             var count = 0L;
-            // Messages are taken one at a time, so that a failure leaves the remaining ones hidden instead of lost.
-            for (var taken = take.get().iterator(); taken.hasNext(); count++) {
-                settle(taken.next(), settlement);
+            var move = gate.transit().start();
+            try (move) {
+                // Messages are taken one at a time, so that a failure leaves the others hidden instead of lost.
+                for (var taken = take.get().iterator(); taken.hasNext(); count++) {
+                    settle(taken.next(), settlement);
+                }
             }
             var total = count;
             operation.whenDurable(() -> settled.complete(total), settled::completeExceptionally);

@@ -182,22 +182,22 @@ public final class ArtemisBroker implements Broker {
 
     @Override
     public List<QueueRecord> queues() {
-        return context.queues().all().stream()
-                .flatMap(queue -> records.of(queue).stream())
+        return unsortedQueues()
                 .sorted(Comparator.comparing(queue -> queue.name().value(), String.CASE_INSENSITIVE_ORDER))
                 .toList();
     }
 
     @Override
     public Stream<QueueRecord> queuesOf(TenantName tenant) {
-        return context.queues().all().stream()
-                .map(records::of)
-                .flatMap(Optional::stream)
-                .filter(queue -> queue.name().tenant().equals(tenant));
+        return unsortedQueues().filter(queue -> queue.name().tenant().equals(tenant));
+    }
+
+    private Stream<QueueRecord> unsortedQueues() {
+        return context.queues().all().stream().map(records::of).flatMap(Optional::stream);
     }
 
     @Override
-    public long queueCountBound(TenantName tenant) {
+    public long queueCountBound() {
         return context.queues().all().size();
     }
 
@@ -366,10 +366,13 @@ public final class ArtemisBroker implements Broker {
                 .filter(enqueued -> enqueued > 0)
                 .map(Instant::ofEpochMilli);
         var pages = gate.getPageSubscription();
+        var total = gate.getMessageCount();
+        var delayed = gate.hidden().delayed();
+        var leased = gate.table().leased() + gate.getDeliveringCount();
         return new QueueCounts(
-                gate.activeCount(),
-                gate.table().leased() + gate.getDeliveringCount(),
-                gate.hidden().delayed(),
+                Math.max(0, total - leased - delayed),
+                leased,
+                delayed,
                 rewinds().count(gate),
                 pages == null ? 0 : pages.getMessageCount(),
                 gate.getMessagesAdded(),

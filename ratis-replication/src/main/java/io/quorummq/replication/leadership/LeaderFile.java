@@ -6,12 +6,10 @@ import io.quorummq.replication.store.FileName;
 import io.quorummq.replication.store.FileOperation;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The leader's view of one replicated file, of which it is the only writer. The length includes writes that are still
@@ -38,13 +36,12 @@ public final class LeaderFile {
     private final LeaderFiles files;
     private final FileId id;
     private final long inheritedBytes;
-    private final Object confirmation = new Object();
     private final AtomicLong appended = new AtomicLong();
     private volatile FileName name;
     private volatile long length;
     private volatile boolean deleted;
-    private long confirmed;
-    private @Nullable FencedException failure;
+    /** The sequence number of the log entry that contains the latest change, or 0 if there was none in this term. */
+    private volatile long lastEntry;
 
     LeaderFile(LeaderFiles files, FileId id, FileName name, long length) {
         this.files = files;
@@ -101,9 +98,9 @@ public final class LeaderFile {
     public synchronized void offer(long offset, ByteBuffer bytes, LogCallback callback) throws IOException {
         requireLive();
         var first = part(0, bytes);
-        files.offer(
+        lastEntry = files.offer(
                 new FileOperation.Write(id, offset, first),
-                tracked(first.remaining() == bytes.remaining() ? callback : UNHEARD),
+                first.remaining() == bytes.remaining() ? callback : UNHEARD,
                 OFFER_WAIT_NANOS_MAX);
         wrote(offset + first.remaining());
         if (first.remaining() < bytes.remaining()) {
@@ -156,13 +153,16 @@ public final class LeaderFile {
 
     /**
      * Fills the buffer with the bytes at an offset, after waiting until all earlier writes to the file are committed.
-     * Must not be called from a log callback, because it would wait for that same thread.
+     * The wait does not depend on the thread that invokes log callbacks, so a callback may read too.
      *
      * @throws FencedException if this node is no longer the leader
      */
     public void read(long offset, ByteBuffer into) throws IOException {
         requireLive();
-        awaitConfirmed(appended.get());
+        if (!files.awaitCommitted(lastEntry, READ_WAIT_NANOS_MAX)) {
+            throw new IOException("the writes to " + name + " were not committed within "
+                    + TimeUnit.NANOSECONDS.toSeconds(READ_WAIT_NANOS_MAX) + " s");
+        }
         if (into.hasRemaining()) {
             if (offset + into.remaining() > length) {
                 throw new EOFException("cannot read " + into.remaining() + " bytes at offset " + offset + " of " + name
@@ -172,67 +172,14 @@ public final class LeaderFile {
         }
     }
 
-    private void awaitConfirmed(long count) throws IOException {
-        synchronized (confirmation) {
-            var deadline = System.nanoTime() + READ_WAIT_NANOS_MAX;
-            while (confirmed < count && failure == null) {
-                var left = deadline - System.nanoTime();
-                if (left <= 0) {
-                    throw new IOException("the writes to " + name + " were not committed within "
-                            + TimeUnit.NANOSECONDS.toSeconds(READ_WAIT_NANOS_MAX) + " s");
-                }
-                try {
-                    TimeUnit.NANOSECONDS.timedWait(confirmation, left);
-                } catch (InterruptedException e) {
-                    Thread.currentThread().interrupt();
-                    throw new InterruptedIOException(
-                            "interrupted while waiting for the commit of the writes to " + name);
-                }
-            }
-            if (failure != null) {
-                throw new FencedException(
-                        "the writes to " + name + " were not confirmed: " + failure.getMessage(), failure);
-            }
-        }
-    }
-
     private void append(FileOperation operation, LogCallback callback) throws FencedException {
-        files.append(operation, tracked(callback));
+        lastEntry = files.append(operation, callback);
         appended.incrementAndGet();
     }
 
     private void wrote(long end) {
         appended.incrementAndGet();
         length = Math.max(length, end);
-    }
-
-    private LogCallback tracked(LogCallback callback) {
-        return new LogCallback() {
-            @Override
-            public void committed() {
-                confirm(null);
-                callback.committed();
-            }
-
-            @Override
-            public void failed(FencedException reason) {
-                confirm(reason);
-                callback.failed(reason);
-            }
-
-            @Override
-            public boolean isAwaited() {
-                return callback.isAwaited();
-            }
-        };
-    }
-
-    private void confirm(@Nullable FencedException reason) {
-        synchronized (confirmation) {
-            confirmed++;
-            failure = failure == null ? reason : failure;
-            confirmation.notifyAll();
-        }
     }
 
     void requireLive() throws NoSuchFileException {

@@ -193,20 +193,33 @@ public final class LeaderFiles {
         return log.operationBytesMax();
     }
 
-    /** Appends an operation that must not be skipped. Fences the log if it has no capacity. */
-    void append(FileOperation operation, LogCallback callback) throws FencedException {
+    /**
+     * Appends an operation that must not be skipped. Fences the log if it has no capacity.
+     *
+     * @return the sequence number of the entry that contains the operation
+     */
+    long append(FileOperation operation, LogCallback callback) throws FencedException {
         try {
-            log.append(operation, callback);
+            return log.append(operation, callback);
         } catch (BacklogFullException e) {
             log.fence("the log had no capacity for an operation on file " + operation.file() + ": " + e.getMessage());
             throw new FencedException(String.valueOf(e.getMessage()), e);
         }
     }
 
-    /** Appends an operation that the caller can do without, waiting only briefly for capacity. */
-    void offer(FileOperation operation, LogCallback callback, long waitNanosMax)
+    /**
+     * Appends an operation that the caller can do without, waiting only briefly for capacity.
+     *
+     * @return the sequence number of the entry that contains the operation
+     */
+    long offer(FileOperation operation, LogCallback callback, long waitNanosMax)
             throws FencedException, BacklogFullException {
-        log.append(operation, callback, waitNanosMax);
+        return log.append(operation, callback, waitNanosMax);
+    }
+
+    /** Waits until the entry with the given sequence number is committed, and returns false on a timeout. */
+    boolean awaitCommitted(long sequence, long waitNanosMax) throws IOException {
+        return log.awaitCommitted(sequence, waitNanosMax);
     }
 
     /** Reads bytes that have been applied. The caller must already have waited for their commit. */

@@ -5,6 +5,7 @@ import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.DaemonThreadFactory;
 import io.quorummq.replication.state.ReplicatedState.Outcome;
 import io.quorummq.replication.store.FileOperation;
+import java.io.InterruptedIOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -40,8 +41,10 @@ public final class LogWriter {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition work = lock.newCondition();
     private final Condition room = lock.newCondition();
+    private final Condition commits = lock.newCondition();
     private final PendingEntries pending;
     private final Thread submitter;
+    private volatile long committedSequence;
     private @Nullable FencedException fenced;
     private boolean hasAlarm;
     private long alarmNanos;
@@ -92,17 +95,18 @@ public final class LogWriter {
      * order, on another thread. The operations of one thread keep their order. This method blocks while too many bytes
      * are waiting, and is woken by fencing.
      *
+     * @return the sequence number of the entry that contains the operation
      * @throws FencedException if this writer is fenced; the operation is not in the log and the callback will not
      *     be invoked
      * @throws BacklogFullException if no capacity became available in time, with the same consequences. A caller
      *     that cannot skip the operation must call {@link #fence}
      */
-    public void append(FileOperation operation, LogCallback callback) throws FencedException, BacklogFullException {
-        append(operation, callback, limits.roomWaitNanosMax());
+    public long append(FileOperation operation, LogCallback callback) throws FencedException, BacklogFullException {
+        return append(operation, callback, limits.roomWaitNanosMax());
     }
 
     /** Appends an operation, waiting at most the given time for capacity. */
-    void append(FileOperation operation, LogCallback callback, long waitNanosMax)
+    long append(FileOperation operation, LogCallback callback, long waitNanosMax)
             throws FencedException, BacklogFullException {
         var bytes =
                 operation instanceof FileOperation.Write write ? write.bytes().remaining() : 0;
@@ -113,8 +117,38 @@ public final class LogWriter {
         lock.lock();
         try {
             awaitCapacity(bytes, waitNanosMax);
-            pending.add(operation, bytes, callback);
+            var sequence = pending.add(operation, bytes, callback);
             wakeSubmitterIfNeeded();
+            return sequence;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Waits until the entry with the given sequence number and all earlier ones are committed and applied on this node.
+     * Their callbacks may not have run yet, so the caller may be a callback, or hold a lock that a callback needs.
+     *
+     * @return false if the time ran out
+     * @throws FencedException if this writer was fenced before the entry was confirmed
+     */
+    boolean awaitCommitted(long sequence, long waitNanosMax) throws FencedException, InterruptedIOException {
+        if (committedSequence >= sequence) {
+            return true;
+        }
+        lock.lock();
+        try {
+            var nanosLeft = waitNanosMax;
+            while (committedSequence < sequence && nanosLeft > 0) {
+                if (fenced != null) {
+                    throw new FencedException("earlier writes were not confirmed: " + fenced.getMessage(), fenced);
+                }
+                nanosLeft = commits.awaitNanos(nanosLeft);
+            }
+            return committedSequence >= sequence;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while waiting for a commit");
         } finally {
             lock.unlock();
         }
@@ -323,7 +357,11 @@ public final class LogWriter {
             if (fenced != null) {
                 return;
             }
-            pending.onCommitted(entry).forEach(committed -> report(committed.callbacks(), null));
+            for (var committed : pending.onCommitted(entry)) {
+                committedSequence = committed.sequence();
+                report(committed.callbacks(), null);
+            }
+            commits.signalAll();
             wakeSubmitterIfNeeded();
         } finally {
             lock.unlock();
@@ -340,6 +378,7 @@ public final class LogWriter {
             fenced = exception;
             pending.dropAll().forEach(entry -> report(entry.callbacks(), exception));
             work.signalAll();
+            commits.signalAll();
             room.signalAll();
         } finally {
             lock.unlock();

@@ -55,16 +55,18 @@ final class PendingEntries {
      * Adds an operation to the last waiting entry, or to a new one if it does not fit.
      *
      * @param bytes the number of bytes that the operation writes
+     * @return the sequence number of the entry
      */
-    void add(FileOperation operation, int bytes, LogCallback callback) {
+    long add(FileOperation operation, int bytes, LogCallback callback) {
         var entry = waiting.peekLast();
         if (entry == null || entry.bytes() + bytes + OPERATION_BYTES_ROOM > limits.entryBytesFull()) {
-            entry = new PendingEntry(Math.max(bytes, lastEntryBytes), nanoTicker.getAsLong());
+            entry = new PendingEntry(++lastSequence, Math.max(bytes, lastEntryBytes), nanoTicker.getAsLong());
             waiting.addLast(entry);
         }
         var before = entry.bytes();
         entry.add(operation, callback);
         waitingBytes += entry.bytes() - before;
+        return entry.sequence();
     }
 
     /** Returns the last entry, whose commit implies the commit of all others, or null if nothing is pending. */
@@ -109,7 +111,7 @@ final class PendingEntries {
         lastEntryBytes = Math.min(entry.bytes(), limits.entryBytesFull());
         waitingBytes -= entry.operationBytes();
         var now = nanoTicker.getAsLong();
-        entry.submitted(++lastSequence, now, now - stoodStillNanos);
+        entry.submitted(now, now - stoodStillNanos);
         inFlight.addLast(entry);
         return entry;
     }

@@ -18,8 +18,8 @@ final class PendingEntry {
     private final int emptyBytes;
     private final List<LogCallback> callbacks = new ArrayList<>();
     private final long begunNanos;
+    private final long sequence;
     private int awaited;
-    private long sequence;
     private long submittedNanos;
     private long submittedRunningNanos;
     private boolean done;
@@ -29,7 +29,8 @@ final class PendingEntry {
      *
      * @param expectedBytes the expected size of its operations
      */
-    PendingEntry(int expectedBytes, long nowNanos) {
+    PendingEntry(long sequence, int expectedBytes, long nowNanos) {
+        this.sequence = sequence;
         begunNanos = nowNanos;
         builder = new EntryBuilder(expectedBytes + BYTES_FIRST);
         emptyBytes = builder.size();
@@ -73,8 +74,7 @@ final class PendingEntry {
      *
      * @param runningNanos the current time on a clock that advances only while this process is running
      */
-    void submitted(long inSequence, long nowNanos, long runningNanos) {
-        sequence = inSequence;
+    void submitted(long nowNanos, long runningNanos) {
         submittedNanos = nowNanos;
         submittedRunningNanos = runningNanos;
     }

@@ -88,6 +88,40 @@ final class LeaderFilesTest {
         assertThat(read.get(10, TimeUnit.SECONDS)).isEqualTo("in flight");
     }
 
+    /** A dependent stage of the future that a commit completes runs on the thread that invokes the log callbacks. */
+    @Test
+    void stageThatDependsOnACommitReadsAFileWithWritesInFlight() throws Exception {
+        log.hold();
+        var two = files.create(TWO);
+        var read = files.replace(ONE, UTF_8.encode("first")).thenApply(committed -> text(two));
+        log.awaitHolding();
+        write(two, 0, "in flight");
+
+        log.release();
+
+        assertThat(read.get(30, TimeUnit.SECONDS)).isEqualTo("in flight");
+    }
+
+    @Test
+    void readFinishesWhileALogCallbackIsBlocked() throws Exception {
+        var unblock = new CompletableFuture<Void>();
+        log.hold();
+        var blocked = files.replace(ONE, UTF_8.encode("first")).thenRun(unblock::join);
+        log.awaitHolding();
+        var two = files.create(TWO);
+        write(two, 0, "in flight");
+
+        log.release();
+
+        try {
+            assertThat(CompletableFuture.supplyAsync(() -> text(two)).get(30, TimeUnit.SECONDS))
+                    .isEqualTo("in flight");
+            assertThat(blocked).isNotDone();
+        } finally {
+            unblock.complete(null);
+        }
+    }
+
     @Test
     void readAheadSeesInterveningWrites() throws Exception {
         var one = files.create(ONE);

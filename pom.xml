@@ -635,6 +635,10 @@
   <profiles>
     <profile>
       <id>faults</id>
+      <modules>
+        <!-- Only in this profile, because Maven downloads Spring Boot's parent POMs as soon as it reads the module. -->
+        <module>distribution/src/test/clients/spring-boot-test</module>
+      </modules>
       <properties>
         <slow.tests.excluded></slow.tests.excluded>
       </properties>

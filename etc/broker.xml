@@ -111,6 +111,13 @@
         <property key="key-store" value="${quorummq.admin.key.store:}"/>
         <property key="key-store-password" value="${quorummq.admin.key.store.password:}"/>
       </broker-plugin>
+      <!-- Scheduled backups are written once directory names an existing directory. See docs/operations/backup.md. -->
+      <broker-plugin class-name="io.quorummq.node.backup.BackupPlugin">
+        <property key="directory" value="${quorummq.backup.directory:}"/>
+        <property key="interval-seconds" value="${quorummq.backup.interval.seconds:86400}"/>
+        <property key="start-time" value="${quorummq.backup.start.time:}"/>
+        <property key="keep" value="${quorummq.backup.keep:7}"/>
+      </broker-plugin>
     </broker-plugins>
   </core>
 </configuration>

@@ -15,19 +15,14 @@
       <artifactId>test-support</artifactId>
     </dependency>
     <dependency>
+      <!-- Optional, so that applications do not inherit it. Its jars are packaged inside this module's jar. -->
       <groupId>io.quorummq</groupId>
       <artifactId>distribution</artifactId>
       <version>${project.version}</version>
-      <exclusions>
-        <exclusion>
-          <!-- The application chooses the logging backend for its tests. -->
-          <groupId>org.apache.logging.log4j</groupId>
-          <artifactId>log4j-slf4j2-impl</artifactId>
-        </exclusion>
-      </exclusions>
+      <optional>true</optional>
     </dependency>
     <dependency>
-      <!-- Declared directly, so that Maven prefers it to the older version that OpenWire depends on. -->
+      <!-- Part of the API. The broker's class loader shares it with the application. -->
       <groupId>jakarta.jms</groupId>
       <artifactId>jakarta.jms-api</artifactId>
     </dependency>
@@ -37,6 +32,7 @@
       <artifactId>javax.jms-api</artifactId>
       <version>2.0.1</version>
       <scope>runtime</scope>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
@@ -53,8 +49,11 @@
   <build>
     <resources>
       <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
         <directory>../../etc</directory>
-        <targetPath>io/quorummq/junit/etc</targetPath>
+        <targetPath>io/quorummq/junit/runtime/etc</targetPath>
         <includes>
           <include>broker.xml</include>
           <include>log4j2.properties</include>
@@ -64,24 +63,128 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- Removes the jars of earlier builds, whose versions may differ. -->
+            <id>old-broker-jars</id>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <phase>process-test-classes</phase>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.outputDirectory}/io/quorummq/junit/lib</directory>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <!-- The logging backend for cluster nodes, which log as in production. -->
-            <id>log-binding</id>
+            <!-- The jars that BrokerClassPath unpacks. Those of the other modules do not exist before this phase. -->
+            <id>broker-jars</id>
             <goals>
-              <goal>copy</goal>
+              <goal>copy-dependencies</goal>
             </goals>
-            <phase>generate-resources</phase>
+            <phase>prepare-package</phase>
             <configuration>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>org.apache.logging.log4j</groupId>
-                  <artifactId>log4j-slf4j2-impl</artifactId>
-                </artifactItem>
-              </artifactItems>
-              <stripVersion>true</stripVersion>
+              <includeScope>runtime</includeScope>
               <outputDirectory>${project.build.outputDirectory}/io/quorummq/junit/lib</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <!-- Otherwise a repeated build would shade the shaded jar. -->
+          <forceCreation>true</forceCreation>
+          <archive>
+            <!-- The nested jars are already compressed, and the shade plugin compresses everything else. -->
+            <compress>false</compress>
+          </archive>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-shade-plugin</artifactId>
+        <version>3.6.2</version>
+        <executions>
+          <execution>
+            <!-- cmq() returns a CmqClient, so the application's class loader needs that class and its libraries. -->
+            <id>cmq-client</id>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+            <phase>package</phase>
+            <configuration>
+              <createDependencyReducedPom>false</createDependencyReducedPom>
+              <artifactSet>
+                <includes>
+                  <include>io.quorummq:tools</include>
+                  <include>io.quorummq:core</include>
+                  <include>com.fasterxml.jackson.core:jackson-core</include>
+                  <include>org.eclipse.jetty:jetty-alpn-client</include>
+                  <include>org.eclipse.jetty:jetty-client</include>
+                  <include>org.eclipse.jetty:jetty-http</include>
+                  <include>org.eclipse.jetty:jetty-io</include>
+                  <include>org.eclipse.jetty:jetty-util</include>
+                  <include>org.eclipse.jetty.compression:*</include>
+                  <include>org.slf4j:slf4j-api</include>
+                </includes>
+              </artifactSet>
+              <filters>
+                <filter>
+                  <artifact>io.quorummq:tools</artifact>
+                  <includes>
+                    <include>io/quorummq/cmqclient/**</include>
+                  </includes>
+                  <excludes>
+                    <exclude>io/quorummq/cmqclient/LoginOptions*</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <artifact>io.quorummq:core</artifact>
+                  <includes>
+                    <include>io/quorummq/core/**</include>
+                  </includes>
+                  <excludes>
+                    <exclude>io/quorummq/core/artemis/**</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <artifact>*:*</artifact>
+                  <excludes>
+                    <exclude>module-info.class</exclude>
+                    <exclude>META-INF/versions/**</exclude>
+                  </excludes>
+                </filter>
+              </filters>
+              <relocations>
+                <relocation>
+                  <pattern>com.fasterxml.jackson</pattern>
+                  <shadedPattern>io.quorummq.junit.shaded.jackson</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>org.eclipse.jetty</pattern>
+                  <shadedPattern>io.quorummq.junit.shaded.jetty</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>org.slf4j</pattern>
+                  <shadedPattern>io.quorummq.junit.shaded.slf4j</shadedPattern>
+                </relocation>
+              </relocations>
+              <transformers>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+              </transformers>
             </configuration>
           </execution>
         </executions>
@@ -90,9 +193,16 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- These tests get the same class path as an application's tests, with no additions. -->
+          <!-- javax.jms is already a dependency of this module. -->
           <additionalClasspathDependencies combine.self="override"/>
         </configuration>
+        <executions>
+          <execution>
+            <!-- The tests need the broker's jars. -->
+            <id>default-test</id>
+            <phase>integration-test</phase>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

@@ -67,6 +67,27 @@ groups:
         annotations:
           summary: '{{ $labels.job }} has been in maintenance for more than 6 hours'
           description: 'Lost replicas are not rebuilt during maintenance. End it with "quorummq cluster maintenance off".'
+  # These rules apply only to clusters with scheduled backups.
+  - name: quorummq-backups
+    rules:
+      # The rule looks back for the interval, so that it also fires if all nodes with a backup directory are down.
+      - alert: QuorumMQBackupOld
+        expr: >-
+          max by (job) (last_over_time(quorummq_backup_interval_seconds[7d])) > 0
+          unless on (job)
+          min by (job) (quorummq_backup_age_seconds) <= 1.5 * max by (job) (quorummq_backup_interval_seconds)
+        for: 30m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.job }} has no recent verified backup'
+          description: 'Run "quorummq cluster status" to see why backups fail, and check that a node with a backup directory is running.'
+      - alert: QuorumMQBackupFailed
+        expr: quorummq_backup_failed > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Scheduled backups fail on {{ $labels.instance }}'
+          description: 'Run "quorummq cluster status" to see the cause.'
   - name: quorummq-nodes
     rules:
       - alert: QuorumMQDiskLow
@@ -192,6 +213,27 @@ groups:
         annotations:
           summary: '{{ $value }} messages in {{ $labels.queue }} are not being consumed'
           description: 'The consumers of the queue are disconnected or are not acknowledging messages.'
+      - alert: QuorumMQConsumerStuck
+        expr: max by (job, queue) (quorummq_queue_stuck_consumers) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $value }} consumers of {{ $labels.queue }} hold messages without acknowledging them'
+          description: 'Run "quorummq queue consumers" to find them, and close them with its option --close.'
+      - alert: QuorumMQAckTimeouts
+        expr: sum by (job, queue) (increase(quorummq_queue_ack_timeouts_total[15m])) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Consumers of {{ $labels.queue }} are exceeding its acknowledgement timeout'
+          description: 'See the log of the leader for their addresses. Fix the consumers, or raise ackTimeoutSeconds.'
+      - alert: QuorumMQQueuePaused
+        expr: max by (job, queue) (quorummq_queue_paused) > 0
+        for: 1h
+        labels: {severity: info}
+        annotations:
+          summary: 'Queue {{ $labels.queue }} has been paused for an hour'
+          description: 'Run "quorummq queue resume" when its consumers are ready.'
       - alert: QuorumMQDeadLetters
         expr: sum by (job, queue) (increase(quorummq_queue_dead_lettered_total[15m])) > 0
         for: 1m

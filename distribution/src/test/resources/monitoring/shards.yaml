@@ -34,6 +34,76 @@ tests:
         exp_samples:
           - {labels: '{alertname="QuorumMQNoLeader", job="quorummq", shard="1"}', value: 1}
 
+  - name: the newest backup of a cluster is too old, is missing, or has no running node
+    interval: 1m
+    input_series:
+      - {series: 'quorummq_backup_interval_seconds{job="aging", instance="n1"}', values: 3600x130}
+      - {series: 'quorummq_backup_age_seconds{job="aging", instance="n1"}', values: 0+60x130}
+      - {series: 'quorummq_backup_interval_seconds{job="never", instance="n1"}', values: 3600x130}
+      - {series: 'quorummq_backup_age_seconds{job="never", instance="n1"}', values: NaN+0x130}
+      - {series: 'quorummq_backup_interval_seconds{job="down", instance="n1"}', values: 3600 3600 stale}
+      - {series: 'quorummq_backup_age_seconds{job="down", instance="n1"}', values: 0 60 stale}
+      - {series: 'quorummq_backup_interval_seconds{job="turned-off", instance="n1"}', values: 3600 0x130}
+      - {series: 'quorummq_backup_age_seconds{job="turned-off", instance="n1"}', values: NaN+0x130}
+      - {series: 'quorummq_backup_interval_seconds{job="quorummq", instance="n1"}', values: 0x130}
+      - {series: 'quorummq_backup_age_seconds{job="quorummq", instance="n1"}', values: NaN+0x130}
+      - {series: 'quorummq_backup_interval_seconds{job="quorummq", instance="n2"}', values: 3600x130}
+      - {series: 'quorummq_backup_age_seconds{job="quorummq", instance="n2"}', values: 0+60x59 0+60x59 0+60x10}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="QuorumMQBackupOld", alertstate="firing"})
+        eval_time: 110m
+        exp_samples:
+          - {labels: '{job="down"}', value: 1}
+          - {labels: '{job="never"}', value: 1}
+      - expr: count by (job) (ALERTS{alertname="QuorumMQBackupOld", alertstate="firing"})
+        eval_time: 125m
+        exp_samples:
+          - {labels: '{job="aging"}', value: 1}
+          - {labels: '{job="down"}', value: 1}
+          - {labels: '{job="never"}', value: 1}
+      - {expr: 'panel(Age of the last backup)', eval_time: 70m, exp_samples: [{labels: '{}', value: 600}]}
+
+  - name: a failed backup raises an alert unless a retry succeeds soon
+    interval: 1m
+    input_series:
+      - {series: 'quorummq_backup_failed{job="quorummq", instance="n1"}', values: 1x40}
+      - {series: 'quorummq_backup_failed{job="quorummq", instance="n2"}', values: 1x5 0x35}
+    alert_rule_test:
+      - eval_time: 35m
+        alertname: QuorumMQBackupFailed
+        exp_alerts:
+          - exp_labels: {job: quorummq, instance: n1, severity: warning}
+            exp_annotations:
+              summary: Scheduled backups fail on n1
+              description: Run "quorummq cluster status" to see the cause.
+
+  - name: one consumer stays stuck and another recovers, a timeout expires once, and a pause outlasts a failover
+    interval: 1m
+    input_series:
+      - {series: 'quorummq_queue_stuck_consumers{job="quorummq", instance="n1", queue="orders"}', values: 2x70}
+      - {series: 'quorummq_queue_stuck_consumers{job="quorummq", instance="n1", queue="mail"}', values: 1 1 1 0x67}
+      - {series: 'quorummq_queue_ack_timeouts_total{job="quorummq", instance="n1", queue="jobs"}', values: 0 0 0 1x67}
+      - {series: 'quorummq_queue_paused{job="quorummq", instance="n1", queue="bills"}', values: 1x29 stale}
+      - {series: 'quorummq_queue_paused{job="quorummq", instance="n2", queue="bills"}', values: _x30 1x40}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: QuorumMQConsumerStuck, exp_alerts: []}
+      - eval_time: 6m
+        alertname: QuorumMQConsumerStuck
+        exp_alerts:
+          - exp_labels: {job: quorummq, queue: orders, severity: warning}
+            exp_annotations:
+              summary: 2 consumers of orders hold messages without acknowledging them
+              description: Run "quorummq queue consumers" to find them, and close them with its option --close.
+    promql_expr_test:
+      - expr: count by (alertname, queue) (ALERTS{alertstate="firing", queue=~"jobs|bills"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="QuorumMQAckTimeouts", queue="jobs"}', value: 1}
+      - expr: count by (alertname, queue) (ALERTS{alertstate="firing", queue=~"jobs|bills"})
+        eval_time: 65m
+        exp_samples:
+          - {labels: '{alertname="QuorumMQQueuePaused", queue="bills"}', value: 1}
+
   - name: shards stay under-replicated while the leader of shard 0 changes
     interval: 1m
     input_series:

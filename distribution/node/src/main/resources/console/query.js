@@ -11,9 +11,12 @@ export function refresh() {
   dispatchEvent(new Event("refresh"));
 }
 
-/** Returns the latest response to an action as { data, error }. A live query polls while the page is visible. */
-export function useQuery(action, parameters = {}, { live = true } = {}) {
-  const question = JSON.stringify([action, parameters]);
+/**
+ * Returns the latest response to an action as { data, error }. A live query polls while the page is visible. A list may
+ * be partial, which its member `unavailableShards` tells.
+ */
+export function useQuery(action, parameters = {}, { live = true, enabled = true } = {}) {
+  const question = JSON.stringify([action, parameters, enabled]);
   const [state, setState] = useState({});
   const [round, setRound] = useState(0);
   useWindowEvent("refresh", () => setRound(round + 1));
@@ -24,7 +27,7 @@ export function useQuery(action, parameters = {}, { live = true } = {}) {
       timer = setTimeout(() => (document.hidden ? later() : ask()), POLL_MILLIS);
     };
     const ask = async () => {
-      const { data, error } = await call(action, parameters).then(
+      const { data, error } = await call(action, { ...parameters, allowPartial: 1 }).then(
         (data) => ({ data }),
         (error) => ({ error }),
       );
@@ -40,11 +43,13 @@ export function useQuery(action, parameters = {}, { live = true } = {}) {
         later();
       }
     };
-    ask();
+    if (enabled) {
+      ask();
+    }
     return () => {
       isWanted = false;
       clearTimeout(timer);
     };
   }, [question, round]);
-  return state;
+  return enabled ? state : {};
 }

@@ -3,7 +3,7 @@
 import { useRef } from "./lib/preact.js";
 
 /** Minimum interval between samples. Shorter intervals produce erratic rates. */
-const APART_MILLIS_MIN = 1000;
+export const APART_MILLIS_MIN = 1000;
 
 /** Returns the most recent responses, oldest first. */
 export function useHistory(answer, lengthMax) {
@@ -15,11 +15,15 @@ export function useHistory(answer, lengthMax) {
   return history.current;
 }
 
-/** Returns the rate of a counter, or null if it is unknown, for example after a new leader reset the counter. */
+/**
+ * Returns the rate of a counter, or null if it is unknown: after a new leader reset the counter, or if the two values
+ * cover different shards.
+ */
 export function perSecond(before, after, total) {
   const grown = after?.[total] - before?.[total];
   const millis = after?.timeMillis - before?.timeMillis;
-  return grown >= 0 && millis > 0 ? (grown * 1000) / millis : null;
+  const isComparable = String(before?.unavailableShards) === String(after?.unavailableShards);
+  return isComparable && grown >= 0 && millis > 0 ? (grown * 1000) / millis : null;
 }
 
 /** Returns a function that computes the rate of a counter in a list row. The member `key` identifies a row. */

@@ -13,6 +13,7 @@ import { Overview } from "./screens/overview.js";
 import { Queue } from "./screens/queue.js";
 import { Queues } from "./screens/queues.js";
 import { Shards } from "./screens/shards.js";
+import { Tenants } from "./screens/tenants.js";
 import { Topic } from "./screens/topic.js";
 import { Topics } from "./screens/topics.js";
 import { Users } from "./screens/users.js";
@@ -27,6 +28,7 @@ const SCREENS = [
   { path: "dead-letters", view: DeadLetters, title: "Dead letters" },
   { path: "connections", view: Connections, title: "Connections" },
   { path: "shards", view: Shards, title: "Shards", isListed: (_session, status) => isSharded(status) },
+  { path: "tenants", view: Tenants, title: "Tenants" },
   { path: "users", view: Users, title: "Users", isListed: (session) => session.administrator },
 ];
 
@@ -69,7 +71,8 @@ export function Shell({ session, onLogOut }) {
     <main ref=${main} tabindex="-1">
       <${ClusterNotice} cluster=${cluster} />
       <div class="stack" key=${tenant + place}>
-        <${screen.view} parameters=${parameters} cluster=${cluster} session=${session} tenant=${tenant} />
+        <${screen.view} parameters=${parameters} cluster=${cluster} session=${session} tenant=${tenant}
+          onTenantChoice=${chooseTenant} />
         <${DialogHost} />
       </div>
     </main>

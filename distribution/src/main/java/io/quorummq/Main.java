@@ -12,6 +12,7 @@ import io.quorummq.cli.admin.DefinitionsCommand;
 import io.quorummq.cli.admin.TenantCommand;
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.cluster.ClusterCommand;
+import io.quorummq.cli.cluster.ConfigCommand;
 import io.quorummq.cli.cluster.ShardCommand;
 import io.quorummq.cli.instance.BackupCommand;
 import io.quorummq.cli.instance.CheckCommand;
@@ -21,6 +22,7 @@ import io.quorummq.cli.instance.ImportCommand;
 import io.quorummq.cli.instance.RestoreCommand;
 import io.quorummq.cli.instance.RunCommand;
 import io.quorummq.cli.logging.LoggingSetup;
+import io.quorummq.cli.output.ConfirmationPrompt;
 import io.quorummq.cli.queue.MessageCommand;
 import io.quorummq.cli.queue.QueueCommand;
 import io.quorummq.cli.queue.ReceiveCommand;
@@ -90,6 +92,7 @@ public final class Main {
                 "cluster",
                 () -> new ClusterCommand(new PeerConnector(), CLOCK, RANDOM, RetrySleeper.real(), System::nanoTime));
         all.put("shard", () -> new ShardCommand(new PeerConnector(), RetrySleeper.real()));
+        all.put("config", () -> new ConfigCommand(new PeerConnector(), ConfirmationPrompt.ofTerminal()));
         if (hasLoadTools()) {
             all.put("bench", () -> new BenchCommand(login(), CLOCK, RANDOM));
             all.put("torture", () -> new TortureCommand(RANDOM, CLOCK, System.getenv(), System::nanoTime));

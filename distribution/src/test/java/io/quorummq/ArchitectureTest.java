@@ -134,7 +134,13 @@ final class ArchitectureTest {
                 .resideOutsideOfPackages("io.quorummq.core.artemis..", "io.quorummq.core.json")
                 .should()
                 .onlyDependOnClassesThat()
-                .resideInAnyPackage("io.quorummq.core..", "java..", "javax.crypto..", "org.jspecify..", "org.slf4j..")
+                .resideInAnyPackage(
+                        "io.quorummq.core..",
+                        "java..",
+                        "javax.crypto..",
+                        "javax.security.auth.x500",
+                        "org.jspecify..",
+                        "org.slf4j..")
                 .check(product);
     }
 

@@ -55,6 +55,7 @@ final class MainTest {
                         "tenant",
                         "cluster",
                         "shard",
+                        "config",
                         "backup",
                         "restore",
                         "import",

@@ -26,6 +26,18 @@ public interface FeatureLevel {
     /** The level at which a tenant's names may be spread over several shards. */
     int SPREAD = 4;
 
+    /** The level at which a queue may be paused or have an acknowledgement timeout. */
+    int DELIVERY_CONTROL = 4;
+
+    /** The level at which nodes ask each other about their scheduled backups, so that only one writes each. */
+    int SCHEDULED_BACKUPS = 4;
+
+    /** The level at which external users may log in, own stored objects and appear in forwarded requests. */
+    int EXTERNAL_LOGINS = 4;
+
+    /** The level at which {@code config apply} may replace the live settings of {@code broker.xml}. */
+    int LIVE_CONFIGURATION = 4;
+
     /** The level of a broker that does not share its data with nodes of another version. */
     FeatureLevel LATEST = needed -> true;
 

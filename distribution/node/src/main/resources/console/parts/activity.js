@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
 import { age, number } from "../format.js";
-import { html } from "../lib/preact.js";
-import { perSecond, useHistory } from "../rates.js";
+import { html, useRef } from "../lib/preact.js";
+import { useQuery } from "../query.js";
+import { APART_MILLIS_MIN, perSecond, useHistory } from "../rates.js";
 import { Facts } from "./blocks.js";
 import { Chart } from "./chart.js";
 
-const SAMPLES_MAX = 300;
+const SPAN_MILLIS = 3_600_000;
+const LIVE_SAMPLES_MAX = 1800;
 const rateOf = (total) => (now, before) => perSecond(before, now, total);
 const RATES = {
   In: rateOf("addedTotal"),
@@ -15,9 +17,23 @@ const RATES = {
 };
 const DEPTHS = { Visible: (now) => now.visible, Leased: (now) => now.leased, Delayed: (now) => now.delayed };
 
-/** Shows the counts of one queue or all queues, and their history since the screen was opened. */
+/**
+ * Returns the samples of the last hour: those of the leader up to when the screen was opened, followed by the live
+ * counts. The leader's samples are loaded only once, because a later leader would have fewer.
+ */
+function useLastHour(counts) {
+  const past = useRef();
+  const query = useQuery("DescribeHistory", { queueName: counts.queueName }, { live: false, enabled: !past.current });
+  const { sampleList, unavailableShards } = query.data ?? {};
+  past.current ??= sampleList?.map((sample) => ({ ...sample, unavailableShards }));
+  const live = useHistory(counts, LIVE_SAMPLES_MAX);
+  const earlier = past.current?.filter((sample) => sample.timeMillis <= live[0].timeMillis - APART_MILLIS_MIN) ?? [];
+  return [...earlier, ...live].filter((sample) => sample.timeMillis >= counts.timeMillis - SPAN_MILLIS);
+}
+
+/** Shows the counts of one queue or all queues, and their history. */
 export function Activity({ counts, charts = true }) {
-  const history = useHistory(counts, SAMPLES_MAX);
+  const history = useLastHour(counts);
   const tiles = {
     Messages: number(counts.messages),
     Leased: number(counts.leased),

@@ -21,8 +21,10 @@ export function Card({ title, children }) {
 export function Answered({ query: { data, error }, children }) {
   // An unreachable node is reported only once, at the top of the screen.
   const isTold = error?.status === 0 && data;
+  const incomplete = html`<p class="notice warn" role="alert">A shard is unavailable, so this data is incomplete.</p>`;
   return html`
     <${Problem} error=${!isTold && error} />
+    ${data?.unavailableShards && incomplete}
     ${data ? children(data) : !error && html`<p class="empty">Loading…</p>`}`;
 }
 
@@ -34,6 +36,10 @@ export function Facts({ of, look = "facts" }) {
 
 export function badge(text, tone = "") {
   return html`<span class="badge ${tone}">${text}</span>`;
+}
+
+export function topicLink(name) {
+  return html`<a href=${link("topic", { name })}>${name}</a>`;
 }
 
 export function queueLink(name) {

@@ -10,6 +10,7 @@ const HEIGHT = 170;
 const SECONDS_MIN = 20;
 const TONES = ["accent", "good", "warn"];
 const COMPACT = new Intl.NumberFormat("en", { notation: "compact", maximumFractionDigits: 2 });
+const clock = (seconds) => new Date(seconds * 1000).toLocaleTimeString("sv");
 
 function options(element, lines, onPoint) {
   // A canvas cannot use CSS variables, so read the theme colors from the legend markers and the element itself.
@@ -19,7 +20,6 @@ function options(element, lines, onPoint) {
     ticks: { show: false },
     grid: { stroke: "#8882", width: 1 },
   };
-  const clock = (seconds) => new Date(seconds * 1000).toLocaleTimeString("sv");
   return {
     width: element.clientWidth,
     height: HEIGHT,
@@ -72,9 +72,13 @@ export function Chart({ title, history, lines }) {
   useWindowEvent("themechange", () => plot.current.redraw());
   const entry = (name, n) =>
     html`<span class="mark ${TONES[n]}">${name} <b>${number(values[n].at(pointedAt ?? -1))}</b></span>`;
+  const first = history[0].timeMillis;
   return html`
     <${Card} title=${title}>
       <div class="muted" ref=${element} aria-hidden="true"></div>
-      <div class="row">${names.map(entry)}</div>
+      <div class="row">
+        ${names.map(entry)}
+        <span class="muted">since <time datetime=${new Date(first).toISOString()}>${clock(first / 1000)}</time></span>
+      </div>
     <//>`;
 }

@@ -19,6 +19,17 @@ export function Field({ label, hint, as = "input", initial, children, ...attribu
     </label>`;
 }
 
+/** A drop-down list for a flag, whose value is "0" or "1". */
+export function Switch(attributes) {
+  return html`<${Field} as="select" ...${attributes}><option value="0">off</option><option value="1">on</option><//>`;
+}
+
+/** Returns those of a form's values that differ from the initial ones. An emptied input becomes "none". */
+export function changesOf(initial, values) {
+  const changed = Object.keys(initial).filter((name) => name in values && values[name] !== initial[name]);
+  return Object.fromEntries(changed.map((name) => [name, values[name] || "none"]));
+}
+
 /** A form that passes its values to `onSubmit`, prevents concurrent submissions and shows any error. */
 export function Form({ submit, danger, onSubmit, onCancel, look = "stack", children }) {
   const [{ isBusy, error }, setState] = useState({});

@@ -100,13 +100,18 @@ async function messageParameters(values) {
   };
 }
 
-export function askToSend(queueName) {
+/** Only SendMessage can delay a message, and it cannot reach a queue without a `queueId`. */
+export function askToSend({ queueName, queueId }) {
+  const delay = html`
+    <div class="whole"><${Field} label="Delay (seconds)" name="delaySeconds" type="number" min="1" /></div>`;
   openDialog({
     title: `Send to ${queueName}`,
     submit: "Send",
-    body: html`<${MessageInputs} />`,
+    body: html`<${MessageInputs}>${queueId && delay}<//>`,
     perform: async (values) => {
-      const { msgId } = await call("PutMessage", { queueName, ...(await messageParameters(values)) });
+      const delaySeconds = values.delaySeconds || undefined;
+      const parameters = { queueName, delaySeconds, ...(await messageParameters(values)) };
+      const { msgId } = await call(delaySeconds ? "SendMessage" : "PutMessage", parameters);
       return `Sent message ${msgId}.`;
     },
   });

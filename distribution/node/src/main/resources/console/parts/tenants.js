@@ -21,8 +21,8 @@ export function useTenant(session) {
 }
 
 /**
- * The tenant selector, shown only to users who can access more than one tenant. The tenants cannot be listed while a
- * shard is unavailable; the selector then says so until a retry succeeds.
+ * The tenant selector, shown only to users who can access more than one tenant. The tenants cannot be listed while
+ * shard 0 is unavailable; the selector then says so until a retry succeeds.
  */
 export function TenantFilter({ session, tenant, isSharded, onChoice }) {
   const { data, error } = useQuery("DescribeTenants", { tenant: undefined, limit: 1000 }, { live: false });

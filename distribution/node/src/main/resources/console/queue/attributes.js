@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
 import { call } from "../api.js";
-import { count } from "../format.js";
+import { count, duration } from "../format.js";
 import { html } from "../lib/preact.js";
 import { Answered, Card, Facts } from "../parts/blocks.js";
 import { openDialog } from "../parts/dialog.js";
@@ -10,6 +10,7 @@ import { useQuery } from "../query.js";
 
 const NUMBERS = {
   visibilityTimeout: "Visibility timeout (seconds)",
+  ackTimeoutSeconds: "Acknowledgement timeout (seconds)",
   pollingWaitSeconds: "Long polling wait (seconds)",
   msgRetentionSeconds: "Retention (seconds)",
   rewindSeconds: "Rewind window (seconds)",
@@ -94,6 +95,26 @@ function AttributeForm({ queueName }) {
   return html`<${Answered} query=${query}>${form}<//>`;
 }
 
+/** Sets the only attribute of a queue that the CMQ API cannot access. */
+function AckTimeoutButton({ queue: { queueName, ackTimeoutSeconds } }) {
+  const ask = () =>
+    openDialog({
+      title: `Change ${queueName}`,
+      submit: "Save",
+      body: html`<${Field} label=${NUMBERS.ackTimeoutSeconds} name="seconds" type="number" min="0" placeholder="none"
+        initial=${`${ackTimeoutSeconds || ""}`} />`,
+      perform: async ({ seconds }) => {
+        await call("SetAckTimeout", { queueName, ackTimeoutSeconds: seconds || "none" });
+        return "Saved the timeout.";
+      },
+    });
+  return html`
+    <div class="row">
+      <span>Acknowledgement timeout: ${ackTimeoutSeconds ? duration(ackTimeoutSeconds) : "none"}</span>
+      <button onClick=${ask}>Change…</button>
+    </div>`;
+}
+
 export function Attributes({ queue }) {
   const yesOrNo = (flag) => (flag ? "yes" : "no");
   const definition = {
@@ -105,7 +126,9 @@ export function Attributes({ queue }) {
     Exclusive: yesOrNo(queue.exclusive),
     "Maximum consumers": queue.maxConsumers < 0 ? "no limit" : queue.maxConsumers,
   };
-  const fixed = html`<p>This queue is not accessible through the CMQ API. The address settings in broker.xml apply to it.</p>`;
+  const fixed = html`
+    <p>This queue is not accessible through the CMQ API. The address settings in broker.xml apply to it.</p>
+    ${queue.durable === 1 && html`<${AckTimeoutButton} queue=${queue} />`}`;
   return html`
     <${Card} title="Attributes">${queue.queueId ? html`<${AttributeForm} queueName=${queue.queueName} />` : fixed}<//>
     <${Card} title="Definition"><${Facts} of=${definition} /><//>`;

@@ -33,6 +33,30 @@ function askToDelete({ queueName, messages }) {
   });
 }
 
+function askToPause({ queueName }) {
+  openDialog({
+    title: `Pause ${queueName}`,
+    submit: "Pause",
+    body: html`<p>No consumer will receive further messages until the queue is resumed. Producers can still send, and messages still expire.</p>`,
+    perform: () => call("PauseQueue", { queueName }).then(() => `Paused ${queueName}.`),
+  });
+}
+
+function askToResume({ queueName, visible }) {
+  openDialog({
+    title: `Resume ${queueName}`,
+    submit: "Resume",
+    body: html`<p>Consumers will receive messages again. The queue has ${count(visible, "visible message")}.</p>`,
+    perform: () => call("ResumeQueue", { queueName }).then(() => `Resumed ${queueName}.`),
+  });
+}
+
+function PauseButton({ queue }) {
+  return queue.paused
+    ? html`<button onClick=${() => askToResume(queue)}>Resume…</button>`
+    : html`<button onClick=${() => askToPause(queue)}>Pause…</button>`;
+}
+
 async function previewRewind(queueName, since) {
   const rewind = { queueName, startConsumeTime: Math.floor(new Date(since) / 1000) };
   const { msgCount, consumers } = await call("RewindQueue", { ...rewind, dryRun: 1 });
@@ -62,7 +86,8 @@ function RewindButton({ queueName, timeMillis }) {
 export function QueueButtons({ queue, timeMillis }) {
   return html`
     ${queue.queueId && html`<${RewindButton} queueName=${queue.queueName} timeMillis=${timeMillis} />`}
+    ${queue.durable === 1 && html`<${PauseButton} queue=${queue} />`}
     <button class="danger" onClick=${() => askToPurge(queue)}>Purge…</button>
     <button class="danger" onClick=${() => askToDelete(queue)}>Delete…</button>
-    <button class="primary" onClick=${() => askToSend(queue.queueName)}>Send…</button>`;
+    <button class="primary" onClick=${() => askToSend(queue)}>Send…</button>`;
 }

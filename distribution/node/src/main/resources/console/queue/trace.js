@@ -6,7 +6,7 @@ import { Answered, badge, Card } from "../parts/blocks.js";
 import { Field, Form } from "../parts/form.js";
 import { Table } from "../parts/table.js";
 import { refresh, useQuery } from "../query.js";
-import { link, refine } from "../route.js";
+import { link, refine, route } from "../route.js";
 
 const TONES = { delivered: "accent", deleted: "good", returned: "warn", expired: "bad", "dead-lettered": "bad" };
 const COLUMNS = [
@@ -16,20 +16,23 @@ const COLUMNS = [
   { title: "Client", cell: (event) => event.client, look: "text" },
   { title: "Detail", cell: (event) => event.detail, look: "text" },
 ];
+const SUBSCRIPTION = { title: "Subscription", cell: (event) => event.subscriptionName, look: "text" };
 
-export function Trace({ queue: { queueName }, parameters }) {
+/** Searches the trace of a queue or of a topic. */
+export function Trace({ queue, topic, parameters }) {
+  const traced = queue ? { queueName: queue.queueName } : { topicName: topic.topicName };
   const { msgId = "", since = "", cursor } = parameters;
   const startTime = since && Math.floor(new Date(since) / 1000);
-  const query = useQuery("QueryMessageTrace", { queueName, msgId, startTime, cursor }, { live: false });
+  const query = useQuery("QueryMessageTrace", { ...traced, msgId, startTime, cursor }, { live: false });
   const search = (values) => {
     refine({ ...values, cursor: "" });
     refresh();
   };
   const events = ({ eventList, droppedEvents, nextCursor }) => html`
     ${droppedEvents > 0 && html`<p class="notice warn">${count(droppedEvents, "event")} could not be recorded.</p>`}
-    <${Table} columns=${COLUMNS} rows=${eventList}
+    <${Table} columns=${queue ? COLUMNS : [...COLUMNS, SUBSCRIPTION]} rows=${eventList}
       empty=${nextCursor ? "No events found so far." : "No events. To record events, turn on Trace in the Attributes tab."} />
-    ${nextCursor && html`<a href=${link("queue", { ...parameters, cursor: nextCursor })}>Later events</a>`}`;
+    ${nextCursor && html`<a href=${link(route().screen, { ...parameters, cursor: nextCursor })}>Later events</a>`}`;
   return html`
     <${Card}>
       <${Form} look="filters" submit="Search" onSubmit=${search}>

@@ -1,20 +1,35 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
+import { call } from "../api.js";
+import { count } from "../format.js";
 import { html } from "../lib/preact.js";
 import { Heading } from "../parts/blocks.js";
 import { CLIENT_COLUMNS } from "../parts/columns.js";
+import { openDialog } from "../parts/dialog.js";
 import { List, useList } from "../parts/list.js";
 import { figures } from "../parts/table.js";
+
+function askToClose({ connectionId, user, remoteAddress, consumers }) {
+  openDialog({
+    title: `Close the connection of ${user} from ${remoteAddress}`,
+    submit: "Close connection",
+    danger: true,
+    body: html`<p>Its open transactions will be rolled back, and the unacknowledged messages of its ${count(consumers, "consumer")} will be redelivered. The client may reconnect.</p>`,
+    perform: () => call("CloseConnection", { connectionId }).then(() => "Closed the connection."),
+  });
+}
 
 const COLUMNS = [
   ...CLIENT_COLUMNS,
   figures("Sessions", (row) => row.sessions),
   figures("Consumers", (row) => row.consumers),
+  { cell: (row) => html`<button onClick=${() => askToClose(row)}>Close…</button>`, look: "buttons" },
 ];
 
 export function Connections() {
   const query = useList("DescribeConnections");
   return html`
     <${Heading} title="Connections" about="Clients connected to any node of the cluster. HTTP API clients are not listed." />
-    <${List} query=${query} list="connectionList" columns=${COLUMNS} empty="No connections are visible to you." />`;
+    <${List} query=${query} list="connectionList" columns=${COLUMNS} keyOf=${(row) => row.connectionId}
+      empty="No connections are visible to you." />`;
 }

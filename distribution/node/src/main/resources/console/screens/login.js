@@ -16,10 +16,14 @@ export function Login({ notice, onLogIn }) {
       ${notice && html`<p class="notice" role="status">${notice}</p>`}
       <${Card}>
         <${Form} submit="Log in" onSubmit=${(values) => call("LogIn", values).then(onLogIn)}>
-          <${Field} label="User (secretId)" name="user" autocomplete="username" required />
-          <${Field} label="Key (secretKey)" name="key" type="password" autocomplete="current-password" required />
+          <${Field} label="User (secretId)" name="user" autocomplete="username" />
+          <${Field} label="Key (secretKey)" name="key" type="password" autocomplete="current-password" />
         <//>
       <//>
       <p class="muted">The initial credential is in <code>etc/credential</code> in the node's instance directory.</p>
+      <p class="muted">
+        If external logins are enabled, your company user name and password work too. For an access token, leave the
+        user empty. For a client certificate, leave both fields empty.
+      </p>
     </main>`;
 }

@@ -1,15 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
-import { bytes, count, NONE } from "../format.js";
+import { age, bytes, count, duration, NONE } from "../format.js";
 import { html } from "../lib/preact.js";
 import { Activity } from "../parts/activity.js";
-import { Answered, badge, Card, Facts, Heading, queueLink } from "../parts/blocks.js";
+import { Answered, badge, Card, Facts, Heading, queueLink, topicLink } from "../parts/blocks.js";
+import { useOutboxes } from "../parts/outboxes.js";
 import { isBehind, lagOf, roleBadge } from "../parts/replicas.js";
+import { TransferButton } from "../parts/transfer.js";
 import { useQuery } from "../query.js";
 import { link } from "../route.js";
 import { isSharded, leaderless, nodesOf, shardNames } from "../shards.js";
 
 const DISK_USED_MAX = 0.9;
+const NAMED_MAX = 10;
+const OUTBOX_MILLIS_MAX = 300_000;
 
 const diskUsed = (node) => 1 - node.diskFreeBytes / node.diskTotalBytes;
 const isUnreachable = (replica) => replica.role === "unknown";
@@ -52,19 +56,52 @@ function deadLettersIn({ msgCount, counting }) {
   );
 }
 
-function Attention({ status, overview }) {
+function failingEndpoints({ subscriptionList, totalCount, timeMillis }) {
+  const line = ({ topicName, subscriptionName, failingSinceMillis, lastError, msgCount }) => html`
+    The endpoint of subscription <b>${subscriptionName}</b> to ${topicLink(topicName)} has been
+    failing for ${age(failingSinceMillis, timeMillis)}: ${lastError}. Its backlog is ${count(msgCount, "message")}.`;
+  const all = link("topics", { tab: "subscriptions" });
+  const more = totalCount - subscriptionList.length;
+  return [...subscriptionList.map(line), more > 0 && html`<a href=${all}>${count(more, "more failing endpoint")}</a>.`];
+}
+
+/** An older leader does not report stuck and paused queues. */
+function troubledQueues({ stuckQueues = [], pausedQueues = [], unattendedQueues }) {
+  const lines = (names, trouble) => names.map((name) => html`${queueLink(name)} ${trouble}.`);
+  return [
+    ...lines(stuckQueues, "has a stuck consumer, which has not acknowledged a message for five minutes"),
+    ...lines(pausedQueues, "is paused"),
+    ...lines(unattendedQueues, "has messages older than five minutes and no consumer"),
+  ];
+}
+
+function stalledOutboxes({ outboxes }) {
+  const line = ({ address, target, oldestMillis }) => html`
+    Messages for ${address} have waited in an <a href=${link("shards")}>outbox</a> for ${duration(oldestMillis / 1000)} to
+    reach shard ${target}.`;
+  return outboxes
+    .filter((outbox) => outbox.oldestMillis >= OUTBOX_MILLIS_MAX)
+    .slice(0, NAMED_MAX)
+    .map(line);
+}
+
+function Attention({ status, overview, session }) {
   const dead = useQuery("DescribeDeadLetters", { limit: 1 });
-  const unattended = (name) => html`${queueLink(name)} has messages older than five minutes and no consumer.`;
+  const failing = useQuery("DescribeSubscriptions", { failing: 1, limit: NAMED_MAX });
+  const outboxes = useOutboxes(session, status);
+  const linesOf = ({ data }, lines) => (data ? lines(data) : []);
   const items = [
     ...unavailableShards(status),
     ...underReplicatedShards(status),
     ...nodesOf(status).flatMap((node) => troublesOf(node, status)),
     ...status.warnings,
-    ...(overview.data?.unattendedQueues.map(unattended) ?? []),
+    ...linesOf(failing, failingEndpoints),
+    ...linesOf(overview, troubledQueues),
+    ...linesOf(outboxes, stalledOutboxes),
     dead.data && deadLettersIn(dead.data),
   ].filter(Boolean);
   if (items.length === 0) {
-    const isAllKnown = [overview, dead].every((query) => query.data && !query.error);
+    const isAllKnown = [overview, dead, failing].every(({ data, error }) => data && !error && !data.unavailableShards);
     return isAllKnown && html`<p class="notice good">Nothing needs attention.</p>`;
   }
   return html`
@@ -79,7 +116,7 @@ function roleOf(node, status) {
   return isSharded(status) && led.length > 0 ? badge(`leader of ${shardNames(led)}`, "accent") : roleBadge(node);
 }
 
-function nodeCard(node, status) {
+function nodeCard(node, status, session) {
   const zone = status.placement?.nodes.find((entry) => entry.node === node.id)?.zone;
   const facts = {
     Address: node.address,
@@ -89,20 +126,23 @@ function nodeCard(node, status) {
     Heap: node.heapMaxBytes ? `${bytes(node.heapLiveBytes)} used of ${bytes(node.heapMaxBytes)}` : NONE,
   };
   const alarm = ["throttling", "rejecting"].includes(node.memoryAlarm) ? badge("memory alarm", "bad") : "";
+  // With several shards, the Shards screen has a button for each replica.
+  const transfer = !isSharded(status) && html`<${TransferButton} session=${session} replica=${node.replicas[0]} />`;
   return html`
     <${Card} title=${html`${node.id} ${roleOf(node, status)} ${alarm}`}>
       <${Facts} of=${facts} />
       <progress aria-label="Disk in use" value=${diskUsed(node) || 0}></progress>
+      ${transfer}
     <//>`;
 }
 
-export function Overview({ cluster }) {
+export function Overview({ cluster, session }) {
   const overview = useQuery("DescribeOverview");
   const about =
     overview.data && ["queue", "topic", "connection"].map((noun) => count(overview.data[`${noun}s`], noun)).join(" · ");
   const nodes = (status) => html`
-    <${Attention} status=${status} overview=${overview} />
-    <div class="columns">${nodesOf(status).map((node) => nodeCard(node, status))}</div>`;
+    <${Attention} status=${status} overview=${overview} session=${session} />
+    <div class="columns">${nodesOf(status).map((node) => nodeCard(node, status, session))}</div>`;
   return html`
     <${Heading} title="Overview" about=${about} />
     <${Answered} query=${cluster}>${nodes}<//>

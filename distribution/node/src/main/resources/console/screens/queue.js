@@ -3,6 +3,7 @@
 import { html } from "../lib/preact.js";
 import { Activity } from "../parts/activity.js";
 import { Answered, Heading } from "../parts/blocks.js";
+import { AddressSettings } from "../parts/settings.js";
 import { useQuery } from "../query.js";
 import { Attributes } from "../queue/attributes.js";
 import { QueueButtons } from "../queue/buttons.js";
@@ -11,16 +12,21 @@ import { Messages } from "../queue/messages.js";
 import { Trace } from "../queue/trace.js";
 import { link } from "../route.js";
 
+const Settings = ({ queue }) => html`<${AddressSettings} address=${queue.address} />`;
+
 const TABS = [
   { id: "activity", title: "Activity", view: Consumers },
   { id: "messages", title: "Messages", view: Messages },
   { id: "attributes", title: "Attributes", view: Attributes },
+  { id: "settings", title: "Address settings", view: Settings, needsAddress: true },
   { id: "trace", title: "Trace", view: Trace, needsCmq: true },
 ];
 
 function Found({ queue, timeMillis, parameters }) {
   const name = queue.queueName;
-  const tabs = TABS.filter((tab) => queue.queueId || !tab.needsCmq);
+  const tabs = TABS.filter(
+    (tab) => (queue.queueId || !tab.needsCmq) && (queue.kind !== "temporary" || !tab.needsAddress),
+  );
   const open = tabs.find((tab) => tab.id === parameters.tab) ?? TABS[0];
   const entry = (tab) =>
     html`<a href=${link("queue", { name, tab: tab.id })} aria-current=${tab === open}>${tab.title}</a>`;
@@ -29,6 +35,7 @@ function Found({ queue, timeMillis, parameters }) {
     <${Heading} title=${name} about=${queue.kind === "subscription" ? topic : queue.kind}>
       <${QueueButtons} queue=${queue} timeMillis=${timeMillis} />
     <//>
+    ${queue.paused === 1 && html`<p class="notice warn">This queue is paused and delivers no messages.</p>`}
     <nav class="tabs" aria-label="Queue views">${tabs.map(entry)}</nav>
     <${Activity} counts=${{ ...queue, timeMillis }} charts=${open === TABS[0]} />
     <${open.view} queue=${queue} parameters=${parameters} />`;

@@ -3,10 +3,12 @@
 import { number } from "../format.js";
 import { html } from "../lib/preact.js";
 import { Answered, badge, Card, Heading } from "../parts/blocks.js";
+import { Outboxes, useOutboxes } from "../parts/outboxes.js";
 import { Placement } from "../parts/placement.js";
 import { isBehind, lagOf, roleBadge } from "../parts/replicas.js";
 import { figures, Table } from "../parts/table.js";
-import { isArriving, leaderOf, replicasOf } from "../shards.js";
+import { TransferButton } from "../parts/transfer.js";
+import { isArriving, isSharded, leaderOf, replicasOf } from "../shards.js";
 
 const isHealthy = (replica) =>
   ["leader", "follower"].includes(replica.role) && replica.state === "ok" && !isBehind(replica);
@@ -49,11 +51,17 @@ const REPLICA_COLUMNS = [
   { title: "State", cell: (replica) => replica.state, look: "text" },
 ];
 
-export function Shards({ cluster }) {
+export function Shards({ cluster, session }) {
+  const outboxes = useOutboxes(session, cluster.data);
+  const transfer = {
+    cell: (replica) => html`<${TransferButton} session=${session} replica=${replica} isSharded />`,
+    look: "buttons",
+  };
   const tables = (status) => html`
     <${Card}><${Table} columns=${SHARD_COLUMNS} rows=${status.shards.map((shard) => summaryOf(shard, status.placement))} /><//>
     ${status.placement && html`<${Placement} placement=${status.placement} />`}
-    <${Card} title="Replicas"><${Table} columns=${REPLICA_COLUMNS} rows=${replicasOf(status)} /><//>`;
+    ${session.administrator && isSharded(status) && html`<${Outboxes} query=${outboxes} />`}
+    <${Card} title="Replicas"><${Table} columns=${[...REPLICA_COLUMNS, transfer]} rows=${replicasOf(status)} /><//>`;
   return html`
     <${Heading} title="Shards" about="Each shard is a Raft group with its own leader. A tenant lives on one shard unless it is spread." />
     <${Answered} query=${cluster}>${tables}<//>`;

@@ -1,39 +1,67 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
-import { html, useState } from "../lib/preact.js";
-import { Answered, badge, Card, Heading, queueLink } from "../parts/blocks.js";
-import { Pager, page } from "../parts/list.js";
+import { call } from "../api.js";
+import { html } from "../lib/preact.js";
+import { Answered, Heading } from "../parts/blocks.js";
+import { openDialog } from "../parts/dialog.js";
 import { askToPublish } from "../parts/send.js";
-import { Table } from "../parts/table.js";
+import { AddressSettings } from "../parts/settings.js";
 import { useQuery } from "../query.js";
+import { Trace } from "../queue/trace.js";
+import { link } from "../route.js";
+import { TopicAttributes } from "../topic/attributes.js";
+import { askToSubscribe } from "../topic/subscribe.js";
+import { TopicSubscriptions } from "../topic/subscriptions.js";
 import { QueueList } from "./queues.js";
 
-const COLUMNS = [
-  { title: "Name", cell: (row) => row.subscriptionName, look: "name" },
-  { title: "Protocol", cell: (row) => badge(row.protocol) },
-  {
-    title: "Endpoint",
-    cell: (row) => (row.protocol === "queue" ? queueLink(row.endpoint) : row.endpoint),
-    look: "text",
-  },
-];
-
-function CmqSubscriptions({ topicName }) {
-  const [offset, setOffset] = useState(0);
-  const query = useQuery("ListSubscriptionByTopic", { topicName, offset, limit: page().limit });
-  const rows = ({ subscriptionList, totalCount }) => html`
-    <${Table} columns=${COLUMNS} rows=${subscriptionList} empty="No subscriptions." />
-    <${Pager} offset=${offset} shown=${subscriptionList.length} total=${totalCount} onTurn=${setOffset} />`;
-  return html`<${Card} title="CMQ subscriptions"><${Answered} query=${query}>${rows}<//><//>`;
+function Subscribers({ name, topic }) {
+  return html`
+    ${topic && html`<${TopicSubscriptions} topicName=${name} />`}
+    <${QueueList} title="Subscriber queues" topicName=${name} empty="No subscriber queues." />`;
 }
 
-export function Topic({ parameters: { name } }) {
-  const { data } = useQuery("DescribeTopics", { searchWord: name, limit: 1000 }, { live: false });
-  const isKnownToCmq = data?.topicList.some((topic) => topic.topicName === name && topic.topicId);
+const Settings = ({ name }) => html`<${AddressSettings} address=${name} />`;
+
+const TABS = [
+  { id: "subscribers", title: "Subscribers", view: Subscribers },
+  { id: "attributes", title: "Attributes", view: TopicAttributes, needsCmq: true },
+  { id: "settings", title: "Address settings", view: Settings },
+  { id: "trace", title: "Trace", view: Trace, needsCmq: true },
+];
+
+function askToDelete({ topicName }) {
+  openDialog({
+    title: `Delete ${topicName}`,
+    submit: "Delete",
+    danger: true,
+    body: html`<p>This permanently deletes the topic. It must not have any subscriptions.</p>`,
+    perform: async () => {
+      await call("DeleteTopic", { topicName });
+      location.assign(link("topics"));
+      return `Deleted ${topicName}.`;
+    },
+  });
+}
+
+export function Topic({ parameters }) {
+  const { name } = parameters;
+  const { data, error } = useQuery("GetTopicAttributes", { topicName: name }, { live: false });
+  // CMQ actions cannot use every topic, and also find one whose name differs in case.
+  const topic = data?.topicName === name ? data : undefined;
+  const tabs = TABS.filter((tab) => topic || !tab.needsCmq);
+  const open = tabs.find((tab) => tab.id === parameters.tab) ?? TABS[0];
+  const entry = (tab) =>
+    html`<a href=${link("topic", { name, tab: tab.id })} aria-current=${tab === open}>${tab.title}</a>`;
+  const isKnown = data || (error && !error.isPassing);
+  const view = html`<${open.view} name=${name} topic=${topic} parameters=${parameters} />`;
+  const cmqButtons = html`
+    <button class="danger" onClick=${() => askToDelete(topic)}>Delete topic…</button>
+    <button onClick=${() => askToSubscribe(topic)}>Subscribe…</button>`;
   return html`
     <${Heading} title=${name} about="topic">
+      ${topic && cmqButtons}
       <button class="primary" onClick=${() => askToPublish(name)}>Publish…</button>
     <//>
-    <${QueueList} title="Subscriber queues" topicName=${name} empty="No subscriber queues." />
-    ${isKnownToCmq && html`<${CmqSubscriptions} topicName=${name} />`}`;
+    <nav class="tabs" aria-label="Topic views">${tabs.map(entry)}</nav>
+    ${isKnown ? view : html`<${Answered} query=${{ error }} />`}`;
 }

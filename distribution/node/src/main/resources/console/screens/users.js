@@ -8,6 +8,7 @@ import { Field } from "../parts/form.js";
 import { List, page } from "../parts/list.js";
 import { figures } from "../parts/table.js";
 import { useQuery } from "../query.js";
+import { isSharded } from "../shards.js";
 
 const withCommas = (roles = "") =>
   roles
@@ -49,6 +50,18 @@ function askForRoles({ user, roles }) {
   });
 }
 
+function askForNear({ user, near }) {
+  openDialog({
+    title: `Shard of ${user}`,
+    submit: "Save",
+    body: html`
+      <${Field} label="Near" name="near" initial=${near} placeholder="the tenant's home shard"
+        hint="A queue or topic. The shard that has it serves the user's JMS, AMQP, STOMP and MQTT connections." />
+      <p>If this changes the user's shard, the user's connections are closed.</p>`,
+    perform: (values) => call("SetNear", { user, near: values.near }).then(() => `Saved the shard of ${user}.`),
+  });
+}
+
 function askToRemove({ user }) {
   openDialog({
     title: `Remove ${user}`,
@@ -73,16 +86,19 @@ function pageOf({ userList }, tenant) {
   return { userList: found.slice(offset, offset + limit), totalCount: found.length };
 }
 
-export function Users({ session, tenant }) {
+export function Users({ session, tenant, cluster }) {
   const { data, error } = useQuery("DescribeUsers");
+  const showsNear = isSharded(cluster.data) || data?.userList.some((row) => row.near);
   const buttons = (row) => html`
     <div class="row end">
       ${data.hasPermissions && html`<button onClick=${() => askForRoles(row)}>Roles…</button>`}
+      ${showsNear && html`<button onClick=${() => askForNear(row)}>Near…</button>`}
       <button class="danger" disabled=${row.user === session.user} onClick=${() => askToRemove(row)}>Remove…</button>
     </div>`;
   const columns = [
     { title: "User", cell: (row) => row.user, look: "name" },
     { title: "Roles", cell: rolesOf, look: "text" },
+    ...(showsNear ? [{ title: "Near", cell: (row) => row.near, look: "text" }] : []),
     figures("Keys", (row) => row.keys),
     { cell: buttons, look: "buttons" },
   ];

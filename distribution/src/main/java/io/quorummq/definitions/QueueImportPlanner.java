@@ -24,6 +24,7 @@ import org.apache.activemq.artemis.api.core.SimpleString;
  */
 record QueueImportPlanner(ImportPlan plan, CmqClient client, boolean mayCostMessages) {
     static final String DEAD_LETTER_QUEUE = "deadLetterQueue";
+    private static final String ACK_TIMEOUT = QueueAttribute.ACK_TIMEOUT.parameter();
 
     /** Returns the default values of the members that a file may omit. */
     static Map<String, Object> defaults(String name) {
@@ -39,6 +40,8 @@ record QueueImportPlanner(ImportPlan plan, CmqClient client, boolean mayCostMess
                 "maxConsumers",
                 -1,
                 "orderedGroups",
+                0,
+                ACK_TIMEOUT,
                 0);
     }
 
@@ -78,7 +81,12 @@ record QueueImportPlanner(ImportPlan plan, CmqClient client, boolean mayCostMess
         var changed = present.map(queue::differences)
                 .orElseGet(() ->
                         DefinitionSection.ATTRIBUTES.stream().filter(queue::has).toList());
-        if (!changed.isEmpty()) {
+        if (changed.equals(List.of(ACK_TIMEOUT))) {
+            // This is the only attribute that a subscription can have.
+            var parameters = queue.parameters(changed);
+            var unused = AttributeParams.changes(new RequestParams(parameters)); // Validates the value.
+            plan.call(ImportPhase.ATTRIBUTES, "set " + queue + " " + queue.show(changed), "SetAckTimeout", parameters);
+        } else if (!changed.isEmpty()) {
             var hasPolicy = checkAttributes(plan.afterImport(DefinitionSection.QUEUES, queue.name()));
             var cost = present.isPresent() ? describeExpiry(queue, changed) : "";
             plan.call(

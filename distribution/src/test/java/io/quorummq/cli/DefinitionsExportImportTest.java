@@ -81,8 +81,10 @@ final class DefinitionsExportImportTest {
                     .contains("\"maxReceiveCount\":3");
             assertThat(to.out("queue show parked"))
                     .containsPattern("orderedGroups +1")
+                    .containsPattern("ackTimeoutSeconds +90")
                     .containsPattern("heldBackMsgNum +0")
                     .containsPattern("readAheadBlocked +0");
+            assertThat(to.out("queue show north")).containsPattern("ackTimeoutSeconds +45");
             assertThat(to.out("subscription show routed all")).contains("eu.#");
             assertThat(to.out("subscription show eu/news.été all")).contains("com.acme.news");
             assertThat(to.out("queue show com.acme.news")).containsPattern("visibilityTimeout +9");
@@ -112,7 +114,7 @@ final class DefinitionsExportImportTest {
 
     private static void setUp(CliRunner shell) {
         """
-        queue create parked orderedGroups=1
+        queue create parked orderedGroups=1 ackTimeoutSeconds=90
         queue create orders visibilityTimeout=7 maxMsgSize=none deadLetterQueueName=parked policy=0 maxReceiveCount=3
         send orders hello
         topic create news maxMsgSize=2048
@@ -131,6 +133,7 @@ final class DefinitionsExportImportTest {
             }
             jms.createSharedDurableConsumer(jms.createTopic("acme.prices"), "north", "region = 'north'");
         }
+        shell.out("queue set north ackTimeoutSeconds=45");
     }
 
     @ParameterizedTest

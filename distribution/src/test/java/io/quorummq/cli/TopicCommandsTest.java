@@ -56,6 +56,7 @@ final class TopicCommandsTest {
         subscription create news s https://host/a notifyStrategy=x | Action=Subscribe endpoint=https://host/a notifyStrategy=x protocol=http subscriptionName=s topicName=news
         subscription set news s endpoint=other ordered=1 | Action=SetSubscriptionAttributes endpoint=other ordered=1 subscriptionName=s topicName=news
         subscription set news s --no-tags            | Action=ClearSubscriptionFilterTags subscriptionName=s topicName=news
+        subscription retry news s                    | Action=RetrySubscription subscriptionName=s topicName=news
         subscription delete news s                   | Action=Unsubscribe subscriptionName=s topicName=news
         publish news a b --tag x,y --tag z           | Action=BatchPublishMessage msgBody.1=a msgBody.2=b msgTag.1=x msgTag.2=y msgTag.3=z topicName=news
         publish news --routing-key k                 | Action=BatchPublishMessage msgBody.1=piped routingKey=k topicName=news
@@ -94,7 +95,7 @@ final class TopicCommandsTest {
         topic set news filterType=1                  | the filterType of a topic cannot be changed
         topic set news                               | Missing required parameter: 'NAME=VALUE'
         topic create news maxMsgHeapNum=1            | a topic has no attribute 'maxMsgHeapNum'; allowed: maxMsgSize, filterType
-        subscription                                 | missing subcommand for subscription: list, show, create, set or delete
+        subscription                                 | missing subcommand for subscription: list, show, create, set, retry or delete
         subscription set news s                      | Missing required parameter: 'NAME=VALUE'
         subscription set news s --no-tags filterTag=a | --no-tags and filterTag are mutually exclusive
         subscription create news s q notifyStrategy=a notifyStrategy=b | notifyStrategy is given twice

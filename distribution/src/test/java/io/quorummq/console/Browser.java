@@ -113,6 +113,22 @@ public final class Browser implements AutoCloseable {
                 activeElementRoot().findElement(By.xpath("." + control(name))).click());
     }
 
+    /**
+     * Clicks the named control whenever it is present, until all given texts are shown. This is for an operation that a
+     * user would repeat. The clicks are seconds apart, because a click can cancel the request of the previous one.
+     */
+    public Browser clickUntilText(String name, String... texts) {
+        return eventually(Duration.ofSeconds(2), () -> {
+            var shown = text();
+            if (!Stream.of(texts).allMatch(shown::contains)) {
+                activeElementRoot().findElements(By.xpath("." + control(name))).stream()
+                        .findFirst()
+                        .ifPresent(WebElement::click);
+            }
+            assertThat(shown).contains(texts);
+        });
+    }
+
     /** Clicks the named control in the table row that contains the given text. */
     public Browser click(String row, String name) {
         return eventually(() -> activeElementRoot()
@@ -168,6 +184,20 @@ public final class Browser implements AutoCloseable {
         return this;
     }
 
+    /**
+     * Adds members to the node's responses to one API call, until the next page is opened. This shows states that a test
+     * cluster cannot reach in time.
+     */
+    public Browser amendResponses(String call, String jsonObject) {
+        driver.executeScript("""
+            const [path, members, original] = ["api/" + arguments[0], JSON.parse(arguments[1]), window.fetch];
+            window.fetch = async (url, options) => {
+              const response = await original(url, options);
+              return url === path && response.ok ? Response.json({ ...(await response.json()), ...members }) : response;
+            };""", call, jsonObject);
+        return this;
+    }
+
     /** Waits until all given texts are shown. Runs of whitespace are treated as a single space. */
     public Browser awaitText(String... texts) {
         return eventually(() -> assertThat(text()).contains(texts));
@@ -195,9 +225,13 @@ public final class Browser implements AutoCloseable {
     }
 
     private Browser eventually(ThrowingRunnable step) {
+        return eventually(Duration.ofMillis(200), step);
+    }
+
+    private Browser eventually(Duration interval, ThrowingRunnable step) {
         await().atMost(PATIENCE)
                 .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(200))
+                .pollInterval(interval)
                 .ignoreExceptionsInstanceOf(WebDriverException.class)
                 .untilAsserted(step);
         return this;

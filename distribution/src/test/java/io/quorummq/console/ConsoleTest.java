@@ -45,6 +45,11 @@ final class ConsoleTest {
         <security-settings>
           <security-setting match="orders"><permission type="browse" roles="support"/></security-setting>
         </security-settings>
+        <diverts>
+          <divert name="copy">
+            <address>audited</address><forwarding-address>DLQ</forwarding-address><filter string="amount > 9"/>
+          </divert>
+        </diverts>
         <address-settings>""";
 
     private static TestNode node;
@@ -168,6 +173,34 @@ final class ConsoleTest {
         admin.call("SetRoles", promote);
         assertThat(user.call("CreateQueue", create).body()).contains("queueId");
         assertThat(user.status("ReceiveMessage")).isEqualTo(404);
+    }
+
+    @Test
+    void addressSettingsHistoryAndSubscriptionsFollowPermissions() throws Exception {
+        var user = stranger.loggedIn(add("curious", KEY));
+        var address = Map.of("address", "audited");
+        admin.call("CreateQueue", Map.of("queueName", "copies"));
+        admin.call("CreateTopic", Map.of("topicName", "private"));
+        var subscription =
+                Map.of("topicName", "private", "subscriptionName", "inner", "protocol", "queue", "endpoint", "copies");
+        admin.call("Subscribe", subscription);
+
+        assertThat(admin.call("DescribeAddressSettings", address).body())
+                .contains(
+                        "{\"name\":\"dead-letter-address\",\"value\":\"DLQ\",\"isDefault\":0}",
+                        "{\"name\":\"copy\",\"forwardingAddress\":\"DLQ\",\"filter\":\"amount > 9\"");
+        assertThat(admin.call("DescribeAddressSettings", Map.of("address", "private"))
+                        .body())
+                .contains("\"divertList\":[]");
+        assertThat(admin.call("DescribeSubscriptions", Map.of()).body()).contains("inner");
+        assertThat(user.call("DescribeSubscriptions", Map.of()).body()).contains("\"totalCount\":0");
+        assertThat(List.of(
+                        user.call("DescribeAddressSettings", address),
+                        user.call("DescribeHistory", Map.of("queueName", "copies")),
+                        user.call("DescribeSubscriptions", Map.of("topicName", "private")),
+                        user.call("RetrySubscription", subscription),
+                        user.call("CreateTenant", Map.of("tenantName", "own"))))
+                .allSatisfy(response -> assertThat(response.body()).contains("(10461)"));
     }
 
     @Test

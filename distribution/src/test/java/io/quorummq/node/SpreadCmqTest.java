@@ -180,6 +180,37 @@ final class SpreadCmqTest {
     }
 
     @Test
+    void partialListLeavesOutAnUnavailableShardEvenIfItIsTheHome() {
+        create("a-partial", "m-partial", "mz-partial");
+        var list = "DescribeQueues searchWord=-partial allowPartial=1";
+        assertThat(routed(list).members()).doesNotContainKey("unavailableShards");
+
+        routers.unavailable.add(2);
+        var withoutLast = routed(list);
+        assertThat(texts(withoutLast, "queueList", "queueName")).containsExactly("a-partial", "m-partial");
+        assertThat(withoutLast.members().get("unavailableShards")).hasToString("[2]");
+
+        routers.unavailable.clear();
+        routers.unavailable.add(0);
+        var withoutHome = routed(list);
+        assertThat(texts(withoutHome, "queueList", "queueName")).containsExactly("m-partial", "mz-partial");
+        assertThat(withoutHome.members().get("unavailableShards")).hasToString("[0]");
+    }
+
+    @Test
+    void subscriptionsAndHistoryCoverAllShards() {
+        create("a-target");
+        for (var topic : List.of("mz-subscribed", "a-subscribed")) {
+            call("CreateTopic topicName=" + topic);
+            subscribe(topic, "a-target");
+        }
+
+        assertThat(texts(routed("DescribeSubscriptions searchWord=-subscribed"), "subscriptionList", "topicName"))
+                .containsExactly("a-subscribed", "mz-subscribed");
+        assertThat(routed("DescribeHistory").members()).containsOnlyKeys("sampleList");
+    }
+
+    @Test
     void nodeWithAnOldLayoutNeitherCreatesAQueueTwiceNorMissesOne() {
         var beforeSecondSplit = NameRanges.NONE.with(NameRange.ofPrefix("m"), 1);
         try (var stale = new TwoRouters(node(), 2, tenant -> beforeSecondSplit)) {
@@ -285,6 +316,8 @@ final class SpreadCmqTest {
                         .containsExactly("put", "moved"));
         assertThat(texts(call("DescribeQueues queueName=a-durable"), "queueList", "address"))
                 .containsExactly("mz-events");
+        routed("PauseQueue queueName=a-durable");
+        assertThat(call("DescribeOverview").members()).containsEntry("pausedQueues", List.of("a-durable"));
         call("RemoveQueue queueName=a-durable");
         assertRejected("PurgeQueue queueName=a-durable", CmqError.QUEUE_NOT_FOUND);
     }
@@ -304,6 +337,18 @@ final class SpreadCmqTest {
             assertThat(session.createConsumer(replies).receive(PATIENCE.toMillis()))
                     .isNotNull();
             assertThat(cluster.command("connections", "--tenant=acme")).contains(USER.secretId(), near.secretId());
+
+            var id = call("DescribeConnections searchWord=" + near.secretId())
+                    .rows("connectionList")
+                    .get(0)
+                    .text("connectionId");
+            assertThat(cluster.command("connections", "--tenant=acme", "--close=" + id))
+                    .contains("closed the connection of " + near.secretId());
+            await().atMost(PATIENCE)
+                    .untilAsserted(
+                            () -> assertThat(texts(call("DescribeConnections"), "connectionList", "connectionId"))
+                                    .isNotEmpty()
+                                    .doesNotContain(id));
         }
     }
 

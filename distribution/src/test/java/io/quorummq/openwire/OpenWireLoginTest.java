@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.quorummq.core.artemis.gateway.login.LoginScanner;
 import io.quorummq.core.artemis.gateway.login.OpeningSettings;
+import io.quorummq.core.artemis.gateway.login.PresentedLogin;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -66,17 +67,17 @@ final class OpenWireLoginTest {
                 return null;
             });
             try (var client = listener.accept()) {
-                assertThat(scan(client)).isEqualTo(user == null ? "" : user);
+                assertThat(scan(client)).isEqualTo(new PresentedLogin(user == null ? "" : user, "key"));
             }
         } finally {
             thread.shutdownNow();
         }
     }
 
-    private String scan(Socket client) throws IOException {
+    private PresentedLogin scan(Socket client) throws IOException {
         client.setSoTimeout(TIMEOUT_MILLIS);
         var in = new DataInputStream(client.getInputStream());
-        var found = Optional.<String>empty();
+        var found = Optional.<PresentedLogin>empty();
         while (found.isEmpty()) {
             var responses = Unpooled.buffer();
             found = scanner.read(Unpooled.buffer().writeByte(in.readByte()), responses);

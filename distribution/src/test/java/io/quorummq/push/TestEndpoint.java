@@ -32,7 +32,7 @@ public final class TestEndpoint implements AutoCloseable {
     }
 
     public final List<Post> posts = new CopyOnWriteArrayList<>();
-    final Map<String, String> responseHeaders = new ConcurrentHashMap<>();
+    public final Map<String, String> responseHeaders = new ConcurrentHashMap<>();
 
     private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreadFactory("endpoint"));
     private final HttpServer server;

@@ -11,9 +11,12 @@ record MatrixConfiguration(List<MatrixCase> cells) {
     /** The address setting that forces paging. An address always keeps its first message in memory. */
     private static final String PAGES =
             "<address-setting match=\"%s\"><max-size-messages>1</max-size-messages></address-setting>";
+    /** The matrix needs more queues than the default allows. */
+    private static final String QUEUE_LIMIT = "<property key=\"max-queues\" value=\"5000\"/>";
 
     String addTo(String brokerXml) {
         return brokerXml
+                .replace("CmqBridge\">", "CmqBridge\">" + QUEUE_LIMIT)
                 .replace("</addresses>", each(QUEUE, cell -> cell.origin() == QueueOrigin.BROKER_XML) + "</addresses>")
                 .replace(
                         "</address-settings>",

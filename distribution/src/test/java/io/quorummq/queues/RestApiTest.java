@@ -100,6 +100,12 @@ final class RestApiTest {
                 .containsEntry("orderedGroups", true)
                 .containsEntry("delayedMessages", 1)
                 .doesNotContainKeys("maxRequestsPerSecond", "maxMessages", "deadLetterPolicy");
+        call("PATCH /queues/managed", "{'ackTimeoutSeconds': 90}");
+        call("POST /queues/managed/pause");
+        assertThat(call("GET /queues/managed")).containsEntry("paused", true).containsEntry("ackTimeoutSeconds", 90);
+        call("PATCH /queues/managed", "{'ackTimeoutSeconds': null}");
+        call("POST /queues/managed/resume");
+        assertThat(call("GET /queues/managed")).containsEntry("paused", false).doesNotContainKey("ackTimeoutSeconds");
         call("POST /queues/managed/purge");
         assertThat(call("GET /queues/managed")).containsEntry("delayedMessages", 0);
         call("DELETE /queues/managed");

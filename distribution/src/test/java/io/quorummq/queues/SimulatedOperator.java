@@ -10,6 +10,7 @@ import io.quorummq.cli.admin.DefinitionsCommand;
 import io.quorummq.cli.admin.TenantCommand;
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.cluster.ClusterCommand;
+import io.quorummq.cli.cluster.ConfigCommand;
 import io.quorummq.cli.cluster.ShardCommand;
 import io.quorummq.cli.instance.BackupCommand;
 import io.quorummq.cli.queue.MessageCommand;
@@ -34,6 +35,7 @@ import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
@@ -71,6 +73,7 @@ final class SimulatedOperator {
                         new PublishCommand(commands(), InputStream.nullInputStream()),
                         new CredentialCommand(new PeerConnector(), random),
                         new ClusterCommand(new PeerConnector(), node, random, RetrySleeper.real(), System::nanoTime),
+                        new ConfigCommand(new PeerConnector(), question -> Optional.empty()),
                         new BackupCommand(new PeerConnector()))
                 .setOut(new PrintWriter(new StringWriter()))
                 .setErr(new PrintWriter(err, true));

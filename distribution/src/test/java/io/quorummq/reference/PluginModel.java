@@ -3,8 +3,11 @@ package io.quorummq.reference;
 
 import io.quorummq.admin.AdminSettings;
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.artemis.LoginPlugin;
 import io.quorummq.core.artemis.configuration.EngineSettings;
+import io.quorummq.core.login.LoginSettings;
 import io.quorummq.core.memory.MemoryBudget;
+import io.quorummq.node.backup.BackupSettings;
 import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.rest.transport.RestSettings;
 import java.io.IOException;
@@ -15,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /** Finds the keys, ranges and defaults of a plugin by passing values to its settings parser. */
@@ -29,6 +33,8 @@ record PluginModel(String name, BiFunction<Map<String, String>, MemoryBudget, Ob
             new PluginModel("QueuePlugin", EngineSettings::of),
             new PluginModel("ReplicationPlugin", (values, heap) -> ReplicationSettings.of(values, heap.heapBytes())),
             new PluginModel("CmqBridge", RestSettings::of),
+            new PluginModel("BackupPlugin", (values, heap) -> BackupSettings.of(values)),
+            new PluginModel("LoginPlugin", (values, heap) -> LoginSettings.of(LoginPlugin.class, values)),
             new PluginModel("AdminPlugin", (values, heap) -> AdminSettings.of(values)));
 
     List<String> keys() {
@@ -62,10 +68,11 @@ record PluginModel(String name, BiFunction<Map<String, String>, MemoryBudget, Ob
                 .matcher(Files.readString(Path.of("../etc/broker.xml")).replaceAll("(?s)<!--.*?-->", ""))
                 .results()
                 .findFirst()
-                .orElseThrow();
+                .map(MatchResult::group)
+                .orElse("");
         var values = new HashMap<String, String>();
         Pattern.compile("key=\"([^\"]+)\"\\s+value=\"([^\"]*)\"")
-                .matcher(element.group())
+                .matcher(element)
                 .results()
                 .forEach(property -> values.put(property.group(1), property.group(2)));
         return values;

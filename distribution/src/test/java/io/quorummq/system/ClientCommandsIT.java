@@ -32,6 +32,7 @@ final class ClientCommandsIT {
         cluster verify
         cluster transfer n1
         shard list
+        config diff
         definitions export all.json
         definitions import all.json
         """;

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -63,7 +64,11 @@ final class ConsoleIT {
         cluster = TestCluster.in(directory).create();
         for (var node : cluster.nodes()) {
             var xml = node.home().resolve("etc/broker.xml");
-            Files.writeString(xml, Files.readString(xml).replace("<address-settings>", SETTINGS));
+            Files.writeString(
+                    xml,
+                    Files.readString(xml)
+                            .replace("<address-settings>", SETTINGS)
+                            .replace("${quorummq.push.allowed.networks:}", "127.0.0.1"));
         }
         cluster.startAll();
         cluster.awaitHealthy(TestCluster.PATIENCE);
@@ -121,7 +126,41 @@ final class ConsoleIT {
                 .fill("name", "news")
                 .choose("CMQ:")
                 .click("Create")
-                .awaitText("CMQ subscriptions");
+                .awaitText("No subscriptions.");
+    }
+
+    @Test
+    void chartsBeginBeforeThePageWasOpened() {
+        var beginsEarlier = "Date.parse(document.querySelector('time')?.dateTime) < performance.timeOrigin - 1000";
+
+        logIn(follower(), OPERATOR).awaitCondition(beginsEarlier);
+        browser.click("Queues").click("orders").awaitText("warehouse").awaitCondition(beginsEarlier);
+    }
+
+    @Test
+    void effectiveAddressSettingsCombineAllMatches() throws Exception {
+        logIn(follower(), OPERATOR).click("Queues").click("com.acme.shipping").click("Address settings");
+
+        browser.awaitText("dead-letter-address DLQ max-delivery-attempts 1 ", "No diverts.")
+                .screenshot("address-settings");
+        browser.click("Settings with default values").awaitText("redelivery-delay 0");
+    }
+
+    @Test
+    void failingWebhookIsReportedAndRetried() throws Exception {
+        new ConsoleScenarios(logIn(follower(), OPERATOR), shop).repairFailingWebhook();
+
+        assertThat(logs()).containsPattern("audit.*operator.*RetrySubscription.*carrier");
+    }
+
+    @Test
+    void topicIsCreatedChangedTracedAndDeleted() {
+        new ConsoleScenarios(logIn(follower(), OPERATOR), shop).createChangeTraceAndDeleteTopic();
+    }
+
+    @Test
+    void tenantIsCreatedLimitedAndDeleted() throws Exception {
+        new ConsoleScenarios(logIn(follower(), OPERATOR), shop).createLimitAndDeleteTenant();
     }
 
     /**
@@ -242,6 +281,33 @@ final class ConsoleIT {
                         .number("visibilityTimeout"))
                 .isEqualTo(45);
         awaitBodies("invoices", List.of("invoice 1"));
+    }
+
+    @Test
+    void queueIsPausedAndItsRelayedConsumerAndConnectionAreClosed() throws Exception {
+        shop.send("org.held", "", "one", "two");
+        try (var factory = new ActiveMQConnectionFactory("tcp://" + follower().at(Port.CORE));
+                var idle = factory.createContext(OPERATOR.secretId(), OPERATOR.secretKey());
+                var spare = factory.createContext(OPERATOR.secretId(), OPERATOR.secretKey())) {
+            idle.setClientID("idler");
+            spare.setClientID("spare");
+            idle.createConsumer(idle.createQueue("org.held"));
+            logIn(follower(), OPERATOR).click("Queues").click("org.held").awaitText("idler", "Oldest message");
+
+            browser.click("Pause…").click("Pause").awaitText("This queue is paused");
+            browser.click("idler", "Close…").awaitText("2 unacknowledged messages");
+            browser.click("Close consumer").awaitText("and its connection.", "No consumers are connected.");
+            awaitBodies("org.held", List.of("one", "two"));
+            browser.click("Overview").awaitText("org.held is paused.").click("org.held");
+            browser.click("Resume…").click("Resume").awaitNoText("This queue is paused");
+            browser.click("Connections").click("spare", "Close…").click("Close connection");
+            browser.awaitText("Closed the connection.").awaitNoText("spare");
+        }
+        browser.click("Queues").fill("search", "labels").click("warehouse.labels");
+        browser.awaitText("Depth").click("Attributes").click("Change…");
+        browser.fill("seconds", "120").click("Save").awaitText("Acknowledgement timeout: 2 min");
+
+        assertThat(logs()).containsPattern("audit.*operator.*closed consumer .* of queue org.held");
     }
 
     @Test
@@ -432,7 +498,7 @@ final class ConsoleIT {
                 .awaitText("Browse 7");
         browser.click("Connections").awaitText("No connections").click("Users").awaitText("quorummq-admin");
 
-        last.command("cluster", "transfer", last.label());
+        browser.click("Overview").click("Make " + last.label() + " the leader").click("Transfer");
         browser.awaitText("The leader changed from " + second.label() + " to " + last.label());
         second.kill();
         browser.awaitText("The cluster has no leader.");
@@ -475,9 +541,20 @@ final class ConsoleIT {
         browser.click("Shards")
                 .awaitText("Shard 0 healthy", "Shard 1 healthy " + here.label() + " 3 of 3 1")
                 .screenshot("shards");
-        transferShard1(here, others.get(0));
-        browser.awaitText("The leader of shard 1 changed from " + here.label());
+        browser.awaitText("No messages are waiting to be forwarded")
+                .click("Shard 1" + others.get(0).label(), "Make leader…")
+                .clickUntilText("Transfer", "Shard 1 healthy " + others.get(0).label());
+        // A failed attempt can make any node the leader in between.
+        browser.awaitText(
+                "The leader of shard 1 changed from", " to " + others.get(0).label() + ".");
 
+        browser.chooseTenant("initech").click("Users").click("of-initech", "Near…");
+        browser.fill("near", "reports").click("Save").awaitText("of-initech quorummq-admin reports");
+        browser.chooseTenant("default").click("Tenants").awaitText("Name Shard", "initech 1");
+        new ConsoleScenarios(browser.click("Overview"), shop).showStalledWorkAndPartialLists();
+        assertThat(logs()).contains("operator (console): requested cluster command shard-transfer");
+
+        browser.click("Shards");
         others.get(0).kill();
         browser.awaitText("Shard 1 degraded", "Shard 1 " + others.get(0).label() + " unreachable");
         others.get(1).kill();

@@ -29,7 +29,7 @@ final class ExamplesIT {
     /** Long enough for Maven and npm to download the dependencies. */
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
     /** Reduces the CPU time of Maven and of the Java examples, which run for only a few seconds. */
-    private static final String JAVA_OPTIONS = "-XX:TieredStopAtLevel=1";
+    private static final String JAVA_OPTIONS = DistributionLauncher.SHORT_LIVED;
 
     private static Path directory;
     private static SingleNodeCluster node;

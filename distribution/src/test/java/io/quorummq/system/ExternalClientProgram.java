@@ -79,7 +79,9 @@ final class ExternalClientProgram {
         var words = new ArrayList<String>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC"));
+                "-XX:+UseSerialGC",
+                "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:-BytecodeVerificationRemote"));
         words.addAll(options);
         words.addAll(List.of("-cp", classPath, mainClass));
         words.addAll(List.of(arguments));

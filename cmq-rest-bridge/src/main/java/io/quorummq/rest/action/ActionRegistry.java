@@ -4,21 +4,29 @@ package io.quorummq.rest.action;
 import io.quorummq.core.CmqError;
 import io.quorummq.rest.action.management.BrowseMessages;
 import io.quorummq.rest.action.management.CancelMove;
+import io.quorummq.rest.action.management.CloseConnection;
+import io.quorummq.rest.action.management.CloseConsumer;
 import io.quorummq.rest.action.management.DeclareQueue;
 import io.quorummq.rest.action.management.DeclareTopic;
+import io.quorummq.rest.action.management.DescribeAddressSettings;
 import io.quorummq.rest.action.management.DescribeConnections;
 import io.quorummq.rest.action.management.DescribeConsumers;
 import io.quorummq.rest.action.management.DescribeDeadLetters;
+import io.quorummq.rest.action.management.DescribeHistory;
 import io.quorummq.rest.action.management.DescribeMoves;
 import io.quorummq.rest.action.management.DescribeOverview;
 import io.quorummq.rest.action.management.DescribeQueues;
+import io.quorummq.rest.action.management.DescribeSubscriptions;
 import io.quorummq.rest.action.management.DescribeTenants;
 import io.quorummq.rest.action.management.DescribeTopics;
 import io.quorummq.rest.action.management.DiscardMessages;
 import io.quorummq.rest.action.management.MoveMessages;
+import io.quorummq.rest.action.management.PauseQueue;
 import io.quorummq.rest.action.management.PurgeQueue;
 import io.quorummq.rest.action.management.PutMessage;
 import io.quorummq.rest.action.management.RemoveQueue;
+import io.quorummq.rest.action.management.ResumeQueue;
+import io.quorummq.rest.action.management.SetAckTimeout;
 import io.quorummq.rest.action.message.BatchDeleteMessage;
 import io.quorummq.rest.action.message.BatchExtendLease;
 import io.quorummq.rest.action.message.BatchReceiveMessage;
@@ -51,6 +59,7 @@ import io.quorummq.rest.action.shard.UnsubscribeQueue;
 import io.quorummq.rest.action.subscription.ClearSubscriptionFilterTags;
 import io.quorummq.rest.action.subscription.GetSubscriptionAttributes;
 import io.quorummq.rest.action.subscription.ListSubscriptionByTopic;
+import io.quorummq.rest.action.subscription.RetrySubscription;
 import io.quorummq.rest.action.subscription.SetSubscriptionAttributes;
 import io.quorummq.rest.action.subscription.Subscribe;
 import io.quorummq.rest.action.subscription.Unsubscribe;
@@ -127,6 +136,10 @@ public final class ActionRegistry {
                 new SetSubscriptionAttributes(),
                 new ClearSubscriptionFilterTags(),
                 new Unsubscribe(),
+                new RetrySubscription(),
+                new DescribeSubscriptions(),
+                new DescribeHistory(),
+                new DescribeAddressSettings(),
                 new DescribeOverview(),
                 new DescribeQueues(),
                 new DescribeTopics(),
@@ -139,6 +152,11 @@ public final class ActionRegistry {
                 new DescribeMoves(),
                 new CancelMove(),
                 new PurgeQueue(),
+                new PauseQueue(),
+                new ResumeQueue(),
+                new SetAckTimeout(),
+                new CloseConsumer(),
+                new CloseConnection(),
                 new PutMessage(),
                 new DeclareQueue(),
                 new DeclareTopic(),

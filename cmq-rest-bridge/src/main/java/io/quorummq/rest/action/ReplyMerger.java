@@ -12,6 +12,9 @@ import java.util.function.IntFunction;
 
 /** Builds the reply to a request from the replies of all shards of its tenant. */
 public interface ReplyMerger {
+    /** The member of a {@linkplain RequestParams#allowsPartial partial} reply that lists the shards it leaves out. */
+    String UNAVAILABLE_SHARDS = "unavailableShards";
+
     /** Asks the shards and merges their replies. A request is rejected as by {@link Action#perform}. */
     CompletionStage<Reply> merge(Shards shards, CmqQueueService queues, Caller caller);
 
@@ -22,7 +25,8 @@ public interface ReplyMerger {
 
         /**
          * Executes the request on every shard, and completes with the members of the replies by shard. Fails with the
-         * error of a shard that rejects the request, and with 6000/10050 if a shard is unavailable.
+         * error of a shard that rejects the request, and with 6000/10050 if a shard is unavailable. If the request
+         * {@linkplain RequestParams#allowsPartial allows} it, such a shard is left out of this and all later results.
          *
          * @param windows the {@linkplain RequestParams#window() window} of its list that each shard returns
          */

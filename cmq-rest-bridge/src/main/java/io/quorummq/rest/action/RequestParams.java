@@ -49,6 +49,11 @@ public final class RequestParams {
         return window;
     }
 
+    /** Returns whether a list may leave out the shards that are unavailable, instead of failing. */
+    public boolean allowsPartial() {
+        return flag("allowPartial").orElse(0) == 1;
+    }
+
     /** Returns all parameters as received, for verifying the signature. */
     public Map<String, String> all() {
         return values;

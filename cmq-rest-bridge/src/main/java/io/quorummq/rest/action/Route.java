@@ -84,6 +84,14 @@ public sealed interface Route {
         }
     }
 
-    /** Executes the request on every shard of the tenant. The home shard merges the replies. */
+    /** Searches for a client connection, which is on the shard of its login. */
+    record ConnectionHolder(String id) implements Holder {
+        @Override
+        public boolean isIn(CmqQueueService queues) {
+            return queues.management().hasConnection(id);
+        }
+    }
+
+    /** Executes the request on every shard of the tenant. The home shard merges the replies, if it is available. */
     record Merged(ReplyMerger merger) implements Route {}
 }

@@ -51,6 +51,9 @@ final class Problem extends RuntimeException {
         if (type == ProblemType.UNAUTHENTICATED) {
             headers.put("WWW-Authenticate", "Basic realm=\"QuorumMQ\", charset=\"UTF-8\"");
         }
+        if (type == ProblemType.INVALID_TOKEN) {
+            headers.put("WWW-Authenticate", "Bearer realm=\"QuorumMQ\", error=\"invalid_token\"");
+        }
         if (type.retryAfterSeconds() > 0) {
             headers.put("Retry-After", Long.toString(type.retryAfterSeconds()));
         }

@@ -8,6 +8,7 @@ import java.util.Locale;
 enum ProblemType {
     INVALID_REQUEST(400, "Invalid request"),
     UNAUTHENTICATED(401, "Authentication required"),
+    INVALID_TOKEN(401, "Invalid token"),
     PERMISSION_DENIED(403, "Permission denied"),
     TLS_REQUIRED(403, "TLS required"),
     CROSS_SITE_REQUEST(403, "Cross-site request rejected"),
@@ -62,7 +63,7 @@ enum ProblemType {
     /** Returns the CMQ error under which the metrics count a request that did not reach an action. */
     CmqError countedAs() {
         return switch (this) {
-            case UNAUTHENTICATED, TLS_REQUIRED, CROSS_SITE_REQUEST, TOO_MANY_FAILED_LOGINS ->
+            case UNAUTHENTICATED, INVALID_TOKEN, TLS_REQUIRED, CROSS_SITE_REQUEST, TOO_MANY_FAILED_LOGINS ->
                 CmqError.AUTHENTICATION_FAILED;
             case THROTTLED -> CmqError.INTERFACE_FREQUENCY;
             case INTERNAL_ERROR -> CmqError.INTERNAL_ERROR;

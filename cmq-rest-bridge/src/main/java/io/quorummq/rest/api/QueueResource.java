@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.eclipse.jetty.http.HttpStatus;
 
-/** Creates, lists, changes, rewinds and deletes queues. */
+/** Creates, lists, changes, pauses, rewinds and deletes queues. */
 @Path(RestApi.ROOT)
 public final class QueueResource {
     private static final Schema DEAD_LETTER_POLICY = Schema.of(
@@ -43,6 +43,7 @@ public final class QueueResource {
             integer("maxBytesPerSecond").as("maxBps").removable(),
             flag("trace"),
             flag("orderedGroups"),
+            integer("ackTimeoutSeconds").removable(),
             object("deadLetterPolicy", DEAD_LETTER_POLICY).removable());
 
     private static final Schema SUMMARY = Schema.of(
@@ -50,6 +51,7 @@ public final class QueueResource {
 
     static final Schema QUEUE = SUMMARY.and(ATTRIBUTES)
             .and(
+                    flag("paused"),
                     integer("visibleMessages").as("activeMsgNum").required(),
                     integer("leasedMessages").as("inactiveMsgNum").required(),
                     integer("delayedMessages").as("delayMsgNum").required(),
@@ -109,6 +111,18 @@ public final class QueueResource {
     }
 
     @POST
+    @Path("queues/{queue}/pause")
+    public CompletionStage<Response> pauseQueue(ContainerRequestContext context) {
+        return RestCall.of(context).perform("PauseQueue", HttpStatus.NO_CONTENT_204);
+    }
+
+    @POST
+    @Path("queues/{queue}/resume")
+    public CompletionStage<Response> resumeQueue(ContainerRequestContext context) {
+        return RestCall.of(context).perform("ResumeQueue", HttpStatus.NO_CONTENT_204);
+    }
+
+    @POST
     @Path("queues/{queue}/rewind")
     public CompletionStage<Response> rewindQueue(ContainerRequestContext context) {
         return RestCall.withQuery(context, REWIND).perform("RewindQueue", HttpStatus.NO_CONTENT_204);
@@ -150,6 +164,7 @@ public final class QueueResource {
             members.put("deadLetterPolicy", policy);
         }
         members.putIfAbsent("orderedGroups", 0);
+        members.putIfAbsent("paused", 0);
         return QUEUE.select(members);
     }
 }

@@ -4,8 +4,10 @@ package io.quorummq.rest.api;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.request.RequestRouter;
+import io.quorummq.rest.transport.HttpsTls;
 import io.quorummq.rest.transport.RestSettings;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -14,6 +16,9 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Semaphore;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
@@ -42,6 +47,9 @@ public final class RestApi {
     private final RestAuthenticator authenticator;
     private final int bodyBytesMax;
 
+    /** The share of the body memory that requests may hold while they wait for a directory, which may be down. */
+    private final Semaphore waitingBodyBytes;
+
     public RestApi(
             RestSettings settings,
             RequestRouter requests,
@@ -51,6 +59,7 @@ public final class RestApi {
         this.requests = requests;
         this.authenticator = new RestAuthenticator(credentials, settings.restAllowsPlaintext(), clock, random);
         this.bodyBytesMax = settings.maxRequestBytes();
+        this.waitingBodyBytes = new Semaphore((int) (settings.maxBodyMemoryBytes() / 4));
     }
 
     /** Returns whether the request is addressed to this API. */
@@ -77,33 +86,57 @@ public final class RestApi {
         return new ProblemMapper(requests);
     }
 
-    /** Checks and authenticates a request. If it is rejected, sends the error and returns an empty result. */
-    public Optional<Admitted> admit(Request request, byte[] body, Response response, Callback callback) {
+    /**
+     * Checks and authenticates a request without blocking. If it is rejected, sends the error and completes with an
+     * empty result. The future completes on one of the server's threads.
+     */
+    public CompletableFuture<Optional<Admitted>> admit(
+            Request request, byte[] body, Response response, Callback callback) {
         try {
             var path = RequestTarget.canonicalPath(request.getHttpURI());
-            var secretId = path.equals(OPENAPI) ? "" : authenticate(request);
-            var encoding = request.getHeaders().get(HttpHeader.CONTENT_ENCODING);
-            if (encoding != null) {
-                throw ProblemType.UNSUPPORTED_ENCODING.because(
-                        "The body must not be compressed (Content-Encoding: " + Problem.shown(encoding) + ")");
-            }
-            response.getHeaders().add(SECURITY_HEADERS);
-            var call = new RestCall(requests, secretId, request, response.getHeaders(), body);
-            return Optional.of(new Admitted(path, Map.of(RestCall.class.getName(), call)));
+            var login = path.equals(OPENAPI) ? CompletableFuture.completedFuture("") : authenticate(request, body);
+            return login.thenApply(account -> Optional.of(startCall(path, account, request, body, response)))
+                    .exceptionally(failure -> {
+                        if (!(FutureFailure.cause(failure) instanceof Problem problem)) {
+                            throw new CompletionException(failure);
+                        }
+                        reject(problem, response, callback);
+                        return Optional.empty();
+                    });
         } catch (Problem problem) {
             reject(problem, response, callback);
-            return Optional.empty();
+            return CompletableFuture.completedFuture(Optional.empty());
         }
     }
 
-    private String authenticate(Request request) {
+    private CompletableFuture<String> authenticate(Request request, byte[] body) {
         var connection = request.getConnectionMetaData();
         if (!(connection.getRemoteSocketAddress() instanceof InetSocketAddress client)) {
             throw ProblemType.UNAVAILABLE.because("The connection has been closed");
         }
         // Check the connection itself, because a client can claim any scheme in the request line.
         var isTls = connection.getConnection().getEndPoint().isSecure();
-        return authenticator.authenticate(request.getHeaders(), client.getAddress(), isTls);
+        var login = authenticator.authenticate(
+                request.getHeaders(), client.getAddress(), isTls, HttpsTls.clientCertificates(request));
+        if (login.isDone()) {
+            return login;
+        }
+        if (!waitingBodyBytes.tryAcquire(body.length)) {
+            throw RestAuthenticator.loginUnavailable();
+        }
+        return login.whenCompleteAsync(
+                (account, failure) -> waitingBodyBytes.release(body.length), request.getContext());
+    }
+
+    private Admitted startCall(String path, String account, Request request, byte[] body, Response response) {
+        var encoding = request.getHeaders().get(HttpHeader.CONTENT_ENCODING);
+        if (encoding != null) {
+            throw ProblemType.UNSUPPORTED_ENCODING.because(
+                    "The body must not be compressed (Content-Encoding: " + Problem.shown(encoding) + ")");
+        }
+        response.getHeaders().add(SECURITY_HEADERS);
+        var call = new RestCall(requests, account, request, response.getHeaders(), body);
+        return new Admitted(path, Map.of(RestCall.class.getName(), call));
     }
 
     /** Reports that the body of a request is too large, or that there is no memory for it at the moment. */

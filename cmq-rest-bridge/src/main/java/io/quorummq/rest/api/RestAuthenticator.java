@@ -1,24 +1,24 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.api;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.credential.LoginRequest;
+import io.quorummq.core.credential.LoginResult;
 import io.quorummq.core.credential.PasswordVerifier;
 import io.quorummq.core.credential.RejectionLog;
+import io.quorummq.rest.transport.HttpLogins;
 import java.net.InetAddress;
 import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
 import java.time.InstantSource;
-import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.eclipse.jetty.http.HttpFields;
-import org.eclipse.jetty.http.HttpHeader;
 
-/** Authenticates the requests of the REST API with HTTP Basic authentication. */
+/** Authenticates the requests of the REST API with a built-in credential or an external login. */
 final class RestAuthenticator {
-    private static final String SCHEME = "Basic ";
-
     /** Longer than the id of any credential. */
     private static final int USER_CHARACTERS_MAX = 129;
 
@@ -26,6 +26,10 @@ final class RestAuthenticator {
     private final boolean allowsPlaintext;
     private final PasswordVerifier passwords;
     private final FailedLogins failedLogins;
+
+    /** A separate table, because any name may be an external user, and invented names must not evict real entries. */
+    private final FailedLogins failedExternalLogins;
+
     private final RejectionLog rejections;
 
     RestAuthenticator(Credentials credentials, boolean allowsPlaintext, InstantSource clock, SecureRandom random) {
@@ -33,39 +37,34 @@ final class RestAuthenticator {
         this.allowsPlaintext = allowsPlaintext;
         this.passwords = new PasswordVerifier(random);
         this.failedLogins = new FailedLogins(clock);
+        this.failedExternalLogins = new FailedLogins(clock);
         this.rejections = new RejectionLog("REST API login", clock);
     }
 
-    /** Returns the id of the request's credential, or throws a {@link Problem}. */
-    String authenticate(HttpFields headers, InetAddress client, boolean isTls) {
+    /**
+     * Returns the {@linkplain Credential#account account} of the request's user. A {@link Problem} is thrown or fails
+     * the future. Only an external login that is not cached completes later, on a thread that must not be blocked.
+     */
+    CompletableFuture<String> authenticate(
+            HttpFields headers, InetAddress client, boolean isTls, List<X509Certificate> certificates) {
         // These checks come first, so that no browser asks for a key that would then be exposed.
         CrossSiteGuard.check(headers);
         if (!isTls && !allowsPlaintext && !client.isLoopbackAddress()) {
             throw ProblemType.TLS_REQUIRED.because("Without TLS, the REST API accepts requests only from the node's"
                     + " own machine. Use 'https-port' of CmqBridge in broker.xml, or set 'rest-allow-plaintext'.");
         }
-        var login = login(headers);
-        var colon = login.indexOf(':');
-        if (colon <= 0) {
-            throw ProblemType.UNAUTHENTICATED.because(
-                    "Use HTTP Basic authentication with a secretId as user name and its secretKey as password.");
+        var login = HttpLogins.read(headers, certificates).orElseThrow(RestAuthenticator::loginRequired);
+        var name = login.user();
+        var password = Objects.requireNonNullElse(login.password(), "");
+        if (credentials.externalLogins().handles(login)) {
+            return name == null ? verifyWithoutName(login, client) : verifyExternal(login, name, password, client);
         }
-        var user = login.substring(0, Math.min(colon, USER_CHARACTERS_MAX));
-        verify(user, login.substring(colon + 1), client);
-        return user;
-    }
-
-    private static String login(HttpFields headers) {
-        var header = String.valueOf(headers.get(HttpHeader.AUTHORIZATION));
-        if (!header.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
-            return "";
+        if (name == null) {
+            throw loginRequired();
         }
-        try {
-            return new String(
-                    Base64.getDecoder().decode(header.substring(SCHEME.length()).strip()), UTF_8);
-        } catch (IllegalArgumentException notBase64) {
-            return "";
-        }
+        var user = name.substring(0, Math.min(name.length(), USER_CHARACTERS_MAX));
+        verify(user, password, client);
+        return CompletableFuture.completedFuture(user);
     }
 
     /** The error does not reveal whether the user exists; the log does. */
@@ -84,7 +83,69 @@ final class RestAuthenticator {
                 user,
                 client.getHostAddress(),
                 () -> keys.isEmpty() ? "there is no such credential" : "the key is wrong");
-        throw ProblemType.UNAUTHENTICATED.because("The secretId or the secretKey is wrong.");
+        throw wrongKey();
+    }
+
+    private CompletableFuture<String> verifyExternal(
+            LoginRequest login, String user, String password, InetAddress client) {
+        var counted = HttpLogins.throttledName(user);
+        if (!failedExternalLogins.allows(client, counted, password)) {
+            throw tooManyFailures(counted, client);
+        }
+        return logIn(login, client).thenApply(result -> {
+            // Guesses that were sent at the same time have all passed the first check.
+            if (!failedExternalLogins.allows(client, counted, password)) {
+                throw tooManyFailures(counted, client);
+            }
+            if (result instanceof LoginResult.Accepted accepted) {
+                return accepted.credential().account();
+            }
+            throw failedExternalLogins.failed(client, counted, password, true)
+                    ? tooManyFailures(counted, client)
+                    : wrongKey();
+        });
+    }
+
+    /** Tokens and certificates cannot be guessed, so their failures are not limited. */
+    private CompletableFuture<String> verifyWithoutName(LoginRequest login, InetAddress client) {
+        return logIn(login, client).thenApply(result -> {
+            if (result instanceof LoginResult.Accepted accepted) {
+                return accepted.credential().account();
+            }
+            throw login.password() == null
+                    ? ProblemType.UNAUTHENTICATED.because(
+                            "The client certificate does not belong to a user with a role.")
+                    : ProblemType.INVALID_TOKEN.because(
+                            "The token is invalid or has expired, or its user has no role.");
+        });
+    }
+
+    /** Completes with an accepted or a rejected login, and fails if it cannot be verified. */
+    private CompletableFuture<LoginResult> logIn(LoginRequest login, InetAddress client) {
+        var address = client.getHostAddress();
+        return credentials.externalLogins().logIn(login, address).thenApply(result -> {
+            if (result instanceof LoginResult.Unavailable unavailable) {
+                rejections.add(login.claimedName(), address, unavailable::reason);
+                throw loginUnavailable();
+            }
+            if (result instanceof LoginResult.Rejected rejected) {
+                rejections.add(login.claimedName(), address, rejected::reason);
+            }
+            return result;
+        });
+    }
+
+    static Problem loginUnavailable() {
+        return ProblemType.UNAVAILABLE.because("The login cannot be verified at the moment. Nothing was done.");
+    }
+
+    private static Problem loginRequired() {
+        return ProblemType.UNAUTHENTICATED.because(
+                "Use HTTP Basic authentication with a secretId as user name and its secretKey as password.");
+    }
+
+    private static Problem wrongKey() {
+        return ProblemType.UNAUTHENTICATED.because("The secretId or the secretKey is wrong.");
     }
 
     private Problem tooManyFailures(String user, InetAddress client) {

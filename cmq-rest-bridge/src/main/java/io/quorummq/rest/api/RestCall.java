@@ -38,14 +38,13 @@ final class RestCall {
     private final byte[] body;
     private final ActionParameters parameters = new ActionParameters();
 
-    RestCall(
-            RequestRouter requests, String secretId, Request request, HttpFields.Mutable responseHeaders, byte[] body) {
+    RestCall(RequestRouter requests, String account, Request request, HttpFields.Mutable responseHeaders, byte[] body) {
         this.requests = requests;
         this.id = requests.nextId();
         this.request = request;
         this.responseHeaders = responseHeaders;
         this.body = body;
-        parameters.put("SecretId", secretId);
+        parameters.put("SecretId", account);
         parameters.rename("SecretId", "credential");
     }
 

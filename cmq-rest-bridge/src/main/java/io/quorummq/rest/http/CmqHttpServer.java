@@ -204,7 +204,8 @@ public final class CmqHttpServer implements AutoCloseable {
                         "the CMQ HTTPS port",
                         endpoint,
                         settings.keyStore().orElseThrow(),
-                        settings.keyStorePassword().orElseThrow()));
+                        settings.keyStorePassword().orElseThrow(),
+                        settings.trustStore().orElse(null)));
     }
 
     private static void open(CmqConnector connector) {

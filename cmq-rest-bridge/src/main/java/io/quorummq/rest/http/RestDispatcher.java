@@ -2,6 +2,8 @@
 package io.quorummq.rest.http;
 
 import io.quorummq.core.CmqException;
+import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.rest.api.RestApi;
 import java.util.List;
 import org.eclipse.jetty.server.Request;
@@ -23,9 +25,14 @@ final class RestDispatcher {
 
     void dispatch(Request request, byte[] body, Response response, Callback callback) {
         try {
-            api.admit(request, body, response, callback)
-                    .ifPresent(admitted ->
-                            resources().dispatch(request, admitted.path(), admitted.properties(), response, callback));
+            var dispatched = api.admit(request, body, response, callback)
+                    .thenAccept(result -> result.ifPresent(admitted ->
+                            resources().dispatch(request, admitted.path(), admitted.properties(), response, callback)));
+            BackgroundTasks.whenDone(dispatched, (done, bug) -> {
+                if (bug != null) {
+                    Response.writeError(request, response, callback, FutureFailure.cause(bug));
+                }
+            });
         } catch (RuntimeException | Error bug) {
             Response.writeError(request, response, callback, bug);
         }

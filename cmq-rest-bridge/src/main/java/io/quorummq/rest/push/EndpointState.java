@@ -29,6 +29,9 @@ sealed interface EndpointState {
     /** Returns the state after the endpoint has requested a pause with {@code Retry-After}. */
     EndpointState throttled(Instant now, Duration pause);
 
+    /** Returns the state after an operator has ended the current pause. */
+    EndpointState resumed(Instant now);
+
     /** Returns whether the endpoint is reported to operators as not accepting messages. */
     boolean isFailing();
 
@@ -57,6 +60,11 @@ sealed interface EndpointState {
         @Override
         public EndpointState throttled(Instant now, Duration pause) {
             return Throttled.after(1, now, pause);
+        }
+
+        @Override
+        public EndpointState resumed(Instant now) {
+            return this;
         }
 
         @Override
@@ -111,6 +119,11 @@ sealed interface EndpointState {
         }
 
         @Override
+        public EndpointState resumed(Instant now) {
+            return new Failing(tries, now);
+        }
+
+        @Override
         public boolean isFailing() {
             return true;
         }
@@ -149,6 +162,11 @@ sealed interface EndpointState {
         @Override
         public int availableSlots(int posted, int most, Instant now) {
             return posted == 0 && !now.isBefore(next) ? 1 : 0;
+        }
+
+        @Override
+        public EndpointState resumed(Instant now) {
+            return new Throttled(times, now);
         }
 
         @Override

@@ -32,7 +32,7 @@ public final class IpNetworkSet {
         }
     }
 
-    boolean contains(InetAddress address) {
+    public boolean contains(InetAddress address) {
         return blocks.test(address);
     }
 

@@ -2,11 +2,13 @@
 package io.quorummq.rest.push;
 
 import io.quorummq.core.LineSanitizer;
+import io.quorummq.core.push.PushDelivery;
 import io.quorummq.core.push.PushMessage;
 import io.quorummq.core.push.PushQueue;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.DeadlineTimer;
 import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.core.topic.PushStatus;
 import io.quorummq.core.topic.SubscriptionTarget;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * Pushes the messages of one subscription with limited concurrency, as fast as its endpoint accepts them. A message
  * that is waiting for a retry is returned to its queue and does not occupy a slot in the window.
  */
-final class PushWindow {
+final class PushWindow implements PushDelivery {
     /** The maximum number of concurrent push requests. */
     static final int MESSAGES_MAX = 32;
 
@@ -57,6 +59,7 @@ final class PushWindow {
     private final PushMetrics meters;
     private final PushBodyMemory memory;
     private final DeadlineTimer alarm;
+    private EndpointOutcomes outcomes = EndpointOutcomes.NONE;
     private EndpointState endpoint = EndpointState.NEW;
     /** The URL of the last failed request. A pause applies only to this URL. */
     private String failedUrl = "";
@@ -91,6 +94,19 @@ final class PushWindow {
         this.meters = meters;
         this.memory = memory;
         this.alarm = new DeadlineTimer(timer, clock, this::fill);
+    }
+
+    @Override
+    public synchronized PushStatus status() {
+        return outcomes.of(queue.subscription().target().endpoint()).status(endpoint, clock.instant());
+    }
+
+    @Override
+    public void resume() {
+        synchronized (this) {
+            endpoint = endpoint.resumed(clock.instant());
+        }
+        fill();
     }
 
     /** Requests as many messages from the queue as may be posted now. */
@@ -205,6 +221,7 @@ final class PushWindow {
         BackgroundTasks.whenDone(send(target, message, timeout), (response, failure) -> {
             if (response == null) {
                 meters.recordNoResponse();
+                recordError(target, PushErrors.describe(failure));
                 failed(
                         target,
                         message,
@@ -214,17 +231,23 @@ final class PushWindow {
             } else if (response.isSuccess()) {
                 meters.recordAccepted();
                 synchronized (this) {
+                    outcomes = outcomes.of(target.endpoint()).succeeded(clock.instant());
                     updateState(endpoint.onAccepted(clock.instant()), "");
                 }
                 settled(queue.delete(message), message);
             } else {
                 meters.recordRejected();
+                recordError(target, response.toString());
                 response.retryAfter()
                         .ifPresentOrElse(
                                 pause -> throttled(target, message, pause, response.toString()),
                                 () -> failed(target, message, response.toString()));
             }
         });
+    }
+
+    private synchronized void recordError(SubscriptionTarget.HttpTarget target, String reason) {
+        outcomes = outcomes.of(target.endpoint()).failed(clock.instant(), reason);
     }
 
     private CompletableFuture<PushResponse> send(

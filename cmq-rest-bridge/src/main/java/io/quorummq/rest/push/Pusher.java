@@ -68,6 +68,7 @@ public final class Pusher implements PushListener, AutoCloseable {
 
     private void open(PushQueue queue, InstantSource queueClock) {
         var window = new PushWindow(queue, this::post, timer, queueClock, random, meters, memory);
+        queue.attach(window);
         timer.execute(window::fill);
     }
 

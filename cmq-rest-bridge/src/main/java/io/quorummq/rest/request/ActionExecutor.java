@@ -122,7 +122,7 @@ final class ActionExecutor {
         }
 
         private CompletionStage<Reply> perform(Action named, CmqQueueService own, RequestParams params) {
-            return broker.traces().onBehalfOf(account(), () -> named.perform(own, params, this));
+            return broker.traces().onBehalfOf(request.callerId(), () -> named.perform(own, params, this));
         }
 
         /** Executes a request of a tenant that is on several shards. Only its first shard counts it toward the limit. */
@@ -143,7 +143,7 @@ final class ActionExecutor {
             }
             own.admit(named.traffic());
             if (route instanceof Route.Merged merged) {
-                return merged.merger().merge(shards, own, this);
+                return merged.merger().merge(shards, own, this).thenApply(shards::withUnavailableShards);
             }
             if (missing == null) {
                 return performWithAnswers(named, own, params);
@@ -173,7 +173,7 @@ final class ActionExecutor {
             }
             if (action != null && action.isAudited() && !isForAnotherShard && mayHaveEffect(action, cause)) {
                 Audit.log(
-                        account(),
+                        request.callerId(),
                         action.name()
                                 + (performed == null ? ", with unknown outcome, " : " ")
                                 + request.formatParameters());

@@ -3,6 +3,7 @@ package io.quorummq.rest.request;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorummq.core.Accounts;
 import io.quorummq.core.Page;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.RequestParams;
@@ -94,9 +95,14 @@ public record AuthenticatedRequest(
         return new AuthenticatedRequest(id, clientRequestId, question.name(), all, host, Duration.ZERO, true);
     }
 
-    /** Returns the ID of the credential that authenticated the request. */
+    /** Returns the {@linkplain io.quorummq.core.credential.Credential#account account} of the authenticated caller. */
     String account() {
         return parameters.getOrDefault("SecretId", "");
+    }
+
+    /** Returns the ID of the caller's credential, without the roles that the account of an external user contains. */
+    String callerId() {
+        return Accounts.idOf(account());
     }
 
     /**

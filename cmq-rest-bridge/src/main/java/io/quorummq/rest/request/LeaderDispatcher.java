@@ -31,6 +31,11 @@ final class LeaderDispatcher {
     /** The time that a forwarded receive may take in addition to its polling time. */
     private static final Duration FORWARDED_MARGIN = Duration.ofSeconds(5);
 
+    /** How long a partial list waits for a shard to have a leader, and for its response, before leaving it out. */
+    private static final Duration PARTIAL_LEADER_WAIT = Duration.ofSeconds(1);
+
+    private static final Duration PARTIAL_FORWARDED_MAX = Duration.ofSeconds(5);
+
     /** How often a request that waits for a leader checks whether its tenant has moved to another shard. */
     private static final Duration LAYOUT_CHECK_PERIOD = Duration.ofSeconds(1);
 
@@ -78,11 +83,13 @@ final class LeaderDispatcher {
         private final Action action;
         private final OptionalInt givenShard;
         private final boolean isReceive;
+        private final Duration forwardedMax;
         private final ClientConnection connection;
         private AuthenticatedRequest request;
         private ShardTable.Entry shard = shards.get(0);
         private Duration patience;
         private int timesNotTaken;
+        private int attempts;
 
         PendingRequest(
                 Action action, AuthenticatedRequest request, OptionalInt givenShard, ClientConnection connection) {
@@ -90,7 +97,11 @@ final class LeaderDispatcher {
             this.action = action;
             this.givenShard = givenShard;
             this.isReceive = polling.isPresent();
-            this.patience = polling.orElse(leaderWait);
+            var isDispensable = request.isFromShard()
+                    && request.params().window().isPresent()
+                    && request.params().allowsPartial();
+            this.patience = isDispensable ? PARTIAL_LEADER_WAIT : polling.orElse(leaderWait);
+            this.forwardedMax = isDispensable ? PARTIAL_FORWARDED_MAX : FORWARDED_MAX;
             this.request = request;
             this.connection = connection;
         }
@@ -101,7 +112,9 @@ final class LeaderDispatcher {
                     pause(); // A split has created the shard, and this node has not heard of it yet.
                     return;
                 }
-                shard = givenShard.isPresent() ? shards.get(givenShard.getAsInt()) : shards.of(action, request);
+                shard = givenShard.isPresent()
+                        ? shards.get(givenShard.getAsInt())
+                        : shards.of(action, request, attempts++);
                 var leader = shard.leader();
                 if (leader.broker().isPresent()) {
                     executeLocally();
@@ -142,7 +155,7 @@ final class LeaderDispatcher {
                 longPolls.add(forwarded, connection);
             }
             var isLate = new AtomicBoolean();
-            var limit = isReceive ? patience.minus(request.waited()).plus(FORWARDED_MARGIN) : FORWARDED_MAX;
+            var limit = isReceive ? patience.minus(request.waited()).plus(FORWARDED_MARGIN) : forwardedMax;
             var timer = threads.schedule(
                     () -> {
                         isLate.set(true);

@@ -154,7 +154,7 @@ public final class RequestRouter implements AutoCloseable {
                         meters.count(action.name(), answered.code(), begun);
                         return answered;
                     })
-                    .thenCompose(answer -> delayIfThrottled(answer, request.account()));
+                    .thenCompose(answer -> delayIfThrottled(answer, request.callerId()));
         } catch (RuntimeException | Error failure) {
             var refusal = errorResponse(id, failure, CmqError.INTERNAL_ERROR);
             meters.count(RequestMeters.NO_ACTION, refusal.code(), begun);

@@ -24,7 +24,8 @@ final class RequestVersion {
     static final byte FROM_SHARD = 4;
 
     private static final Set<String> OFF = Set.of("", "0", "false");
-    private static final Set<String> LATEST_FLAGS = Set.of("orderedGroups", "allNames", "includeMetadata");
+    private static final Set<String> LATEST_FLAGS =
+            Set.of("orderedGroups", "ackTimeoutSeconds", "allNames", "includeMetadata");
 
     private RequestVersion() {}
 

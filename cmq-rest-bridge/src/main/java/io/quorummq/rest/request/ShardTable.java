@@ -8,6 +8,7 @@ import io.quorummq.core.tenant.NameRanges;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -43,32 +44,39 @@ final class ShardTable {
     /**
      * Returns the shard that is expected to own the request's name or tenant. While this node does not know that shard,
      * the result is shard 0, which rejects the request as misrouted.
+     *
+     * @param attempt how often the request has been tried before
      */
-    Entry of(Action action, AuthenticatedRequest request) {
+    Entry of(Action action, AuthenticatedRequest request, int attempt) {
         var count = count();
         var number = count == 1
                 ? 0
                 : tenantOf(action, request)
-                        .map(tenant -> shardOf(tenant, action, request))
+                        .map(tenant -> shardOf(tenant, action, request, attempt))
                         .orElse(0);
         return get(number < count ? number : 0);
     }
 
-    private int shardOf(TenantName tenant, Action action, AuthenticatedRequest request) {
+    private int shardOf(TenantName tenant, Action action, AuthenticatedRequest request, int attempt) {
         var home = homes.applyAsInt(tenant);
         var moved = ranges.apply(tenant);
-        return moved.isEmpty()
-                ? home
-                : action.route(request.params())
-                        .firstStop()
-                        .map(name -> moved.shardOf(name, home))
-                        .orElse(home);
+        if (moved.isEmpty()) {
+            return home;
+        }
+        var params = request.params();
+        var route = action.route(params);
+        if (route instanceof Route.Merged && params.allowsPartial()) {
+            // Any shard can merge a list, and the home may be the one that is unavailable.
+            var all = List.copyOf(moved.shards(home));
+            return all.get((all.indexOf(home) + attempt) % all.size());
+        }
+        return route.firstStop().map(name -> moved.shardOf(name, home)).orElse(home);
     }
 
     /** Returns empty for a request that shard 0 executes, including one whose credential this node does not know. */
     private Optional<TenantName> tenantOf(Action action, AuthenticatedRequest request) {
         return credentials
-                .find(request.account())
+                .findAccount(request.account())
                 .map(Credential::tenant)
                 .flatMap(own -> own.isDefault()
                         ? action.shardChoice().tenant(new RequestParams(request.parameters()))

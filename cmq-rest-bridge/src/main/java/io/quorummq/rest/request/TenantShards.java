@@ -2,6 +2,7 @@
 package io.quorummq.rest.request;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.CmqException;
 import io.quorummq.core.Page;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.remote.OtherShards;
@@ -9,6 +10,7 @@ import io.quorummq.core.remote.QueueInfo;
 import io.quorummq.core.remote.QueueReference;
 import io.quorummq.core.remote.TenantPart;
 import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.ReplyMerger;
 import io.quorummq.rest.action.Route;
@@ -48,6 +50,7 @@ final class TenantShards implements OtherShards, ReplyMerger.Shards {
     private final TenantPart part;
     private final AuthenticatedRequest request;
     private final Set<Integer> known;
+    private final Set<Integer> unavailable = new ConcurrentSkipListSet<>();
 
     /**
      * Creates the calls for one request.
@@ -122,7 +125,44 @@ final class TenantShards implements OtherShards, ReplyMerger.Shards {
 
     @Override
     public CompletionStage<SortedMap<Integer, Map<String, Object>>> ask(IntFunction<Page.Window> windows) {
-        return callAll(true, shard -> call(OptionalInt.of(shard), request.forWindow(windows.apply(shard))));
+        IntFunction<CompletableFuture<Map<String, Object>>> ask =
+                shard -> call(OptionalInt.of(shard), request.forWindow(windows.apply(shard)));
+        if (!request.params().allowsPartial()) {
+            return callAll(true, ask);
+        }
+        return callAll(true, shard -> callIfAvailable(shard, ask)).thenApply(replies -> {
+            replies.keySet().removeAll(unavailable);
+            if (replies.isEmpty()) {
+                throw CmqError.INTERNAL_ERROR.explained("all shards of the tenant are unavailable");
+            }
+            return replies;
+        });
+    }
+
+    /** Completes without members if the shard is unavailable, or was when this request last called it. */
+    private CompletableFuture<Map<String, Object>> callIfAvailable(
+            int shard, IntFunction<CompletableFuture<Map<String, Object>>> call) {
+        if (unavailable.contains(shard)) {
+            return CompletableFuture.completedFuture(Map.of());
+        }
+        return call.apply(shard).exceptionallyCompose(failure -> {
+            if (FutureFailure.cause(failure) instanceof CmqException rejection
+                    && rejection.error() == CmqError.INTERNAL_ERROR) {
+                unavailable.add(shard);
+                return CompletableFuture.completedFuture(Map.of());
+            }
+            return CompletableFuture.failedFuture(failure);
+        });
+    }
+
+    /** Returns a merged reply with the shards that it leaves out, if there are any. */
+    Reply withUnavailableShards(Reply reply) {
+        if (unavailable.isEmpty()) {
+            return reply;
+        }
+        var members = new LinkedHashMap<>(reply.members());
+        members.put(ReplyMerger.UNAVAILABLE_SHARDS, List.copyOf(unavailable));
+        return new Reply(reply.outcome(), reply.message(), members);
     }
 
     @Override

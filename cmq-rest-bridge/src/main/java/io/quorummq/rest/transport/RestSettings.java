@@ -24,6 +24,7 @@ import java.util.OptionalInt;
  * @param tcpPort a dedicated port for the TCP protocol, on the host of the first endpoint; all endpoints without
  *     TLS also serve that protocol
  * @param keyStore the PKCS12 file with the certificate for the TLS endpoints
+ * @param trustStore the authorities of the client certificates that the TLS endpoints accept
  * @param maxConnections the maximum number of connections; further connections wait to be accepted
  * @param maxThreads the maximum number of threads that process requests; a long poll does not occupy a thread
  * @param maxHeaderBytes the maximum size of the request line and headers, including the parameters of a GET request
@@ -45,6 +46,7 @@ public record RestSettings(
         OptionalInt tcpPort,
         Optional<Path> keyStore,
         Optional<String> keyStorePassword,
+        Optional<ClientTrustStore> trustStore,
         int maxConnections,
         int maxThreads,
         int maxHeaderBytes,
@@ -92,6 +94,7 @@ public record RestSettings(
                         : OptionalInt.empty(),
                 read.text("key-store").map(Path::of),
                 read.text("key-store-password"),
+                ClientTrustStore.of(read, CmqBridge.class),
                 read.integer("max-connections", longPolls + longPolls / 2, 1, 1_000_000),
                 read.integer("max-threads", 64, 8, 1000),
                 read.integer("max-header-bytes", 65_536, 1024, 1 << 20),

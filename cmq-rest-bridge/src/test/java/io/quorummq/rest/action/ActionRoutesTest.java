@@ -17,7 +17,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Pins how each action finds its shard in a spread tenant. A new action fails here until it is listed. */
 final class ActionRoutesTest {
     private static final Map<String, String> NAMES = Map.of(
-            "queueName", "q", "topicName", "t", "deadLetterQueueName", "dead", "moveId", "7", "tenantName", "acme");
+            "queueName",
+            "q",
+            "topicName",
+            "t",
+            "deadLetterQueueName",
+            "dead",
+            "moveId",
+            "7",
+            "connectionId",
+            "c",
+            "tenantName",
+            "acme");
 
     /** The route of each action when its request has all of the parameters above. */
     private static final String ROUTES = """
@@ -38,11 +49,14 @@ final class ActionRoutesTest {
             owner of t: cmq:ModifyTopicAttribute tdmq:ClearCmqSubscriptionFilterTags tdmq:CreateCmqSubscribe
             owner of t: tdmq:CreateCmqTopic tdmq:DeleteCmqSubscribe tdmq:DeleteCmqTopic tdmq:DescribeCmqSubscriptionDetail
             owner of t: tdmq:DescribeCmqTopicDetail tdmq:ModifyCmqSubscriptionAttribute tdmq:ModifyCmqTopicAttribute
-            owner of t: tdmq:PublishCmqMsg
+            owner of t: tdmq:PublishCmqMsg DescribeSubscriptions RetrySubscription
             owner of dead: ListDeadLetterSourceQueues cmq:DescribeDeadLetterSourceQueues
             owner of dead: tdmq:DescribeCmqDeadLetterSourceQueues
             holder of queue q: BrowseMessages DescribeConsumers DescribeQueues DiscardMessages MoveMessages PurgeQueue
-            holder of queue q: PutMessage RemoveQueue
+            holder of queue q: PutMessage RemoveQueue CloseConsumer PauseQueue ResumeQueue SetAckTimeout
+            holder of connection c: CloseConnection
+            holder of queue q: DescribeHistory
+            home: DescribeAddressSettings
             holder of move 7: CancelMove DescribeMoves
             all shards: DescribeConnections DescribeDeadLetters DescribeOverview DescribeTopics ListQueue ListTopic
             all shards: cmq:DescribeQueueDetail cmq:DescribeTopicDetail tdmq:DescribeCmqQueues tdmq:DescribeCmqTopics
@@ -81,6 +95,9 @@ final class ActionRoutesTest {
             DeclareQueue,                       address,         t,     owner of t
             DescribeQueues,                     topicName,       t,     owner of t
             DescribeQueues,                     searchWord,      q,     all shards
+            DescribeSubscriptions,              failing,         1,     all shards
+            DescribeHistory,                    allowPartial,    1,     all shards
+            DescribeAddressSettings,            address,         q,     owner of q
             DescribeMoves,                      searchWord,      q,     all shards
             tdmq:DescribeCmqSubscriptionDetail, queryType,       queue, all shards
             SendMessage,                        queueName,       ID:h:1:2, holder of queue ID:h:1:2
@@ -106,6 +123,9 @@ final class ActionRoutesTest {
         }
         if (route instanceof Route.MoveHolder holder) {
             return "holder of move " + holder.id();
+        }
+        if (route instanceof Route.ConnectionHolder holder) {
+            return "holder of connection " + holder.id();
         }
         return route instanceof Route.Merged ? "all shards" : "home";
     }

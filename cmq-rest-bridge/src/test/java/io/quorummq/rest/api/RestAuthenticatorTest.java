@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.HashedKey;
+import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.rest.http.FakeDirectory;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.SecureRandom;
@@ -14,7 +16,9 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.eclipse.jetty.http.HttpFields;
 import org.junit.jupiter.api.Test;
 
@@ -92,6 +96,58 @@ final class RestAuthenticatorTest {
         assertThat(failures.allows(address(REMOTE), "shop", "older")).isTrue();
     }
 
+    @Test
+    void passwordsAndTokensOfExternalUsersAreAcceptedOnlyIfEnabled() {
+        assertThat(login("alice:wonder", HERE)).isEqualTo("UNAUTHENTICATED");
+        assertThat(start("Bearer wonder", HERE, true)).isCompletedWithValue("UNAUTHENTICATED");
+
+        enableExternalLogins();
+
+        assertThat(login("alice:wonder", HERE)).isEqualTo(FakeDirectory.ALICE.account());
+        assertThat(login("alice:wrong", HERE)).isEqualTo("UNAUTHENTICATED");
+        assertThat(login("shop:wonder", HERE)).isEqualTo("UNAUTHENTICATED");
+        assertThat(start("bearer wonder", HERE, true)).isCompletedWithValue(FakeDirectory.ALICE.account());
+        assertThat(start("Bearer wrong", HERE, true)).isCompletedWithValue("INVALID_TOKEN");
+        assertThat(start("Bearer wonder", REMOTE, false)).isCompletedWithValue("TLS_REQUIRED");
+    }
+
+    @Test
+    void directoryOutageNeitherDelaysBuiltInCredentialsNorCountsAsGuessing() {
+        var directory = enableExternalLogins();
+        directory.freeze();
+
+        var waiting = IntStream.range(0, 10)
+                .mapToObj(i -> start(basic("alice:wonder"), HERE, true))
+                .toList();
+
+        assertThat(waiting).noneMatch(CompletableFuture::isDone);
+        assertThat(start(basic("shop:older"), HERE, true)).isCompletedWithValue("shop");
+        directory.timeOut();
+        assertThat(waiting.stream().map(CompletableFuture::join)).containsOnly("UNAVAILABLE");
+        assertThat(login("alice:wonder", HERE)).isEqualTo(FakeDirectory.ALICE.account());
+    }
+
+    @Test
+    void concurrentGuessesUnderOtherSpellingsShareOneLimit() {
+        var directory = enableExternalLogins();
+        directory.freeze();
+        var guesses = Stream.of("alice:1", "Alice:2", "ALICE:3", " alice:4", "alice :5", "alice:wonder")
+                .map(guess -> start(basic(guess), HERE, true))
+                .toList();
+
+        directory.thaw();
+
+        assertThat(guesses.get(4)).isCompletedWithValue("UNAUTHENTICATED");
+        assertThat(guesses.get(5)).isCompletedWithValue("TOO_MANY_FAILED_LOGINS");
+        assertThat(login("alice:wonder", REMOTE)).isEqualTo(FakeDirectory.ALICE.account());
+    }
+
+    private FakeDirectory enableExternalLogins() {
+        var directory = new FakeDirectory(id -> Optional.ofNullable(USERS.get(id)));
+        authenticator = new RestAuthenticator(directory.credentials(), false, () -> now, RANDOM);
+        return directory;
+    }
+
     private RestAuthenticator authenticator(boolean allowsPlaintext) {
         return new RestAuthenticator(id -> Optional.ofNullable(USERS.get(id)), allowsPlaintext, () -> now, RANDOM);
     }
@@ -102,13 +158,19 @@ final class RestAuthenticatorTest {
 
     /** Returns the authenticated user, or the type of the problem. */
     private String login(String login, String client, boolean isTls) {
-        var headers = HttpFields.build()
-                .put("Authorization", "basic " + Base64.getEncoder().encodeToString(login.getBytes(UTF_8)));
-        try {
-            return authenticator.authenticate(headers, address(client), isTls);
-        } catch (Problem problem) {
-            return problem.type().name();
-        }
+        return start(basic(login), client, isTls).join();
+    }
+
+    private static String basic(String login) {
+        return "basic " + Base64.getEncoder().encodeToString(login.getBytes(UTF_8));
+    }
+
+    private CompletableFuture<String> start(String authorization, String client, boolean isTls) {
+        var headers = HttpFields.build().put("Authorization", authorization);
+        return CompletableFuture.completedFuture(headers)
+                .thenCompose(same -> authenticator.authenticate(same, address(client), isTls, List.of()))
+                .exceptionally(failure ->
+                        ((Problem) FutureFailure.cause(failure)).type().name());
     }
 
     private static InetAddress address(String literal) {

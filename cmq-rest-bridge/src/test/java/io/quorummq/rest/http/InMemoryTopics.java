@@ -8,6 +8,7 @@ import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.topic.FilterType;
 import io.quorummq.core.topic.PublishedMessage;
+import io.quorummq.core.topic.PushStatus;
 import io.quorummq.core.topic.RoutingKey;
 import io.quorummq.core.topic.Subscription;
 import io.quorummq.core.topic.SubscriptionFilter;
@@ -147,6 +148,21 @@ final class InMemoryTopics implements TopicBroker {
     @Override
     public long count(Subscription subscription) {
         return toPush(subscription.id()).size();
+    }
+
+    @Override
+    public synchronized List<Subscription> subscriptions() {
+        return List.copyOf(subscriptions.values());
+    }
+
+    @Override
+    public Optional<PushStatus> pushStatus(Subscription subscription) {
+        return Optional.empty();
+    }
+
+    @Override
+    public CompletionStage<Long> retry(Subscription subscription) {
+        return CompletableFuture.completedStage(0L);
     }
 
     @Override

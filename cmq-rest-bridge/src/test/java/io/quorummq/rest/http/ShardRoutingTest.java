@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorummq.core.credential.Credential;
-import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.queue.Broker;
 import io.quorummq.core.queue.CmqQueueService;
@@ -14,7 +14,12 @@ import io.quorummq.core.queue.ShardLeader;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.rest.request.RequestRouter;
 import io.quorummq.rest.transport.RestSettings;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +27,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,6 +37,8 @@ final class ShardRoutingTest {
     private static final String OPERATOR = CmqFixture.CREDENTIAL.secretId();
     private static final String OF_A = "AKIDa";
     private static final String OF_B = "AKIDb";
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     private final ManualClock clock = new ManualClock(CmqFixture.NOON);
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
@@ -38,6 +46,7 @@ final class ShardRoutingTest {
             new ConcurrentHashMap<>(Map.of(new TenantName("a"), 1, new TenantName("b"), 2));
     private final Set<Integer> leaderless = ConcurrentHashMap.newKeySet();
     private final List<InMemoryBroker> brokers = new ArrayList<>();
+    private FakeDirectory directory;
     private CmqHttpServer server;
     private CmqCaller caller;
 
@@ -47,8 +56,9 @@ final class ShardRoutingTest {
                 Map.of("port", "0", "max-waiting-requests", "6", "max-body-memory-bytes", "1200000"),
                 MemoryBudget.ofThisProcess());
         var tenants = Map.of(OPERATOR, "default", OF_A, "a", OF_B, "b");
-        Credentials credentials = id -> Optional.ofNullable(tenants.get(id))
-                .map(new Credential(id, CmqFixture.CREDENTIAL.secretKey())::withTenant);
+        directory = new FakeDirectory(id -> Optional.ofNullable(tenants.get(id))
+                .map(tenant -> new Credential(id, CmqFixture.CREDENTIAL.secretKey()).withTenant(tenant)));
+        var credentials = directory.credentials();
         var requests = new RequestRouter(
                 settings.requests(),
                 credentials,
@@ -83,6 +93,46 @@ final class ShardRoutingTest {
         assertThat(queuesOn(0)).containsExactly("own");
         assertThat(queuesOn(1)).containsExactly("not-for-b", "of-a");
         assertThat(queuesOn(2)).containsExactly("for-b");
+    }
+
+    @Test
+    void requestOfAnExternalUserGoesToTheShardOfItsTenant() {
+        assertThat(rest("alice:wonder", "PUT", "/queues/of-alice", ""))
+                .succeedsWithin(PATIENCE)
+                .isEqualTo(201);
+
+        assertThat(queuesOn(1)).containsExactly("of-alice");
+    }
+
+    @Test
+    void requestsThatWaitForTheDirectoryLeaveMemoryForBuiltInCredentials() {
+        create(OF_A, "orders").join();
+        var path = "/queues/orders/messages";
+        var large = "x".repeat(200_000);
+        directory.freeze();
+
+        var external = IntStream.range(0, 2)
+                .mapToObj(i -> rest("alice:wonder", "POST", path, large))
+                .toList();
+
+        assertThat(CompletableFuture.anyOf(external.get(0), external.get(1)))
+                .succeedsWithin(PATIENCE)
+                .isEqualTo(503);
+        assertThat(rest(OF_A + ":" + CmqFixture.CREDENTIAL.secretKey(), "POST", path, "small"))
+                .succeedsWithin(PATIENCE)
+                .isEqualTo(201);
+        directory.timeOut();
+        assertThat(external.stream().map(CompletableFuture::join)).containsOnly(503);
+    }
+
+    /** Completes with the status of a request to the REST API. */
+    private CompletableFuture<Integer> rest(String login, String method, String path, String body) {
+        var request = HttpRequest.newBuilder(server.endpoints().get(0).resolve("/api/v1" + path))
+                .version(HttpClient.Version.HTTP_1_1)
+                .header("Authorization", "Basic " + Base64.getEncoder().encodeToString(login.getBytes(UTF_8)))
+                .method(method, HttpRequest.BodyPublishers.ofString(body));
+        return HTTP.sendAsync(request.build(), HttpResponse.BodyHandlers.discarding())
+                .thenApply(HttpResponse::statusCode);
     }
 
     @Test

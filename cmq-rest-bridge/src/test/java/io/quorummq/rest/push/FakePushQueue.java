@@ -4,6 +4,7 @@ package io.quorummq.rest.push;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.MessageMetadata;
 import io.quorummq.core.message.ReceiptHandle;
+import io.quorummq.core.push.PushDelivery;
 import io.quorummq.core.push.PushMessage;
 import io.quorummq.core.push.PushQueue;
 import io.quorummq.core.topic.Subscription;
@@ -29,6 +30,7 @@ final class FakePushQueue implements PushQueue {
     /** Completes when outcomes count as stored. */
     CompletableFuture<Void> stored = CompletableFuture.completedFuture(null);
 
+    private Optional<PushDelivery> delivery = Optional.empty();
     private final Map<Long, Instant> visible = new TreeMap<>();
     private volatile Subscription subscription;
     private volatile boolean isClosed;
@@ -113,6 +115,15 @@ final class FakePushQueue implements PushQueue {
     @Override
     public Subscription subscription() {
         return subscription;
+    }
+
+    @Override
+    public void attach(PushDelivery attached) {
+        delivery = Optional.of(attached);
+    }
+
+    PushDelivery delivery() {
+        return delivery.orElseThrow();
     }
 
     @Override

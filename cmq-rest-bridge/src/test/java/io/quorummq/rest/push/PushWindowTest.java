@@ -8,8 +8,10 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorummq.core.push.PushMessage;
 import io.quorummq.core.thread.DaemonThreadFactory;
 import io.quorummq.core.topic.ContentFormat;
+import io.quorummq.core.topic.PushStatus;
 import io.quorummq.core.topic.RetryPolicy;
 import io.quorummq.core.topic.SubscriptionTarget;
+import java.net.InetAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -311,6 +313,67 @@ final class PushWindowTest {
     }
 
     @Test
+    void singleMessageThatKeepsFailingMakesTheEndpointFailingUntilItIsAccepted() {
+        var status = new AtomicInteger(503);
+        var queue = open(RetryPolicy.EXPONENTIAL_DECAY_RETRY, message -> status(status.get()));
+        queue.advance(Duration.ofSeconds(1));
+        assertThat(queue.delivery().status()).isEqualTo(PushStatus.UNUSED);
+
+        queue.publish(1);
+        assertThat(queue.delivery().status())
+                .isEqualTo(new PushStatus(PushStatus.State.RETRYING, "status 503", 1000, 1000, 0, 0));
+        queue.advance(Duration.ofSeconds(30));
+        assertThat(queue.delivery().status())
+                .isEqualTo(new PushStatus(PushStatus.State.FAILING, "status 503", 31_000, 1000, 0, 0));
+
+        status.set(200);
+        queue.advance(Duration.ofSeconds(2));
+        assertThat(queue.delivery().status())
+                .isEqualTo(new PushStatus(PushStatus.State.OK, "status 503", 31_000, 0, 33_000, 0));
+    }
+
+    @Test
+    void failuresOfDeadLetteredMessagesStopCountingAfterAnHour() {
+        var queue = open(RetryPolicy.BACKOFF_RETRY, message -> status(400));
+        queue.publish(1);
+        for (var retry = 0; retry < 3; retry++) {
+            queue.advance(Duration.ofSeconds(20));
+        }
+        assertThat(queue.givenUp).containsExactly(1L);
+        assertThat(queue.delivery().status().state()).isEqualTo(PushStatus.State.FAILING);
+
+        queue.advance(Duration.ofMinutes(61));
+
+        assertThat(queue.delivery().status().state()).isEqualTo(PushStatus.State.OK);
+    }
+
+    @Test
+    void lastErrorDoesNotRevealTheAddressOfABlockedHost() {
+        var blocked = new EndpointGuard.ForbiddenAddressException(InetAddress.getLoopbackAddress());
+        var queue = open(RetryPolicy.BACKOFF_RETRY, message -> CompletableFuture.failedFuture(blocked));
+
+        queue.publish(1);
+
+        assertThat(queue.delivery().status().lastError())
+                .isEqualTo("the host is not public and is not in push-allowed-networks");
+    }
+
+    @Test
+    void resumeEndsAPauseThatTheEndpointRequested() {
+        var queue = open(
+                RetryPolicy.BACKOFF_RETRY,
+                message -> posted.size() == 1 ? CompletableFuture.completedFuture(throttled(600)) : status(200));
+        queue.publish(1);
+        assertThat(queue.delivery().status().nextAttempt()).isEqualTo(600_000);
+
+        queue.delivery().resume();
+
+        await().until(() -> failing() == 0);
+        assertThat(posted).containsExactly(1L, 1L);
+        assertThat(queue.delivery().status().state()).isEqualTo(PushStatus.State.OK);
+    }
+
+    @Test
     void stopsWhenQueueIsClosed() {
         var queue = open(RetryPolicy.BACKOFF_RETRY, message -> status(200));
 
@@ -356,7 +419,9 @@ final class PushWindowTest {
             timeouts.add(timeout);
             return endpoint.apply(message);
         };
-        new PushWindow(queue, post, timer, queue::now, new Random(7), meters, memory).fill();
+        var window = new PushWindow(queue, post, timer, queue::now, new Random(7), meters, memory);
+        queue.attach(window);
+        window.fill();
         return queue;
     }
 

@@ -63,6 +63,7 @@ final class AuthenticatedRequestTest {
             SendMessage,         deduplicationId,   a,      1
             CreateQueue,         orderedGroups,     1,      3
             CreateQueue,         orderedGroups,     0,      1
+            SetQueueAttributes,  ackTimeoutSeconds, 30,     3
             ListQueue,           allNames,          true,   3
             ListSubscriptionByTopic, afterKey,      '',     3
             Subscribe,           includeMetadata,   1,      3

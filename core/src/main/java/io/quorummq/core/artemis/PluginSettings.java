@@ -31,6 +31,14 @@ public abstract class PluginSettings implements ActiveMQServerPlugin {
         return Map.of();
     }
 
+    /**
+     * Returns whether this element marks a file as QuorumMQ's own, whose acceptors take their ports from placeholders. An
+     * element that only turns on a feature does not, so adding it to a migrated file moves no acceptor.
+     */
+    public boolean marksOwnFile() {
+        return true;
+    }
+
     public final Map<String, String> resolvedDefaults() {
         return defaults().entrySet().stream()
                 .collect(Collectors.toUnmodifiableMap(

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A credential, consisting of an ID and a key. For JMS and AMQP they are the user name and the password; for signed
- * HTTP requests the key is the HMAC key.
+ * HTTP requests the key is the HMAC key. The credential of an {@linkplain ExternalAccount external user} has no key and is
+ * never stored.
  *
  * @param olderKey the previous key, for as long as it is still valid
  * @param roles the roles to which {@code <security-settings>} grant permissions; null if none were ever assigned,
@@ -48,11 +49,10 @@ public record Credential(
      * unchanged.
      */
     public Credential {
-        if (!ID.matcher(secretId).matches()) {
-            throw new CredentialException("secretId \"" + CredentialException.shown(secretId)
-                    + "\" is not allowed: 1 to 128 letters, digits and . _ @ -, beginning with a letter or a digit");
+        if (!secretKey.isEmpty() || roles == null || !ExternalAccount.isId(secretId)) {
+            requireId(secretId);
+            requireKey(secretId, secretKey);
         }
-        requireKey(secretId, secretKey);
         if (olderKey != null) {
             requireKey(secretId, olderKey);
         }
@@ -82,6 +82,13 @@ public record Credential(
         this(secretId, secretKey, null, null);
     }
 
+    private static void requireId(String secretId) {
+        if (!ID.matcher(secretId).matches()) {
+            throw new CredentialException("secretId \"" + CredentialException.shown(secretId)
+                    + "\" is not allowed: 1 to 128 letters, digits and . _ @ -, beginning with a letter or a digit");
+        }
+    }
+
     private static void requireKey(String secretId, String key) {
         if (!KEY.matcher(key).matches()) {
             throw new CredentialException("the secretKey of " + secretId
@@ -90,10 +97,15 @@ public record Credential(
     }
 
     private static void requireRole(String role) {
-        if (!ROLE.matcher(role).matches()) {
+        if (!isRole(role)) {
             throw new CredentialException("role \"" + CredentialException.shown(role)
                     + "\" is not allowed: 1 to 128 characters without spaces or commas");
         }
+    }
+
+    /** Returns whether the text is a valid role name. */
+    public static boolean isRole(String text) {
+        return ROLE.matcher(text).matches();
     }
 
     /** Generates a credential that can sign requests, with 190 random bits each in the ID and the key. */
@@ -107,6 +119,21 @@ public record Credential(
             text.append(GENERATED.charAt(random.nextInt(GENERATED.length())));
         }
         return text.toString();
+    }
+
+    /** Returns whether a login module has authenticated this user. */
+    public boolean isExternal() {
+        return secretKey.isEmpty();
+    }
+
+    /** Returns the ID of a built-in credential, or the name that the login module reported for an external user. */
+    public String userName() {
+        return isExternal() ? ExternalAccount.nameIn(secretId) : secretId;
+    }
+
+    /** Returns the text for which {@link Credentials#findAccount} returns this credential on any node. */
+    public String account() {
+        return isExternal() && roles != null ? secretId + ' ' + String.join(",", roles) : secretId;
     }
 
     /** Returns whether this credential can sign HTTP requests. CMQ requires an ID that begins with {@code AKID}. */
@@ -178,6 +205,9 @@ public record Credential(
 
     /** Returns the valid keys, newest first. */
     public List<String> keys() {
+        if (isExternal()) {
+            return List.of();
+        }
         return olderKey == null ? List.of(secretKey) : List.of(secretKey, olderKey);
     }
 

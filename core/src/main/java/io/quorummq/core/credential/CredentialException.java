@@ -23,7 +23,7 @@ public final class CredentialException extends RuntimeException {
     /** Creates the error for assigning roles when no security settings use them. */
     public static CredentialException noPermissions() {
         return new CredentialException("roles have no effect because broker.xml has no <security-settings>, so every"
-                + " credential has all permissions. Add them on every node first");
+                + " credential has all permissions. Add them with 'quorummq config apply' first");
     }
 
     /** Shortens and sanitizes external input so that it fits into a one-line message. */

@@ -15,6 +15,19 @@ public interface Credentials {
     /** Returns the credential with exactly this ID. The comparison is case-sensitive. */
     Optional<Credential> find(String secretId);
 
+    /**
+     * Returns the credential of an authenticated caller, built-in or external, by its {@linkplain Credential#account
+     * account}. Must not be called with a name that a client has supplied.
+     */
+    default Optional<Credential> findAccount(String account) {
+        return find(account).or(() -> ExternalAccount.parse(account));
+    }
+
+    /** Returns the authenticator for users that have no built-in credential. */
+    default ExternalLogins externalLogins() {
+        return ExternalLogins.DISABLED;
+    }
+
     /** Returns whether any credential has only a hashed password, which cannot be used for SCRAM. */
     default boolean haveHashes() {
         return false;

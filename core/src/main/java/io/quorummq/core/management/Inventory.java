@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.management;
 
+import io.quorummq.core.message.MessageId;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A read-only view of the broker's current queues, topics and clients, restricted to what one caller may see. Each
@@ -23,9 +25,23 @@ public interface Inventory {
     /** Returns the consumers of a queue. Fails with 4440/10100 if no queue has exactly this name. */
     List<ConsumerSummary> consumers(String queue);
 
+    /** Returns the combined counts of the {@link #queues} during the last hour, oldest first. */
+    List<ActivityHistory.Sample> history();
+
+    /** Returns the counts of one queue during the last hour. Fails as {@link #consumers} does. */
+    List<ActivityHistory.Sample> history(String queue);
+
+    /** Returns the configuration of an address, which need not exist. Fails with 4000/10461 if it is not visible. */
+    AddressConfiguration configuration(String address);
+
     /** The definition and statistics of a queue. Its {@code id} is empty unless the queue is visible to CMQ actions. */
     record QueueSummary(
-            QueueDefinition definition, String id, boolean isGoverned, boolean isDurable, QueueStatistics counts) {
+            QueueDefinition definition,
+            String id,
+            boolean isGoverned,
+            boolean isDurable,
+            QueueStatistics counts,
+            DeliveryStatus delivery) {
         public String name() {
             return definition.name();
         }
@@ -48,6 +64,21 @@ public interface Inventory {
     /** A client connection with its numbers of sessions and consumers. */
     record ConnectionSummary(String id, ClientInfo peer, int sessions, int consumers) {}
 
-    /** A consumer and the number of unacknowledged messages that it holds. */
-    record ConsumerSummary(ClientInfo peer, String selector, long held) {}
+    /**
+     * A consumer and the number of unacknowledged messages that it holds. The IDs are empty for the consumer that
+     * represents all CMQ callers.
+     *
+     * @param lastAcknowledged when it last acknowledged or released a message, in milliseconds; 0 if it never has
+     */
+    record ConsumerSummary(
+            String id,
+            String connectionId,
+            ClientInfo peer,
+            String selector,
+            long held,
+            Optional<OldestMessage> oldest,
+            long lastAcknowledged) {}
+
+    /** A consumer's oldest unacknowledged message, and the time in milliseconds at which it became the oldest. */
+    record OldestMessage(MessageId id, long since, boolean isStuck) {}
 }

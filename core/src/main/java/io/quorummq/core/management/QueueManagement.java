@@ -5,6 +5,7 @@ import io.quorummq.core.message.DeadLetter;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.remote.RemoteQueues;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -24,6 +25,9 @@ public interface QueueManagement {
 
     /** Returns whether this shard knows a move of the tenant with this ID. The caller needs no permission. */
     boolean hasMove(String moveId);
+
+    /** Returns whether this shard has a connection with this ID that the caller may close. */
+    boolean hasConnection(String connectionId);
 
     /** Returns messages of a queue without changing it. The search takes less than a second. */
     CompletionStage<BrowseResult> browse(String queue, BrowseRequest what);
@@ -48,6 +52,18 @@ public interface QueueManagement {
     /** Deletes every message in any state and completes with the number of deleted messages. */
     CompletionStage<Long> purge(String queue);
 
+    /** Stops or restarts the delivery of a durable queue's messages to all consumers. */
+    CompletionStage<Void> setPaused(String queue, boolean isPaused);
+
+    /** Sets the acknowledgement timeout of a durable queue that is not visible to CMQ actions. Zero removes it. */
+    CompletionStage<Void> setAckTimeout(String queue, Duration timeout);
+
+    /** Closes one of the connections in the caller's inventory, and completes with its client. */
+    CompletionStage<Inventory.ClientInfo> closeConnection(String connectionId);
+
+    /** Closes a consumer, together with its connection if its protocol requires that. */
+    CompletionStage<ClosedConsumer> closeConsumer(String queue, String consumerId);
+
     /** Stores a text message in this queue only. */
     CompletionStage<MessageId> put(String queue, NewMessage message);
 
@@ -65,6 +81,9 @@ public interface QueueManagement {
 
     /** Deletes a queue that is not visible to CMQ actions. */
     CompletionStage<Void> remove(String queue);
+
+    /** The client of a consumer that was closed, and whether it lost its whole connection. */
+    record ClosedConsumer(Inventory.ClientInfo peer, boolean isConnectionClosed) {}
 
     /** Specifies which visible or delayed messages to browse, and how many characters of each body to return. */
     record BrowseRequest(MessageSelection selection, boolean isOfDelayed, int offset, int limit, int bodyLength) {}

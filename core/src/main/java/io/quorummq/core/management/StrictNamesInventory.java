@@ -19,7 +19,8 @@ public record StrictNamesInventory(Inventory all) implements Inventory {
         return all.queues().stream()
                 .map(queue -> NameRules.isCmqName(queue.name())
                         ? queue
-                        : new QueueSummary(queue.definition(), "", false, queue.isDurable(), queue.counts()))
+                        : new QueueSummary(
+                                queue.definition(), "", false, queue.isDurable(), queue.counts(), queue.delivery()))
                 .toList();
     }
 
@@ -30,6 +31,21 @@ public record StrictNamesInventory(Inventory all) implements Inventory {
                         ? topic
                         : new TopicSummary(topic.name(), "", topic.subscriptions(), topic.published(), topic.counts()))
                 .toList();
+    }
+
+    @Override
+    public List<ActivityHistory.Sample> history() {
+        return all.history();
+    }
+
+    @Override
+    public List<ActivityHistory.Sample> history(String queue) {
+        return all.history(queue);
+    }
+
+    @Override
+    public AddressConfiguration configuration(String address) {
+        return all.configuration(address);
     }
 
     @Override

@@ -23,7 +23,8 @@ public record TenantInventory(Inventory byAddress, TenantName tenant) implements
                         queue.id(),
                         queue.isGoverned(),
                         queue.isDurable(),
-                        queue.counts()))
+                        queue.counts(),
+                        queue.delivery()))
                 .toList();
     }
 
@@ -37,6 +38,21 @@ public record TenantInventory(Inventory byAddress, TenantName tenant) implements
                         topic.published(),
                         topic.counts()))
                 .toList();
+    }
+
+    @Override
+    public List<ActivityHistory.Sample> history() {
+        return byAddress.history();
+    }
+
+    @Override
+    public List<ActivityHistory.Sample> history(String queue) {
+        return byAddress.history(tenant.addressOf(queue));
+    }
+
+    @Override
+    public AddressConfiguration configuration(String address) {
+        return byAddress.configuration(tenant.addressOf(address));
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.remote.RemoteQueues;
 import io.quorummq.core.tenant.TenantName;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -28,6 +29,11 @@ public record TenantManagement(QueueManagement byAddress, TenantName tenant) imp
     @Override
     public boolean hasMove(String moveId) {
         return byAddress.hasMove(moveId);
+    }
+
+    @Override
+    public boolean hasConnection(String connectionId) {
+        return byAddress.hasConnection(connectionId);
     }
 
     @Override
@@ -70,6 +76,26 @@ public record TenantManagement(QueueManagement byAddress, TenantName tenant) imp
     @Override
     public CompletionStage<Long> purge(String queue) {
         return byAddress.purge(addressOf(queue));
+    }
+
+    @Override
+    public CompletionStage<Void> setPaused(String queue, boolean isPaused) {
+        return byAddress.setPaused(addressOf(queue), isPaused);
+    }
+
+    @Override
+    public CompletionStage<Void> setAckTimeout(String queue, Duration timeout) {
+        return byAddress.setAckTimeout(addressOf(queue), timeout);
+    }
+
+    @Override
+    public CompletionStage<Inventory.ClientInfo> closeConnection(String connectionId) {
+        return byAddress.closeConnection(connectionId);
+    }
+
+    @Override
+    public CompletionStage<ClosedConsumer> closeConsumer(String queue, String consumerId) {
+        return byAddress.closeConsumer(addressOf(queue), consumerId);
     }
 
     @Override

@@ -20,6 +20,9 @@ public interface PushQueue {
      */
     String topicOwner();
 
+    /** Registers the component that posts the messages, so that the broker can report its status. */
+    void attach(PushDelivery delivery);
+
     /** Returns whether the subscription has been deleted or this node is no longer the leader. */
     boolean isClosed();
 

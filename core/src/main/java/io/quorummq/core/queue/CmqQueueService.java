@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.queue;
 
+import io.quorummq.core.Accounts;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.Limits;
 import io.quorummq.core.Page;
@@ -26,6 +27,7 @@ import io.quorummq.core.topic.TopicName;
 import io.quorummq.core.trace.TraceDestination;
 import io.quorummq.core.trace.TracePage;
 import io.quorummq.core.trace.TraceQuery;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -169,6 +171,15 @@ public final class CmqQueueService {
                 .orElseGet(() -> CompletableFuture.completedStage(List.of()));
     }
 
+    /** Works like {@link #tenantStatistics}, but an operator's list does not fail because of an unavailable shard. */
+    public CompletionStage<TenantDirectory.PartialStatistics> partialTenantStatistics() {
+        return broker().tenants()
+                .filter(this::isOperator)
+                .map(tenants -> directory.apply(tenants).partialStatistics())
+                .orElseGet(() ->
+                        tenantStatistics().thenApply(own -> new TenantDirectory.PartialStatistics(own, List.of())));
+    }
+
     /** Shard 0 executes this request for all credentials of the default tenant, even if it does not own that tenant. */
     private CompletionStage<List<Tenants.TenantStatistics>> ownStatistics(Tenants tenants) {
         return tenant.isDefault() || part().isPresent()
@@ -195,7 +206,7 @@ public final class CmqQueueService {
                 .filter(this::isOperator)
                 .orElseThrow(() -> CmqError.NO_PERMISSION.because(
                         "SecretId",
-                        account.orElse(""),
+                        Accounts.idOf(account.orElse("")),
                         "a credential of the default tenant that has the manage permission"));
     }
 
@@ -288,14 +299,27 @@ public final class CmqQueueService {
 
     /** Deletes a queue of any kind by its exact name. The rules of {@link #delete} apply to a regular queue. */
     public CompletionStage<Void> remove(String name) {
-        var known = Optional.of(name)
-                .filter(QueueName::isValid)
-                .map(valid -> new QueueName(tenant, valid))
-                .flatMap(broker()::find)
-                .filter(queue -> queue.name().value().equals(name));
+        var known = findRegular(name);
         return known.isPresent()
                 ? deleteQueue(known.get().name())
                 : management().remove(name);
+    }
+
+    /** Sets the acknowledgement timeout of a durable queue of any kind by its exact name. Zero removes it. */
+    public CompletionStage<Void> setAckTimeout(String name, long seconds) {
+        var change = AttributeChanges.none().with(QueueAttribute.ACK_TIMEOUT, seconds);
+        var known = findRegular(name);
+        return known.isPresent()
+                ? new CmqQueue(broker(), known.get(), this).set(change).thenAccept(changed -> {})
+                : management().setAckTimeout(name, Duration.ofSeconds(seconds));
+    }
+
+    private Optional<QueueRecord> findRegular(String exactName) {
+        return Optional.of(exactName)
+                .filter(QueueName::isValid)
+                .map(valid -> new QueueName(tenant, valid))
+                .flatMap(broker()::find)
+                .filter(queue -> queue.name().value().equals(exactName));
     }
 
     /** Returns the limits that apply to all queues. */

@@ -97,7 +97,9 @@ public enum QueueAttribute {
     FIRST_QUERY_INTERVAL("firstQueryInterval", 1, 86_400, 5),
     MAX_QUERY_COUNT("maxQueryCount", 1, 1000, 15),
     /** Delivers the messages of each group one at a time, in order, if the value is 1. */
-    ORDERED_GROUPS("orderedGroups", 0, 1, 0);
+    ORDERED_GROUPS("orderedGroups", 0, 1, 0),
+    /** How long a consumer may leave its oldest message unacknowledged before it is disconnected; 0 for no limit. */
+    ACK_TIMEOUT("ackTimeoutSeconds", 0, 604_800, 0);
 
     private static final long ALWAYS_SET = -1;
 

@@ -22,6 +22,7 @@ import java.util.Optional;
  * @param deadLetter the origin of the first message in the queue, if it was dead-lettered from another queue
  * @param heldBack how many of the active messages are in memory and wait for an earlier message of their ordered group
  * @param isReadAheadBlocked whether held-back messages keep the queue from reading more of its paged messages
+ * @param isPaused whether the queue delivers no messages
  */
 public record QueueCounts(
         long active,
@@ -35,8 +36,9 @@ public record QueueCounts(
         Optional<Instant> nextDelayed,
         Optional<DeadLetter> deadLetter,
         long heldBack,
-        boolean isReadAheadBlocked) {
-    /** Creates the counts of a queue without dead letters and ordered groups. */
+        boolean isReadAheadBlocked,
+        boolean isPaused) {
+    /** Creates the counts of a running queue without dead letters and ordered groups. */
     public QueueCounts(
             long active,
             long leased,
@@ -59,6 +61,7 @@ public record QueueCounts(
                 nextDelayed,
                 Optional.empty(),
                 0,
+                false,
                 false);
     }
 }

@@ -29,6 +29,14 @@ public interface TenantDirectory {
     /** Works like {@link #statistics()}, but returns at most the given tenant and needs only its shard. */
     CompletionStage<List<Tenants.TenantStatistics>> statistics(TenantName name);
 
+    /** Works like {@link #statistics()}, but leaves out the usage on the shards that are unavailable. */
+    default CompletionStage<PartialStatistics> partialStatistics() {
+        return statistics().thenApply(all -> new PartialStatistics(all, List.of()));
+    }
+
+    /** The statistics of all tenants. Those whose home is unavailable have no usage, and their limits are unknown. */
+    record PartialStatistics(List<Tenants.TenantStatistics> tenants, List<Integer> unavailableShards) {}
+
     /** Returns the directory of a cluster that has only the shard with these tenants. */
     static TenantDirectory ofSingleShard(Tenants tenants) {
         return new TenantDirectory() {

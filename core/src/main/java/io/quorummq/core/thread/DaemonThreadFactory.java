@@ -9,6 +9,9 @@ public record DaemonThreadFactory(String name) implements ThreadFactory {
     public Thread newThread(Runnable task) {
         var thread = new Thread(task, name);
         thread.setDaemon(true);
+        // A pool creates its threads on whichever thread submits a task, such as the JDK's shared timer. In an embedded
+        // broker, that thread may have the application's loader, through which Artemis would not find its protocols.
+        thread.setContextClassLoader(DaemonThreadFactory.class.getClassLoader());
         return thread;
     }
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.topic;
 
+import io.quorummq.core.Accounts;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.Limits;
@@ -9,7 +10,9 @@ import io.quorummq.core.Permission;
 import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NameRules;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
@@ -55,7 +58,7 @@ public final class CmqTopicService {
             if (name.isCmqName() && topics >= TOPICS_MAX) {
                 throw CmqError.TOO_MANY_TOPICS.because("topics", topics, "at most " + TOPICS_MAX);
             }
-            return broker.create(name, account.id(), bytes, filterType, trace);
+            return broker.create(name, Accounts.idOf(account.id()), bytes, filterType, trace);
         });
     }
 
@@ -108,10 +111,13 @@ public final class CmqTopicService {
     public List<Topic> visibleTopics(boolean allNames) {
         var withExtended = allNames && !limits.strictNames();
         return all().filter(topic -> withExtended || topic.name().isCmqName())
-                .filter(topic -> account.id().isEmpty()
-                        || broker.missingPermission(account.id(), Permission.SEE, topic.name())
-                                .isEmpty())
+                .filter(topic -> maySee(topic.name()))
                 .toList();
+    }
+
+    private boolean maySee(TopicName topic) {
+        return account.id().isEmpty()
+                || broker.missingPermission(account.id(), Permission.SEE, topic).isEmpty();
     }
 
     /**
@@ -189,7 +195,7 @@ public final class CmqTopicService {
                 throw CmqError.TOO_MANY_SUBSCRIPTIONS.because(
                         "subscriptions", others.size(), "at most " + SUBSCRIPTIONS_MAX);
             }
-            return broker.subscribe(now, name, account.id(), checked(target), filter);
+            return broker.subscribe(now, name, Accounts.idOf(account.id()), checked(target), filter);
         });
     }
 
@@ -234,6 +240,33 @@ public final class CmqTopicService {
     /** Returns how many messages of the subscription have not been pushed yet. */
     public long count(Subscription subscription) {
         return broker.count(subscription);
+    }
+
+    /** Returns the health of the subscription's endpoint, or an empty result unless it is an HTTP endpoint. */
+    public Optional<PushStatus> pushStatus(Subscription subscription) {
+        return broker.pushStatus(subscription);
+    }
+
+    /** Works like {@link TopicBroker#retry}. Fails with 4000/10110 if the subscription delivers to a queue. */
+    public CompletionStage<Long> retry(TopicName topic, SubscriptionName name) {
+        require(Permission.RECEIVE, findOrThrow(topic).name());
+        var subscription = findOrThrow(topic, name);
+        if (!(subscription.target() instanceof SubscriptionTarget.HttpTarget)) {
+            throw CmqError.PARAMETERS_ERROR.because(
+                    "subscriptionName", name, "a subscription with an HTTP endpoint, because only those retry");
+        }
+        return broker.retry(subscription);
+    }
+
+    /** Returns the subscriptions of all topics that the caller may see, in no particular order. */
+    public List<Subscription> visibleSubscriptions() {
+        var isVisible = new HashMap<TopicName, Boolean>();
+        return broker.subscriptions().stream()
+                .filter(subscription -> subscription.topic().tenant().equals(account.tenant()))
+                .filter(subscription ->
+                        !limits.strictNames() || subscription.topic().isCmqName())
+                .filter(subscription -> isVisible.computeIfAbsent(subscription.topic(), this::maySee))
+                .toList();
     }
 
     /** Returns one page of the topic's subscriptions whose names contain the search word, ordered by name. */

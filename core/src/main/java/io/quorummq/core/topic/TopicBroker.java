@@ -40,6 +40,9 @@ public interface TopicBroker {
     /** Returns the CMQ subscriptions of the topic, ordered by name. */
     List<Subscription> subscriptions(Topic topic);
 
+    /** Returns the CMQ subscriptions of all topics, in no particular order. */
+    List<Subscription> subscriptions();
+
     /** Creates a subscription, which from then on receives the messages that match its filter. */
     CompletionStage<Subscription> subscribe(
             Topic topic, SubscriptionName name, String owner, SubscriptionTarget target, SubscriptionFilter filter);
@@ -56,6 +59,15 @@ public interface TopicBroker {
 
     /** Returns how many messages of the subscription have not been pushed yet. */
     long count(Subscription subscription);
+
+    /** Returns the health of the subscription's endpoint, or an empty result unless it is an HTTP endpoint. */
+    Optional<PushStatus> pushStatus(Subscription subscription);
+
+    /**
+     * Ends the pause of an HTTP subscription and the retry delays of its messages, and completes with the number of
+     * those messages. The early retry does not use up one of their attempts.
+     */
+    CompletionStage<Long> retry(Subscription subscription);
 
     /** Returns how many messages of the topic its subscribers, including JMS subscribers, have not consumed yet. */
     long count(Topic topic);

@@ -1,32 +1,31 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.junit;
 
-import io.quorummq.config.Port;
-import io.quorummq.localcluster.LocalNode;
+import io.quorummq.junit.spi.NodeControl;
 import java.net.URI;
 import java.nio.file.Path;
 
 /** One node of a {@link QuorumMqCluster}. The same object represents the node across restarts. */
 public final class ClusterNode {
-    private final LocalNode process;
+    private final NodeControl process;
 
-    ClusterNode(LocalNode process) {
+    ClusterNode(NodeControl process) {
         this.process = process;
     }
 
     /** Returns the node's name: n1, n2 or n3. */
     public String name() {
-        return process.label();
+        return process.name();
     }
 
     /** Returns the URL of this node's CMQ HTTP API, which forwards requests to the leader. */
     public URI cmqUrl() {
-        return URI.create("http://" + process.at(Port.CMQ));
+        return URI.create("http://" + process.endpoints().cmq());
     }
 
     /** Returns the URL of this node's admin port. */
     public URI adminUrl() {
-        return URI.create("http://" + process.at(Port.ADMIN));
+        return URI.create("http://" + process.endpoints().admin());
     }
 
     /** Returns the node's instance directory, in which {@code bin/quorummq} runs CLI commands. */
@@ -41,10 +40,10 @@ public final class ClusterNode {
 
     /** Returns everything that the node has printed and logged. */
     public String log() {
-        return process.output();
+        return process.log();
     }
 
-    LocalNode process() {
+    NodeControl process() {
         return process;
     }
 

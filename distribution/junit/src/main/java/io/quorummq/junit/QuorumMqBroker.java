@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.junit;
 
-import io.quorummq.config.Port;
-import io.quorummq.endpoints.ClusterEndpoints;
+import io.quorummq.junit.spi.BrokerControl;
+import io.quorummq.junit.spi.ClientSettings;
+import io.quorummq.junit.spi.NodeEndpoints;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -15,28 +16,27 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A JUnit extension that runs a real node in the test's own process, on free ports and with a clock that the test can
- * advance.
+ * advance. The node has its own class loader, so its libraries cannot conflict with the application's.
  */
 public final class QuorumMqBroker extends QuorumMqExtension {
     private static final Duration ADVANCE_MAX = Duration.ofDays(36_500);
 
-    private final TestConfiguration configuration;
-    private volatile @Nullable EmbeddedNode node;
+    private volatile @Nullable BrokerControl node;
 
     /** Creates a broker with all protocols enabled. */
     public QuorumMqBroker() {
-        this(TestConfiguration.USUAL);
+        this(List.of());
     }
 
-    private QuorumMqBroker(TestConfiguration configuration) {
-        this.configuration = configuration;
+    private QuorumMqBroker(List<UnaryOperator<String>> edits) {
+        super(edits);
     }
 
     /**
      * Returns a new extension that applies the given edit to the text of {@code broker.xml} before the broker starts.
      */
     public QuorumMqBroker withBrokerXml(UnaryOperator<String> edit) {
-        return new QuorumMqBroker(configuration.with(edit));
+        return new QuorumMqBroker(editsWith(edit));
     }
 
     /**
@@ -78,30 +78,24 @@ public final class QuorumMqBroker extends QuorumMqExtension {
     }
 
     @Override
-    void open(TemporaryInstallation installation) throws IOException {
-        node = EmbeddedNode.start(installation.withTemplates(), configuration);
+    void open(List<UnaryOperator<String>> edits) throws IOException {
+        node = BrokerClassLoader.runtime().startBroker(edits);
     }
 
     @Override
-    void close() {
-        var running = node;
+    void close() throws IOException {
+        var running = opened(node);
         node = null;
-        if (running != null) {
-            running.stop();
-        }
+        running.close();
     }
 
     @Override
-    ClusterEndpoints access() {
-        return new ClusterEndpoints(
-                List.of(cmqUrl()),
-                List.of(leaderAt(Port.CORE)),
-                List.of(leaderAt(Port.AMQP)),
-                opened(node).credential());
+    ClientSettings clientSettings() {
+        return opened(node).clientSettings();
     }
 
     @Override
-    String leaderAt(Port port) {
-        return opened(node).at(port);
+    NodeEndpoints leaderEndpoints() {
+        return opened(node).endpoints();
     }
 }

@@ -1,15 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.junit;
 
-import io.quorummq.config.Port;
-import io.quorummq.endpoints.ClusterEndpoints;
-import io.quorummq.localcluster.ClusterSettings;
-import io.quorummq.localcluster.LocalCluster;
-import io.quorummq.localcluster.LocalNode;
+import io.quorummq.junit.spi.ClientSettings;
+import io.quorummq.junit.spi.ClusterControl;
+import io.quorummq.junit.spi.NodeControl;
+import io.quorummq.junit.spi.NodeEndpoints;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -18,19 +15,16 @@ import org.jspecify.annotations.Nullable;
  * A JUnit extension that runs three nodes in separate processes on free ports. Tests can kill and restart the nodes.
  */
 public final class QuorumMqCluster extends QuorumMqExtension {
-    private static final Duration WAIT_MAX = Duration.ofMinutes(2);
-
-    private final TestConfiguration configuration;
-    private volatile @Nullable LocalCluster cluster;
+    private volatile @Nullable ClusterControl cluster;
     private volatile @Nullable List<ClusterNode> nodes;
 
     /** Creates a cluster with all protocols enabled. */
     public QuorumMqCluster() {
-        this(TestConfiguration.USUAL);
+        this(List.of());
     }
 
-    private QuorumMqCluster(TestConfiguration configuration) {
-        this.configuration = configuration;
+    private QuorumMqCluster(List<UnaryOperator<String>> edits) {
+        super(edits);
     }
 
     /**
@@ -38,7 +32,7 @@ public final class QuorumMqCluster extends QuorumMqExtension {
      * starts.
      */
     public QuorumMqCluster withBrokerXml(UnaryOperator<String> edit) {
-        return new QuorumMqCluster(configuration.with(edit));
+        return new QuorumMqCluster(editsWith(edit));
     }
 
     /** Returns all three nodes, whether or not they are running. */
@@ -56,8 +50,8 @@ public final class QuorumMqCluster extends QuorumMqExtension {
             throw new IllegalStateException(
                     "no leader can be elected: of the nodes " + nodes() + ", only " + alive + " are running");
         }
-        var local = opened(cluster);
-        return nodes().get(local.nodes().indexOf(unchecked(() -> local.awaitLeader(WAIT_MAX))));
+        int index = unchecked(opened(cluster)::awaitLeader);
+        return nodes().get(index);
     }
 
     /** Kills the node like {@code kill -9}, and returns once the process has exited. */
@@ -82,13 +76,13 @@ public final class QuorumMqCluster extends QuorumMqExtension {
         unchecked(() -> {
             node.process().start();
             if (nodes().stream().allMatch(ClusterNode::isAlive)) {
-                opened(cluster).awaitStarted(WAIT_MAX);
+                opened(cluster).awaitStarted();
             }
             return node;
         });
     }
 
-    private LocalNode own(ClusterNode node) {
+    private NodeControl own(ClusterNode node) {
         if (!nodes().contains(node)) {
             throw new IllegalArgumentException("node " + node + " belongs to another cluster; allowed: one of nodes()");
         }
@@ -96,41 +90,28 @@ public final class QuorumMqCluster extends QuorumMqExtension {
     }
 
     @Override
-    void open(TemporaryInstallation temporary) throws IOException {
-        var installation = temporary.withLauncher();
-        var settings =
-                ClusterSettings.plain(installation, installation.directory().resolve("nodes"));
-        nodes = unchecked(() -> {
-            var made = LocalCluster.create(settings, new SecureRandom(), System::nanoTime);
-            cluster = made;
-            made.setWarmUps(0);
-            for (var node : made.nodes()) {
-                configuration.applyTo(node.home());
-            }
-            made.startAll();
-            made.awaitStarted(WAIT_MAX);
-            return made.nodes().stream().map(ClusterNode::new).toList();
-        });
+    void open(List<UnaryOperator<String>> edits) {
+        ClusterControl started = unchecked(() -> BrokerClassLoader.runtime().startCluster(edits));
+        cluster = started;
+        nodes = started.nodes().stream().map(ClusterNode::new).toList();
     }
 
     @Override
-    void close() {
-        var made = cluster;
+    void close() throws IOException {
+        var running = opened(cluster);
         cluster = null;
         nodes = null;
-        if (made != null) {
-            made.close();
-        }
+        running.close();
     }
 
     @Override
-    ClusterEndpoints access() {
-        return opened(cluster).access();
+    ClientSettings clientSettings() {
+        return opened(cluster).clientSettings();
     }
 
     @Override
-    String leaderAt(Port port) {
-        return leader().process().at(port);
+    NodeEndpoints leaderEndpoints() {
+        return leader().process().endpoints();
     }
 
     private static <T> T unchecked(Step<T> step) {

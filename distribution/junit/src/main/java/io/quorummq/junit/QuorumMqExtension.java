@@ -3,18 +3,22 @@ package io.quorummq.junit;
 
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqClientSettings;
-import io.quorummq.config.Port;
-import io.quorummq.endpoints.ClusterEndpoints;
-import io.quorummq.jms.QuorumMqConnectionFactory;
+import io.quorummq.core.credential.Credential;
+import io.quorummq.junit.spi.ClientSettings;
+import io.quorummq.junit.spi.NodeEndpoints;
 import jakarta.jms.ConnectionFactory;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -37,18 +41,20 @@ public abstract sealed class QuorumMqExtension
     private final Set<String> users = new HashSet<>();
 
     private final Map<URI, CmqClient> clients = new HashMap<>();
-    private @Nullable TemporaryInstallation installation;
+    private final List<UnaryOperator<String>> brokerXmlEdits;
 
-    QuorumMqExtension() {}
+    QuorumMqExtension(List<UnaryOperator<String>> brokerXmlEdits) {
+        this.brokerXmlEdits = brokerXmlEdits;
+    }
 
     /** Returns the user name for all protocols. The user is an administrator. */
     public String secretId() {
-        return access().credential().secretId();
+        return clientSettings().secretId();
     }
 
     /** Returns the password, which is also the key for signing CMQ requests. */
     public String secretKey() {
-        return access().credential().secretKey();
+        return clientSettings().secretKey();
     }
 
     /**
@@ -56,7 +62,12 @@ public abstract sealed class QuorumMqExtension
      * failovers.
      */
     public ConnectionFactory connectionFactory() {
-        return new QuorumMqConnectionFactory(jmsUrl(), secretId(), secretKey());
+        var settings = clientSettings();
+        try {
+            return BrokerClassLoader.runtime().connectionFactory(settings);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Returns a client for {@link #cmqUrl()} that uses the credential. The extension closes the client. */
@@ -65,7 +76,7 @@ public abstract sealed class QuorumMqExtension
                 cmqUrl(),
                 url -> new CmqClient(
                         url,
-                        access().credential(),
+                        new Credential(secretId(), secretKey()),
                         CmqClientSettings.DEFAULT,
                         InstantSource.system(),
                         new SecureRandom()));
@@ -73,51 +84,47 @@ public abstract sealed class QuorumMqExtension
 
     /** Returns the URL for the JMS adapter, which lists every node. */
     public String jmsUrl() {
-        return access().adapterUri();
+        return clientSettings().jmsUrl();
     }
 
     /** Returns the URL for the Artemis client, which lists every node. */
     public String coreUrl() {
-        return access().coreUri();
+        return clientSettings().coreUrl();
     }
 
     /** Returns the URL for Qpid JMS, which lists every node. */
     public String qpidUrl() {
-        return access().amqpUri();
+        return clientSettings().qpidUrl();
     }
 
     /** Returns the URL for the ActiveMQ Classic client, which lists every node. */
     public String openWireUrl() {
-        return access().openWireUri();
+        return clientSettings().openWireUrl();
     }
 
     /** Returns the current leader's URL for any AMQP 1.0 client. */
     public URI amqpUrl() {
-        return url("amqp", Port.AMQP);
+        return URI.create("amqp://" + leaderEndpoints().amqp());
     }
 
     /** Returns the current leader's STOMP URL. */
     public URI stompUrl() {
-        return url("tcp", Port.CORE);
+        return URI.create("tcp://" + leaderEndpoints().core());
     }
 
     /** Returns the current leader's MQTT URL. */
     public URI mqttUrl() {
-        return url("tcp", Port.CORE);
+        return URI.create("tcp://" + leaderEndpoints().core());
     }
 
     /** Returns the URL of the current leader's CMQ HTTP API. */
     public URI cmqUrl() {
-        return url("http", Port.CMQ);
+        return URI.create("http://" + leaderEndpoints().cmq());
     }
 
     /** Returns the URL of the current leader's admin port. */
     public URI adminUrl() {
-        return url("http", Port.ADMIN);
-    }
-
-    private URI url(String scheme, Port port) {
-        return URI.create(scheme + "://" + leaderAt(port));
+        return URI.create("http://" + leaderEndpoints().admin());
     }
 
     @Override
@@ -141,32 +148,26 @@ public abstract sealed class QuorumMqExtension
     }
 
     synchronized void acquire(String user) throws IOException {
-        try {
-            if (users.isEmpty()) {
-                installation = new TemporaryInstallation();
-                open(installation);
-            }
-            users.add(user);
-        } finally {
-            closeIfUnused();
+        if (users.isEmpty()) {
+            open(brokerXmlEdits);
         }
+        users.add(user);
     }
 
     synchronized void release(String user) throws IOException {
-        users.remove(user);
-        closeIfUnused();
-    }
-
-    private void closeIfUnused() throws IOException {
-        var made = installation;
-        if (made != null && users.isEmpty()) {
-            installation = null;
-            try (made) {
+        if (users.remove(user) && users.isEmpty()) {
+            try {
                 clients.values().forEach(CmqClient::close);
+            } finally {
                 clients.clear();
                 close();
             }
         }
+    }
+
+    /** Returns this extension's edits of {@code broker.xml}, followed by the given one. */
+    List<UnaryOperator<String>> editsWith(UnaryOperator<String> edit) {
+        return Stream.concat(brokerXmlEdits.stream(), Stream.of(edit)).toList();
     }
 
     /**
@@ -181,14 +182,13 @@ public abstract sealed class QuorumMqExtension
         return part;
     }
 
-    /** Starts the broker or cluster and returns once it is serving clients. */
-    abstract void open(TemporaryInstallation installation) throws IOException;
+    /** Starts the broker or cluster and returns once it is serving clients. A failure leaves nothing behind. */
+    abstract void open(List<UnaryOperator<String>> edits) throws IOException;
 
-    /** Stops the broker or cluster. This is also called after a failed {@link #open}. */
-    abstract void close();
+    /** Stops the broker or cluster and deletes its files. */
+    abstract void close() throws IOException;
 
-    abstract ClusterEndpoints access();
+    abstract ClientSettings clientSettings();
 
-    /** Returns the leader's host and port number for the given port. */
-    abstract String leaderAt(Port port);
+    abstract NodeEndpoints leaderEndpoints();
 }

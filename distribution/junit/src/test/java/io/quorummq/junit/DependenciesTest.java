@@ -4,18 +4,19 @@ package io.quorummq.junit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.Main;
+import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/** Tests what the extension adds to an application's class path, which the tests of this module share. */
+/** Tests which parts of the product the extension contains. The tests of this module have the same ones. */
 final class DependenciesTest {
     @Test
-    void classPathContainsNoLoadTool() {
-        var loader = QuorumMqBroker.class.getClassLoader();
+    void brokerClassPathStartsWithReplicationAndContainsNoLoadTool() throws IOException {
+        var names = BrokerClassPath.create().stream()
+                .map(entry -> entry.getFileName().toString())
+                .toList();
 
-        assertThat(loader.getResource("io/quorummq/localcluster/package-info.class"))
-                .isNotNull();
-        assertThat(loader.getResource("io/quorummq/bench/package-info.class")).isNull();
-        assertThat(loader.getResource("io/quorummq/torture/package-info.class")).isNull();
+        assertThat(names.get(0)).startsWith("ratis-replication-");
+        assertThat(names).noneMatch(name -> name.startsWith("load-tools-") || name.startsWith("junit-"));
     }
 
     @Test

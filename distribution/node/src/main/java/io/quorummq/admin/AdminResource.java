@@ -2,12 +2,16 @@
 package io.quorummq.admin;
 
 import io.quorummq.admin.console.ConsoleException;
+import io.quorummq.core.thread.FutureFailure;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.container.ContainerRequestContext;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.Response.Status;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.eclipse.jetty.server.Request;
@@ -21,13 +25,13 @@ public final class AdminResource {
 
     private final Health health;
     private final Optional<Supplier<String>> publicMetrics;
-    private final Function<Request, String> privateMetrics;
+    private final Function<Request, CompletionStage<String>> privateMetrics;
 
     AdminResource(
             AdminSettings settings,
             Health health,
             Supplier<String> publicMetrics,
-            Function<Request, String> privateMetrics) {
+            Function<Request, CompletionStage<String>> privateMetrics) {
         this.health = health;
         this.publicMetrics = settings.areMetricsPublic() ? Optional.of(publicMetrics) : Optional.empty();
         this.privateMetrics = privateMetrics;
@@ -70,16 +74,21 @@ public final class AdminResource {
     /** Returns the metrics that the request's credential is allowed to see. */
     @GET
     @Path("metrics/private")
-    public Response privateMetrics(ContainerRequestContext context) {
-        try {
-            return response(Status.OK, PROMETHEUS, privateMetrics.apply((Request)
-                    context.getProperty(Request.class.getName())));
-        } catch (ConsoleException rejection) {
-            return Response.fromResponse(
-                            response(Status.fromStatusCode(rejection.status()), TEXT, rejection.getMessage() + "\n"))
-                    .header("WWW-Authenticate", "Basic realm=\"QuorumMQ\", charset=\"UTF-8\"")
-                    .build();
+    public CompletionStage<Response> privateMetrics(ContainerRequestContext context) {
+        return CompletableFuture.completedFuture((Request) context.getProperty(Request.class.getName()))
+                .thenCompose(privateMetrics)
+                .thenApply(metrics -> response(Status.OK, PROMETHEUS, metrics))
+                .exceptionally(AdminResource::rejectLogin);
+    }
+
+    private static Response rejectLogin(Throwable failure) {
+        if (!(FutureFailure.cause(failure) instanceof ConsoleException rejection)) {
+            throw new CompletionException(FutureFailure.cause(failure));
         }
+        return Response.fromResponse(
+                        response(Status.fromStatusCode(rejection.status()), TEXT, rejection.getMessage() + "\n"))
+                .header("WWW-Authenticate", "Basic realm=\"QuorumMQ\", charset=\"UTF-8\"")
+                .build();
     }
 
     /** Responds to an unknown path with status 404 and the list of available paths. */

@@ -12,6 +12,8 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpHeader;
@@ -55,7 +57,12 @@ public final class AdminServer implements AutoCloseable {
 
     /** Creates a server without a console, which shows the same metrics to every client. */
     public AdminServer(AdminSettings settings, Health health, Supplier<String> metrics) {
-        this(settings, health, metrics, anybody -> metrics.get(), (request, response, callback) -> false);
+        this(
+                settings,
+                health,
+                metrics,
+                anybody -> CompletableFuture.completedFuture(metrics.get()),
+                (request, response, callback) -> false);
     }
 
     /**
@@ -69,7 +76,7 @@ public final class AdminServer implements AutoCloseable {
             AdminSettings settings,
             Health health,
             Supplier<String> metrics,
-            Function<Request, String> privateMetrics,
+            Function<Request, CompletionStage<String>> privateMetrics,
             Request.Handler console) {
         this.settings = settings;
         var resources = new JerseyDispatcher(new AdminResource(settings, health, metrics, privateMetrics));

@@ -3,6 +3,7 @@ package io.quorummq.admin;
 
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.PluginProperties;
+import io.quorummq.rest.transport.ClientTrustStore;
 import io.quorummq.rest.transport.HttpsTls;
 import io.quorummq.rest.transport.ListenEndpoint;
 import java.nio.file.Path;
@@ -50,6 +51,7 @@ public record AdminSettings(String host, int port, Optional<Https> https, Durati
     private static Optional<Https> https(PluginProperties read, String host) {
         var keyStore = read.text("key-store");
         var password = read.text("key-store-password");
+        var clients = ClientTrustStore.of(read, AdminPlugin.class);
         if (read.text("https-port").isEmpty()) {
             return Optional.empty();
         }
@@ -58,14 +60,14 @@ public record AdminSettings(String host, int port, Optional<Https> https, Durati
                     "'https-port' needs 'key-store' and 'key-store-password' of " + AdminPlugin.class.getName());
         }
         var endpoint = new ListenEndpoint(true, host, read.integer("https-port", 0, 0, 65_535));
-        return Optional.of(new Https(endpoint, Path.of(keyStore.get()), password.get()));
+        return Optional.of(new Https(endpoint, Path.of(keyStore.get()), password.get(), clients));
     }
 
-    /** A TLS port and the PKCS12 key store with its certificate. */
-    public record Https(ListenEndpoint endpoint, Path keyStore, String password) {
+    /** A TLS port, the PKCS12 key store with its certificate, and the authorities of its clients' certificates. */
+    public record Https(ListenEndpoint endpoint, Path keyStore, String password, Optional<ClientTrustStore> clients) {
         /** Loads the key store. Throws {@link io.quorummq.rest.transport.EndpointException} if it cannot be used. */
         public HttpsTls tls() {
-            return new HttpsTls("admin", "the admin HTTPS port", endpoint, keyStore, password);
+            return new HttpsTls("admin", "the admin HTTPS port", endpoint, keyStore, password, clients.orElse(null));
         }
 
         /** Returns a description that omits the password. */

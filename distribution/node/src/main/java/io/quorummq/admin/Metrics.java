@@ -87,7 +87,7 @@ public final class Metrics implements AutoCloseable {
             return scrapeEverything();
         }
         var own = newRegistry();
-        var queues = QueueMetrics.ofTenant(own, shards, user.tenant(), user.secretId());
+        var queues = QueueMetrics.ofTenant(own, shards, user.tenant(), user.account());
         try {
             queues.refresh();
             return (user.tenant().isDefault() ? scrapeNode() : "") + own.scrape();
@@ -104,7 +104,7 @@ public final class Metrics implements AutoCloseable {
                 .mapToObj(shards.brokerOf())
                 .flatMap(broker -> broker.flatMap(Broker::tenants).stream())
                 .toList();
-        return !tenants.isEmpty() && tenants.stream().allMatch(ofShard -> ofShard.isOperator(user.secretId()));
+        return !tenants.isEmpty() && tenants.stream().allMatch(ofShard -> ofShard.isOperator(user.account()));
     }
 
     private synchronized String scrapeEverything() {

@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
+import io.quorummq.core.management.DeliveryStatus;
 import io.quorummq.core.management.Inventory.QueueSummary;
 import io.quorummq.core.management.QueueStatistics;
 import java.util.ArrayList;
@@ -61,17 +62,17 @@ final class QueueMeters {
     void refresh(long time, List<QueueSummary> figures, Set<String> others, int connected) {
         now = time;
         var all = figures.stream().filter(QueueSummary::isDurable).toList();
-        var chosen = new HashMap<String, QueueStatistics>();
+        var chosen = new HashMap<String, QueueSummary>();
         all.stream()
                 .filter(queue -> !queue.id().isEmpty() && !others.contains(queue.name()))
                 .limit(QUEUES_MAX)
-                .forEach(queue -> chosen.put(queue.name(), queue.counts()));
+                .forEach(queue -> chosen.put(queue.name(), queue));
         all.stream()
                 .filter(queue -> !chosen.containsKey(queue.name()))
                 .sorted(Comparator.comparingLong(queue -> -queue.counts().messages()))
                 .limit(QUEUES_MAX)
                 .toList()
-                .forEach(queue -> chosen.put(queue.name(), queue.counts()));
+                .forEach(queue -> chosen.put(queue.name(), queue));
         updateReportedQueues(chosen);
         set(queues, all.size());
         set(omitted, all.size() - chosen.size());
@@ -88,14 +89,15 @@ final class QueueMeters {
         gauge.register(List.of(MultiGauge.Row.of(Tags.empty(), value)), true);
     }
 
-    private void updateReportedQueues(Map<String, QueueStatistics> chosen) {
+    private void updateReportedQueues(Map<String, QueueSummary> chosen) {
         shown.forEach((name, queue) -> {
             if (!chosen.containsKey(name)) {
                 queue.meters.forEach(registry::remove);
             }
         });
         shown.keySet().retainAll(chosen.keySet());
-        chosen.forEach((name, counts) -> shown.computeIfAbsent(name, ReportedQueue::new).counts = counts);
+        chosen.forEach((name, summary) ->
+                shown.computeIfAbsent(name, ReportedQueue::new).update(summary));
     }
 
     /** The meters of one reported queue. */
@@ -110,6 +112,7 @@ final class QueueMeters {
         private final String queue;
         private final List<Meter> meters = new ArrayList<>();
         private QueueStatistics counts = QueueStatistics.NONE;
+        private DeliveryStatus delivery = DeliveryStatus.IDLE;
 
         ReportedQueue(String queue) {
             this.queue = queue;
@@ -144,6 +147,32 @@ final class QueueMeters {
             // For compatibility with the first release, which exposes two of these counters as gauges.
             gauge("quorummq.queue.moved", MOVED, QueueStatistics::added, "state", "added");
             gauge("quorummq.queue.moved", MOVED, QueueStatistics::acknowledged, "state", "acknowledged");
+            addDeliveryMeters();
+        }
+
+        private void addDeliveryMeters() {
+            gauge(
+                    "quorummq.queue.unacknowledged.age.seconds",
+                    "Longest time for which a consumer of a queue has had the same oldest unacknowledged message",
+                    unused -> delivery.unacknowledgedAge(now) / 1000.0);
+            gauge(
+                    "quorummq.queue.stuck.consumers",
+                    "Consumers that have had the same oldest unacknowledged message for five minutes, in a queue"
+                            + " without an acknowledgement timeout",
+                    unused -> delivery.stuckConsumers());
+            counter(
+                    "quorummq.queue.ack.timeouts",
+                    "Consumers disconnected by a queue's acknowledgement timeout since this node became the leader",
+                    unused -> (double) delivery.ackTimeouts());
+            gauge(
+                    "quorummq.queue.paused",
+                    "1 if a queue is paused, otherwise 0",
+                    unused -> delivery.isPaused() ? 1 : 0);
+        }
+
+        void update(QueueSummary summary) {
+            counts = summary.counts();
+            delivery = summary.delivery();
         }
 
         private void gauge(String name, String about, ToDoubleFunction<QueueStatistics> figure, String... tags) {

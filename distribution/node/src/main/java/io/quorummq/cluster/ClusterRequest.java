@@ -74,6 +74,24 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
     /** Turns automatic splits on, or with {@value #CANCEL} off. */
     public static final String AUTO_SPLIT = "auto-split";
 
+    /**
+     * Validates the {@code broker.xml} in {@value #SETTINGS} and compares it with the cluster's settings. Also takes the
+     * requester's {@value #NODE}; the response is a {@link ConfigReport}.
+     */
+    public static final String CONFIG_DIFF = "config-diff";
+
+    /**
+     * Works like {@link #CONFIG_DIFF} and applies the settings, provided that {@value #REVISION} is still in effect.
+     * Optionally takes {@value #CONFIRMED} and {@value #RESTORED}.
+     */
+    public static final String CONFIG_APPLY = "config-apply";
+
+    /** Lists the configuration revisions. The response is a {@link ConfigHistory}. */
+    public static final String CONFIG_HISTORY = "config-history";
+
+    /** Requests the text of a {@link ConfigRevision}: the one in {@value #REVISION}, or else the one in effect. */
+    public static final String CONFIG_SHOW = "config-show";
+
     /** Verifies the replicas. The response is a {@link VerifyReport}. */
     public static final String VERIFY = "verify";
     /**
@@ -138,6 +156,10 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
     public static final String TENANT = "tenant";
     public static final String SECRET_KEY = "secretKey";
     public static final String NEAR = "near";
+    public static final String SETTINGS = "settings";
+    public static final String REVISION = "revision";
+    /** The argument that names the revision to which a rollback returns. */
+    public static final String RESTORED = "restored";
     /** The argument that holds comma-separated role names. */
     public static final String ROLES = "roles";
     /** The argument that describes the requester for the audit log. Any request may include it. */
@@ -155,7 +177,7 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
     /** The argument that holds the stored form of a range of names. */
     public static final String RANGE = "range";
 
-    /** A flag argument that allows a split to separate consumers from their queues; its value is ignored. */
+    /** A flag argument that confirms the risks of a split or a configuration change; its value is ignored. */
     public static final String CONFIRMED = "confirmed";
 
     public static final String CERTIFICATE = "certificate";
@@ -221,6 +243,9 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
                 || command.equals(SHARD_LIST)
                 || command.equals(SHARD_OUTBOXES)
                 || command.equals(SHARD_SPLIT_STATUS)
+                || command.equals(CONFIG_DIFF)
+                || command.equals(CONFIG_HISTORY)
+                || command.equals(CONFIG_SHOW)
                 || command.equals(CREDENTIAL_LIST)
                 || command.equals(VERIFY);
     }

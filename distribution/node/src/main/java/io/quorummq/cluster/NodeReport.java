@@ -16,7 +16,13 @@ import java.util.UUID;
  * @param shards one entry for each data shard that it knows
  */
 public record NodeReport(
-        UUID node, UUID process, long diskFreeBytes, long diskTotalBytes, int replicasMax, List<ShardEntry> shards) {
+        UUID node,
+        UUID process,
+        long diskFreeBytes,
+        long diskTotalBytes,
+        int replicasMax,
+        boolean isBackingUp,
+        List<ShardEntry> shards) {
     /** The command that requests the report. Only nodes send it. */
     public static final String COMMAND = "node-report";
 
@@ -111,6 +117,7 @@ public record NodeReport(
                 json.number("diskFreeBytes"),
                 json.number("diskTotalBytes"),
                 Math.toIntExact(json.number("replicasMax")),
+                json.bool("backingUp"),
                 json.objects("shards").stream().map(ShardEntry::of).toList());
     }
 
@@ -121,6 +128,7 @@ public record NodeReport(
                 "diskFreeBytes", diskFreeBytes,
                 "diskTotalBytes", diskTotalBytes,
                 "replicasMax", replicasMax,
+                "backingUp", isBackingUp,
                 "shards", shards.stream().map(ShardEntry::members).toList()));
     }
 }

@@ -60,7 +60,7 @@ public record ArtemisInstance(Path directory) {
                 .toList();
     }
 
-    /** Returns the included files, key stores and user files that the configuration refers to. */
+    /** Returns the included files, key stores and files of login modules that the configuration refers to. */
     static Set<Path> referencedFiles(InstanceDirectory instance) {
         var files = new TreeSet<>(ReferencedFiles.of(instance.brokerXml(), instance.directory()));
         files.addAll(new LoginModules(instance).referencedFiles());

@@ -4,6 +4,7 @@ package io.quorummq.config;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.artemis.configuration.BrokerDocument;
 import io.quorummq.core.file.XmlFile;
 import java.io.IOException;
 import java.io.StringReader;
@@ -62,12 +63,26 @@ public record BrokerConfigFingerprint(String hash, long journalFileBytes) {
             for (var file : included) {
                 text.append(XmlFile.read(file));
             }
-            text.append(properties);
-            var digest =
-                    MessageDigest.getInstance("SHA-256").digest(text.toString().getBytes(UTF_8));
-            return new BrokerConfigFingerprint(HexFormat.of().formatHex(digest, 0, HASH_BYTES), journalFileBytes);
-        } catch (ParserConfigurationException | SAXException | IOException | NoSuchAlgorithmException e) {
+            return new BrokerConfigFingerprint(hashOf(text + properties), journalFileBytes);
+        } catch (ParserConfigurationException | SAXException | IOException e) {
             throw new ConfigurationException(brokerXml + " cannot be read: " + e.getMessage(), e);
+        }
+    }
+
+    /** Computes the fingerprint without the live settings, for a cluster in which an applied revision replaces them. */
+    public static BrokerConfigFingerprint ofRestartSections(
+            BrokerDocument document, String properties, long journalFileBytes) {
+        var sections = new TreeMap<>(document.restartSections());
+        sections.keySet().removeAll(OWN);
+        return new BrokerConfigFingerprint(hashOf(String.join("", sections.values()) + properties), journalFileBytes);
+    }
+
+    private static String hashOf(String text) {
+        try {
+            var digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8));
+            return HexFormat.of().formatHex(digest, 0, HASH_BYTES);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java runtime must support SHA-256", e);
         }
     }
 

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  * A host name or IP address by which other nodes reach a machine. It is classified by its text alone, without DNS
  * lookups.
  */
-record HostName(String text) {
+public record HostName(String text) {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?");
     private static final Pattern IPV4 =
             Pattern.compile("((25[0-5]|2[0-4]\\d|1?\\d?\\d)\\.){3}(25[0-5]|2[0-4]\\d|1?\\d?\\d)");
@@ -31,7 +31,7 @@ record HostName(String text) {
         return host;
     }
 
-    boolean isLoopback() {
+    public boolean isLoopback() {
         return LOOPBACK.contains(text) || (isIpv4() && text.startsWith("127."));
     }
 

@@ -1,42 +1,46 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.config;
 
-import static javax.security.auth.login.AppConfigurationEntry.LoginModuleControlFlag.REQUIRED;
-import static javax.security.auth.login.AppConfigurationEntry.LoginModuleControlFlag.REQUISITE;
-import static javax.security.auth.login.AppConfigurationEntry.LoginModuleControlFlag.SUFFICIENT;
-
-import io.quorummq.config.LoginConfig.Declaration;
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.artemis.LoginPlugin;
 import io.quorummq.core.artemis.configuration.BootstrapXml;
 import io.quorummq.core.artemis.configuration.BrokerProperties;
 import io.quorummq.core.artemis.configuration.ConfigFinding;
+import io.quorummq.core.artemis.configuration.ReferencedFiles;
+import io.quorummq.core.artemis.login.LoginConfig;
+import io.quorummq.core.artemis.login.LoginModuleEntry;
+import io.quorummq.core.login.LoginSettings;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Determines, for the migration of an Artemis instance, the user files from which Artemis accepted logins: those named
  * by a {@code PropertiesLoginModule} in the active JAAS domain. If the login configuration cannot be read, there are no
- * users.
+ * users. The other modules serve external logins, and are only reviewed here.
  */
 final class LoginModules {
-    private static final String OF_FILES = "PropertiesLoginModule";
-    private static final String OPTION = "org.apache.activemq.jaas.properties.";
-
-    /** Modules that neither accept nor reject a user. */
-    private static final Set<String> NEUTRAL = Set.of("AuditLoginModule", "PrincipalConversionLoginModule");
+    private static final String ENABLE_EXTERNAL =
+            "can log in only if external logins are enabled: add a <broker-plugin>"
+                    + " of class " + LoginPlugin.class.getName() + " with the property " + LoginSettings.ENABLED_KEY
+                    + "=true to broker.xml";
 
     private final InstanceDirectory home;
     private final List<UserFiles> active = new ArrayList<>();
     private final Set<Path> named = new LinkedHashSet<>();
     private final List<ConfigFinding> findings = new ArrayList<>();
+    private final List<ConfigFinding> withoutExternalLogins = new ArrayList<>();
+    /** The modules of the domains that {@code bootstrap.xml} and the acceptors name. */
+    private final List<LoginModuleEntry> inUse = new ArrayList<>();
+
+    private @Nullable BootstrapXml bootstrap;
     private State state = State.KNOWN;
 
     /** Indicates whether the active users can be determined from the login configuration. */
@@ -51,12 +55,13 @@ final class LoginModules {
     LoginModules(InstanceDirectory home) {
         this.home = home;
         try {
-            var bootstrap = BootstrapXml.beside(home.brokerXml(), home.directory());
-            findings.addAll(bootstrap.findings());
-            bootstrap.domain().ifPresent(this::readDomain);
+            var read = BootstrapXml.beside(home.brokerXml(), home.directory());
+            bootstrap = read;
+            read.domain().ifPresent(domain -> readDomains(domain, read));
         } catch (ConfigurationException | InvalidPathException e) {
             state = State.UNREADABLE;
             active.clear();
+            inUse.clear();
             findings.add(ConfigFinding.mistake(e.getMessage() + "; no users are imported until this is fixed"));
         }
     }
@@ -70,38 +75,60 @@ final class LoginModules {
         return List.copyOf(active);
     }
 
-    /** Returns the user and role files that the active domain refers to, even if their users are not imported. */
+    /** Returns the files that the domains in use refer to, even if no users are imported from them. */
     Set<Path> referencedFiles() {
-        return Set.copyOf(named);
+        var files = new LinkedHashSet<>(named);
+        inUse.forEach(module -> files.addAll(new LoginModuleReview(module, home).files()));
+        return files;
     }
 
     /** Returns whether it is certain that Artemis accepted no logins from this file. */
     boolean isInactive(Path users) {
-        return state == State.KNOWN && !named.contains(users);
+        return state == State.KNOWN && !referencedFiles().contains(users);
     }
 
-    /** Returns the findings about modules and settings that have no effect. */
-    List<ConfigFinding> findings() {
-        return List.copyOf(findings);
+    /**
+     * Returns the findings about modules and settings that have no effect or are unsafe. The defect of a module is an
+     * error only if the module runs.
+     */
+    List<ConfigFinding> findings(boolean hasExternalLogins) {
+        var all = new ArrayList<ConfigFinding>();
+        if (bootstrap != null) {
+            all.addAll(bootstrap.findings(hasExternalLogins));
+        }
+        all.addAll(findings);
+        if (!hasExternalLogins) {
+            all.addAll(withoutExternalLogins);
+        }
+        var severity = hasExternalLogins ? ConfigFinding.Severity.MISTAKE : ConfigFinding.Severity.WARNING;
+        for (var module : inUse) {
+            new LoginModuleReview(module, home).defects().forEach(text -> all.add(new ConfigFinding(severity, text)));
+        }
+        return all;
     }
 
-    private void readDomain(String domain) {
+    private void readDomains(String domain, BootstrapXml read) {
         var file = home.etc().resolve(LoginConfig.FILE);
-        var overriding = BrokerProperties.beside(home.brokerXml(), home.directory()).loginModules(domain).stream()
-                .map(entry -> new Declaration(
-                        home.etc().resolve(BrokerProperties.FILE).toString(), domain, entry))
-                .toList();
-        if (overriding.isEmpty() && !Files.exists(file)) {
+        var declared = Files.exists(file) ? LoginConfig.read(file, home.directory()) : List.<LoginModuleEntry>of();
+        var modules = modulesOf(domain, declared);
+        if (modules.isEmpty() && !Files.exists(file)) {
             state = State.ABSENT;
             active.add(UserFiles.defaultsIn(home));
             named.addAll(List.of(active.get(0).users(), active.get(0).roles()));
             return;
         }
-        var modules = new ArrayList<>(overriding);
-        for (var module : Files.exists(file) ? LoginConfig.read(home) : List.<Declaration>of()) {
-            if (overriding.isEmpty() && module.domain().equals(domain)) {
-                modules.add(module);
-            } else if (!NEUTRAL.contains(module.name())) {
+        var ofOtherDomains = Stream.concat(
+                        read.certificateDomain().stream(),
+                        ReferencedFiles.loginDomains(home.brokerXml(), home.directory()).stream())
+                .distinct()
+                .filter(other -> !other.equals(domain))
+                .flatMap(other -> modulesOf(other, declared).stream())
+                .toList();
+        inUse.addAll(modules);
+        inUse.addAll(ofOtherDomains);
+        ofOtherDomains.forEach(this::reportNotImported);
+        for (var module : declared) {
+            if (!inUse.contains(module) && !module.isNeutral()) {
                 findings.add(ConfigFinding.ignored(module.describe("its users are not imported, because domain '"
                         + module.domain() + "' is not the domain used for password authentication")));
             }
@@ -113,22 +140,48 @@ final class LoginModules {
         IntStream.range(0, modules.size()).forEach(index -> readModule(modules, index));
     }
 
-    private void readModule(List<Declaration> modules, int index) {
+    /** Returns the modules of a domain. Those of {@code broker.properties} replace those of {@code login.config}. */
+    private List<LoginModuleEntry> modulesOf(String domain, List<LoginModuleEntry> declared) {
+        var place = home.etc().resolve(BrokerProperties.FILE).toString();
+        var overriding = BrokerProperties.beside(home.brokerXml(), home.directory()).loginModules(domain).stream()
+                .map(entry -> new LoginModuleEntry(place, domain, entry))
+                .toList();
+        return overriding.isEmpty()
+                ? declared.stream()
+                        .filter(module -> module.domain().equals(domain))
+                        .toList()
+                : overriding;
+    }
+
+    private void reportNotImported(LoginModuleEntry module) {
+        if (module.name().equals("GuestLoginModule")) {
+            findings.add(
+                    ConfigFinding.ignored(
+                            module.describe(
+                                    "there is no anonymous access: create credentials for its clients with 'quorummq credential add'")));
+        } else if (module.name().equals("Krb5LoginModule")) {
+            findings.add(ConfigFinding.ignored(module.describe(
+                    "Kerberos is not supported: create credentials for its clients with 'quorummq credential add'")));
+        } else if (!module.isNeutral()) {
+            withoutExternalLogins.add(
+                    ConfigFinding.ignored(module.describe("its users are not imported, and " + ENABLE_EXTERNAL)));
+        }
+    }
+
+    private void readModule(List<LoginModuleEntry> modules, int index) {
         var module = modules.get(index);
-        if (!module.name().equals(OF_FILES)) {
-            if (!NEUTRAL.contains(module.name())) {
-                findings.add(ConfigFinding.ignored(
-                        module.describe("its users are not imported: create them with 'quorummq credential add'")));
-            }
+        if (!module.readsUserFiles()) {
+            reportNotImported(module);
             return;
         }
-        var files = new UserFiles(file(module, "user"), file(module, "role"));
+        var files = new UserFiles(module.file("user", home.directory()), module.file("role", home.directory()));
         named.addAll(List.of(files.users(), files.roles()));
-        var other = alsoRequired(modules, index);
+        var other = LoginModuleEntry.alsoRequired(modules, index);
         if (other.isPresent()) {
-            findings.add(ConfigFinding.warning(module.describe(
-                    "the users of " + files.users() + " are not imported, because" + " they also had to pass "
-                            + other.get().name() + ". To import them anyway, remove that module")));
+            withoutExternalLogins.add(ConfigFinding.warning(module.describe(
+                    "the users of " + files.users() + " are not imported, because they also had to pass "
+                            + other.get().name() + ". To import them anyway, remove that module. Otherwise they "
+                            + ENABLE_EXTERNAL)));
             return;
         }
         active.add(files);
@@ -138,31 +191,5 @@ final class LoginModules {
                         module.describe(file + " does not exist, so nothing is imported from it")));
             }
         }
-    }
-
-    /**
-     * Returns another module that users of this module also had to pass, if there is one. JAAS stops at the first
-     * sufficient module that succeeds.
-     */
-    private static Optional<Declaration> alsoRequired(List<Declaration> modules, int index) {
-        var end = modules.get(index).entry().getControlFlag().equals(SUFFICIENT) ? index : modules.size();
-        return IntStream.range(0, end)
-                .filter(other -> other != index)
-                .mapToObj(modules::get)
-                .filter(other ->
-                        Set.of(REQUIRED, REQUISITE).contains(other.entry().getControlFlag()))
-                .filter(other -> !NEUTRAL.contains(other.name()))
-                .findFirst();
-    }
-
-    /**
-     * Resolves a user or role file as Artemis does: relative to {@code baseDir}, with the option's name as the default
-     * file name.
-     */
-    private Path file(Declaration module, String option) {
-        var options = module.entry().getOptions();
-        var base = home.directory().resolve(Objects.toString(options.get("baseDir"), "etc"));
-        return Path.of(base.toString(), Objects.toString(options.get(OPTION + option), option))
-                .normalize();
     }
 }

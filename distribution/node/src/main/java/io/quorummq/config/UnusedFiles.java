@@ -7,6 +7,7 @@ import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.configuration.BootstrapXml;
 import io.quorummq.core.artemis.configuration.BrokerProperties;
 import io.quorummq.core.artemis.configuration.ConfigFinding;
+import io.quorummq.core.artemis.login.LoginConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitOption;

@@ -59,16 +59,20 @@ public final class UserMigration {
     }
 
     public ArtemisUsers users() {
-        return new ArtemisUsers(List.copyOf(users.values()));
+        var names = modules.active().stream()
+                .map(files -> ArtemisUsers.nameOf(files.users(), home))
+                .toList();
+        return new ArtemisUsers(List.copyOf(users.values()), names);
     }
 
     /**
      * Returns the differences between the logins that QuorumMQ accepts and those that Artemis accepted.
      *
      * @param hasPermissions whether the broker configuration has security settings
+     * @param hasExternalLogins whether the login modules whose users are not imported are run
      */
-    public List<ConfigFinding> findings(boolean hasPermissions) {
-        var findings = new ArrayList<>(modules.findings());
+    public List<ConfigFinding> findings(boolean hasPermissions, boolean hasExternalLogins) {
+        var findings = new ArrayList<>(modules.findings(hasExternalLogins));
         findings.addAll(ofFiles);
         roleLines.forEach(line -> findings.addAll(reviewMembers(line)));
         var usual = UserFiles.defaultsIn(home);

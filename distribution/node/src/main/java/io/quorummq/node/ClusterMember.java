@@ -14,7 +14,6 @@ import io.quorummq.core.file.DurableFile;
 import io.quorummq.core.memory.HeapTooSmallException;
 import io.quorummq.core.push.PushListener;
 import io.quorummq.node.PeriodicTaskRunner.PeriodicTask;
-import io.quorummq.node.administration.BackupHandler;
 import io.quorummq.node.administration.CertificateRenewalHandler;
 import io.quorummq.node.administration.ClusterCommandHandler;
 import io.quorummq.node.administration.ClusterConfigUpdater;
@@ -28,6 +27,8 @@ import io.quorummq.node.layout.LayoutLoginRouting;
 import io.quorummq.node.layout.PlacementPolicy;
 import io.quorummq.node.layout.ReplicaMove;
 import io.quorummq.node.layout.ReplicatedLayout;
+import io.quorummq.node.liveconfig.AppliedConfiguration;
+import io.quorummq.node.liveconfig.LiveConfiguration;
 import io.quorummq.node.metadata.ClusterCredentials;
 import io.quorummq.node.metadata.ClusterFiles;
 import io.quorummq.node.metadata.FeatureLevelMonitor;
@@ -89,8 +90,11 @@ public final class ClusterMember implements AutoCloseable {
     private final DiskSpaceMonitor disk;
     private final ReplicatedFeatureLevel level;
     private final ClusterCredentials credentials;
+    private final NodeLogins logins;
     private final ReplicatedLayout layout;
+    private final AppliedConfiguration applied;
     private final LeaderInitializer duties;
+    private final LiveConfiguration liveConfiguration;
     private final Splits splits;
     private final Gateway gateway;
     private final RelayPortService relayPort;
@@ -101,6 +105,7 @@ public final class ClusterMember implements AutoCloseable {
     private final NewShardCheck newShardCheck;
     private final DataReplicas dataReplicas;
     private final MetadataPropagation propagation;
+    private final NodeBackups backups;
     private final ReplicaPlacement placement;
     private final JoinCoordinator joinCoordinator;
     private final ClusterReports reports;
@@ -130,10 +135,13 @@ public final class ClusterMember implements AutoCloseable {
                 cluster, address(), new IdentityFiles(home.data()), port, peers, node.threads(), node.random());
         disk = new DiskSpaceMonitor(shards, home.data(), configuration, HaltHandler.process());
         var files = new ClusterFiles(this::metadataStore);
+        applied = new AppliedConfiguration(files, home, configuration);
         level = new ReplicatedFeatureLevel(files, ReplicatedFeatureLevel.OWN);
         credentials = new ClusterCredentials(files, new DurableFile(home.credentials()));
+        logins = new NodeLogins(node, applied::effective, credentials, level);
         layout = new ReplicatedLayout(files, new DurableFile(home.data().resolve("layout")));
         duties = leaderInitializer(files);
+        liveConfiguration = new LiveConfiguration(cluster.self(), home, applied, shards, duties);
         splits = new Splits(
                 cluster.self(),
                 shards,
@@ -166,7 +174,8 @@ public final class ClusterMember implements AutoCloseable {
         newShardCheck = new NewShardCheck(shards, node.newPeerPort(), peers, node.budget());
         dataReplicas = new DataReplicas(node, shared, shards, newShardCheck);
         propagation = new MetadataPropagation(shard, layout, peers, node.threads(), this::actOnMetadata);
-        placement = new ReplicaPlacement(node, shared, shards, dataReplicas, propagation);
+        backups = new NodeBackups(node, shared, shards);
+        placement = new ReplicaPlacement(node, shared, shards, dataReplicas, propagation, backups::isAdvancing);
         joinCoordinator = new JoinCoordinator(shard, peers);
         reports = new ClusterReports(cluster.self(), shards, layout, metadata.status(), metadata.verifier(), peers);
         balancer = new LeaderBalancer(
@@ -203,13 +212,14 @@ public final class ClusterMember implements AutoCloseable {
 
     private LeaderInitializer leaderInitializer(ClusterFiles files) {
         var configuration = node.configuration();
+        var properties = configuration.clusterWideProperties();
+        var journalFileBytes = configuration.journalFileBytes();
+        var whole =
+                BrokerConfigFingerprint.of(home.brokerXml(), configuration.included(), properties, journalFileBytes);
+        var remainder = BrokerConfigFingerprint.ofRestartSections(applied.ownDocument(), properties, journalFileBytes);
         return new LeaderInitializer(
                 cluster.self(),
-                BrokerConfigFingerprint.of(
-                        home.brokerXml(),
-                        configuration.included(),
-                        configuration.clusterWideProperties(),
-                        configuration.journalFileBytes()),
+                () -> applied.current().isPresent() ? remainder : whole,
                 files,
                 credentials,
                 new UserMigration(home, node.random()).users(),
@@ -222,6 +232,7 @@ public final class ClusterMember implements AutoCloseable {
                 level,
                 credentials,
                 layout,
+                applied,
                 duties,
                 splits,
                 new PeerShardTransport(shards, layout, node.peers()),
@@ -252,21 +263,21 @@ public final class ClusterMember implements AutoCloseable {
 
     /** Registers the commands that concern the whole cluster. They are sent to shard 0. */
     private void registerClusterCommands(ShardCommands commands) {
-        var backups = new BackupHandler(cluster.clusterId(), shards, layout, node.peers(), node.wall(), node.threads());
-        backups.register();
+        backups.register(commands);
         var splitCommands = new SplitCommandHandler(
                 shards, layout, level, newShardCheck, placement.founders(), propagation, node.peers());
         splitCommands.register();
-        placement.splitAutomatically(splitCommands, backups::isRunning);
+        placement.splitAutomatically(splitCommands);
         new OutboxCommandHandler(shards, layout).register();
-        splits.register(dataReplicas::update, backups::isRunning);
+        splits.register(dataReplicas::update, backups::isAdvancing);
         reports.register(commands, splitCommands::lastSplit);
         new ClusterCommandHandler(
                         cluster.self(), shards.metadata(), joinCoordinator, placement.nodeChanges(), node.peers())
                 .register(commands);
         new ShardCommandHandler(shards, layout, level, newShardCheck, placement.founders(), propagation, balancer)
                 .register(commands);
-        new CredentialCommandHandler(credentials, level, node.configuration().hasPermissions())
+        liveConfiguration.register(layout, level, node.peers(), node.wall());
+        new CredentialCommandHandler(credentials, level, applied::hasPermissions)
                 .register(commands, propagation::awaitAllNodes);
         var certificates = new CertificateRenewalHandler(
                 cluster.self(),
@@ -326,6 +337,7 @@ public final class ClusterMember implements AutoCloseable {
                                 node.settings().rehearsals())
                         .start(shard);
             }
+            backups.start();
         } catch (IOException e) {
             throw new ConfigurationException("this node cannot join its cluster: " + e.getMessage(), e);
         } catch (ExecutionException e) {
@@ -403,8 +415,8 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     private List<PeriodicTask> nodeTasks() {
-        var configurationWatch =
-                new ConfigChangeMonitor(home, node.configuration().included());
+        var configurationWatch = new ConfigChangeMonitor(
+                home, node.configuration().included(), () -> applied.current().isPresent());
         var nodes = new ClusterConfigUpdater(home.cluster(), cluster, shards.metadata());
         return List.of(
                 new PeriodicTask("check for removed credentials", credentials::poll),
@@ -416,7 +428,9 @@ public final class ClusterMember implements AutoCloseable {
                 new PeriodicTask("check certificate expiration", certificateWatch::check),
                 new PeriodicTask("reload TLS files", tlsMonitor::check),
                 new PeriodicTask("check clock skew", clockWatch::check),
-                new PeriodicTask("check for configuration changes", configurationWatch::check),
+                new PeriodicTask(
+                        "check for configuration changes",
+                        () -> liveConfiguration.check(configurationWatch.check().isPresent())),
                 new PeriodicTask("check feature level", levelWatch::check),
                 new PeriodicTask("refresh CMQ endpoints", cmqEndpoints::check),
                 new PeriodicTask("process pending admissions", joinCoordinator::advanceAdmissions),
@@ -436,6 +450,8 @@ public final class ClusterMember implements AutoCloseable {
             metrics.beforeScrape(replication::refresh);
         });
         placement.bindTo(metrics);
+        backups.bindTo(metrics.registry());
+        logins.bindTo(metrics.registry());
         disk.bindTo(metrics.registry());
         acceptors.bindTo(metrics.registry());
         new GatewayMeters(gateway, router).bindTo(metrics.registry());
@@ -449,10 +465,12 @@ public final class ClusterMember implements AutoCloseable {
                         node.alarm().warning().map(warning -> cluster.self() + ": " + warning),
                         duties.difference(),
                         clockWatch.warning(),
+                        backups.warning(),
                         certificateWatch.warning())
                 .flatMap(Optional::stream);
         var ofGateway = router.warnings().stream().map(warning -> cluster.self() + ": " + warning);
-        return Stream.concat(Stream.concat(warnings, ofGateway), tlsMonitor.warnings().stream())
+        return Stream.of(warnings, ofGateway, tlsMonitor.warnings().stream(), liveConfiguration.warnings().stream())
+                .flatMap(Function.identity())
                 .toList();
     }
 
@@ -474,6 +492,11 @@ public final class ClusterMember implements AutoCloseable {
     /** Returns the cluster's credentials. */
     ClusterCredentials credentials() {
         return credentials;
+    }
+
+    /** Returns the settings that are in effect, which {@code config apply} can change. */
+    AppliedConfiguration applied() {
+        return applied;
     }
 
     ReplicatedLayout layout() {
@@ -498,13 +521,16 @@ public final class ClusterMember implements AutoCloseable {
     @Override
     public void close() {
         router.close();
+        backups.stop();
         placement.stop();
         splits.close();
         dataReplicas.stop();
         newShardCheck.close();
         disk.close();
         shards.close();
+        liveConfiguration.close();
         gateway.close();
+        logins.close();
         node.close();
     }
 }

@@ -9,20 +9,22 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Monitors the configuration files. For each change, it logs once that the node keeps using the configuration read at
- * startup, and whether the new one would prevent a start. Artemis' own reloading is not used, because it would affect
- * only the leader and leave the nodes with different configurations.
+ * startup, and whether the new one would prevent a start. The files are not reloaded, because that would affect
+ * only this node; {@code quorummq config apply} changes the whole cluster.
  */
 final class ConfigChangeMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigChangeMonitor.class);
 
     private final InstanceDirectory home;
     private final List<Path> files;
+    private final BooleanSupplier isReplaced;
     private final int read;
     private int told;
     private int seen;
@@ -31,9 +33,11 @@ final class ConfigChangeMonitor {
      * Creates the monitor.
      *
      * @param included the files that {@code broker.xml} includes
+     * @param isReplaced tells whether an applied revision replaces the live settings of the files
      */
-    ConfigChangeMonitor(InstanceDirectory home, List<Path> included) {
+    ConfigChangeMonitor(InstanceDirectory home, List<Path> included, BooleanSupplier isReplaced) {
         this.home = home;
+        this.isReplaced = isReplaced;
         this.files = Stream.concat(
                         Stream.of(
                                 home.brokerXml(),
@@ -68,7 +72,11 @@ final class ConfigChangeMonitor {
             return home.brokerXml() + " again matches the configuration that this node is running with";
         }
         var faults = new InstanceValidator(home).errors();
-        return home.brokerXml() + " has changed: the change takes effect at the next start of this node"
+        var effect = isReplaced.getAsBoolean()
+                ? "addresses, permissions, diverts and bridges change only with 'quorummq config apply', and other"
+                        + " settings at the next start of this node"
+                : "the change takes effect at the next start of this node";
+        return home.brokerXml() + " has changed: " + effect
                 + (faults.isEmpty() ? "" : ", which would fail: " + faults.get(0));
     }
 

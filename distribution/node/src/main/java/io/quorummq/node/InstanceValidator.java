@@ -7,12 +7,17 @@ import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.UnusedFiles;
 import io.quorummq.config.UserMigration;
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.artemis.LoginPlugin;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.configuration.ConfigFinding;
 import io.quorummq.core.artemis.configuration.ConfigurationCheck;
+import io.quorummq.core.artemis.login.JaasDomains;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.core.credential.CredentialFile;
+import io.quorummq.core.login.LoginSettings;
 import io.quorummq.core.memory.MemoryBudget;
+import io.quorummq.node.backup.BackupPlugin;
+import io.quorummq.node.backup.BackupSettings;
 import io.quorummq.replication.ReplicationPlugin;
 import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.replication.identity.ClusterConfiguration;
@@ -40,6 +45,7 @@ public final class InstanceValidator {
     private final List<String> faults = new ArrayList<>();
     private @Nullable ConfigurationCheck broker;
     private @Nullable UserMigration users;
+    private boolean hasExternalLogins;
 
     /** Reads and validates the current files. */
     public InstanceValidator(InstanceDirectory home) {
@@ -86,12 +92,17 @@ public final class InstanceValidator {
         }
         if (users != null) {
             report.addAll(users.findings(
-                    configuration.map(BrokerConfiguration::hasPermissions).orElse(true)));
+                    configuration.map(BrokerConfiguration::hasPermissions).orElse(true), hasExternalLogins));
         }
         if (!isQuorumMqInstance() && Files.exists(home.brokerXml())) {
             report.addAll(UnusedFiles.in(home));
         }
-        faults.forEach(fault -> report.add(ConfigFinding.mistake(fault)));
+        // A login.config that cannot be parsed has already been reported with the users to import.
+        var reported = List.copyOf(report);
+        faults.stream()
+                .filter(fault -> reported.stream()
+                        .noneMatch(known -> known.isMistake() && known.text().startsWith(fault + "; ")))
+                .forEach(fault -> report.add(ConfigFinding.mistake(fault)));
         report.sort(Comparator.comparing(ConfigFinding::severity));
         return report;
     }
@@ -99,7 +110,10 @@ public final class InstanceValidator {
     /** Returns the findings that a starting node logs as warnings. */
     static List<ConfigFinding> findingsAtStart(
             InstanceDirectory home, BrokerConfiguration configuration, SecureRandom random) {
-        var ofUsers = new UserMigration(home, random).findings(configuration.hasPermissions());
+        var ofUsers = new UserMigration(home, random)
+                .findings(
+                        configuration.hasPermissions(),
+                        loginSettings(configuration).isEnabled());
         return Stream.concat(
                         configuration.findings().stream(),
                         ofUsers.stream().filter(finding -> finding.severity() != ConfigFinding.Severity.IGNORED))
@@ -110,13 +124,35 @@ public final class InstanceValidator {
         var check = new ConfigurationCheck(home.brokerXml(), home.directory(), InstanceValidator::requireUsable);
         faults.addAll(check.faults());
         broker = check;
+        check.remainder().ifPresent(this::readLoginModules);
+    }
+
+    private void readLoginModules(BrokerConfiguration configuration) {
+        hasExternalLogins = loginSettings(configuration).isEnabled();
+        if (!hasExternalLogins) {
+            return;
+        }
+        var domains = new JaasDomains(configuration, home.directory());
+        // The command 'create --from' supplies the jars of the new instance in this class loader.
+        var loader = Thread.currentThread().getContextClassLoader();
+        for (var module : domains.modules()) {
+            if (domains.whySkipped(module).isEmpty()) {
+                collectErrors(() -> JaasDomains.classOf(module, loader));
+            }
+        }
+    }
+
+    private static LoginSettings loginSettings(BrokerConfiguration configuration) {
+        return LoginSettings.of(LoginPlugin.class, configuration.pluginSettings(new LoginPlugin()));
     }
 
     /** Fails if any component of the node cannot use the configuration. */
     static void requireUsable(BrokerConfiguration configuration) {
         configuration.requireUsable();
+        loginSettings(configuration);
         var budget = MemoryBudget.ofThisProcess();
         ReplicationSettings.of(ReplicationPlugin.propertiesIn(configuration), budget.heapBytes());
+        BackupSettings.of(configuration.pluginSettings(new BackupPlugin()));
         try {
             AdminSettings.of(configuration.pluginSettings(new AdminPlugin()))
                     .https()

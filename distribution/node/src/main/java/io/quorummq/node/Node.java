@@ -128,12 +128,14 @@ public final class Node implements AutoCloseable {
                     logins,
                     new ConsoleActionHandler(routing.requests()),
                     new ConsoleClusterHandler(
-                            shard.commands()::execute, this::shardOf, configuration.hasPermissions(), random));
+                            shard.commands()::execute, this::shardOf, member.applied()::hasPermissions, random));
             admin = new AdminServer(
                     adminSettings,
                     new NodeHealth(),
                     metrics::scrape,
-                    request -> metrics.scrapeFor(new BasicAuthAuthenticator(logins).authenticate(request)),
+                    request -> new BasicAuthAuthenticator(logins)
+                            .authenticate(request)
+                            .thenApply(metrics::scrapeFor),
                     console);
             watchTls();
             housekeeping = new PeriodicTaskRunner(this::periodicTasks);

@@ -35,6 +35,7 @@ final class ReplicaPlacement {
     private final NodeResources node;
     private final Shards shards;
     private final String self;
+    private final BooleanSupplier isBackingUp;
     private final LeaderDirectory leaders;
     private final NodeReporter reporter;
     private final PlacementCoordinator coordinator;
@@ -50,9 +51,11 @@ final class ReplicaPlacement {
             ShardReplica.NodeComponents shared,
             Shards shards,
             DataReplicas replicas,
-            MetadataPropagation propagation) {
+            MetadataPropagation propagation,
+            BooleanSupplier isBackingUp) {
         this.node = node;
         this.shards = shards;
+        this.isBackingUp = isBackingUp;
         self = node.cluster().self();
         var metadata = shards.metadata();
         var layout = shared.layout();
@@ -68,6 +71,7 @@ final class ReplicaPlacement {
                 node.home().data(),
                 NewShardCheck.replicasMax(node.budget()) - 1,
                 replicas::replicaId,
+                isBackingUp,
                 System::nanoTime);
         var limits = new ClusterState.Limits(
                 settings.healAfter(), settings.copyDiskPercentMax(), settings.copyBytesPerSecond());
@@ -85,7 +89,7 @@ final class ReplicaPlacement {
     }
 
     /** Adds the automatic splits. Must be called before the node starts. */
-    void splitAutomatically(SplitCommandHandler splits, BooleanSupplier isBackingUp) {
+    void splitAutomatically(SplitCommandHandler splits) {
         var properties = node.configuration().pluginSettings(new QueuePlugin());
         new LoadReporter(shards, node.budget().heapBytes(), isBackingUp, System::nanoTime).register();
         autoSplits = new AutoSplitCoordinator(

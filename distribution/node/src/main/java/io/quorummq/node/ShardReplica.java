@@ -16,6 +16,7 @@ import io.quorummq.node.forwarding.PeerShardTransport;
 import io.quorummq.node.layout.AutoSplitState;
 import io.quorummq.node.layout.PlacementPolicy;
 import io.quorummq.node.layout.ReplicatedLayout;
+import io.quorummq.node.liveconfig.AppliedConfiguration;
 import io.quorummq.node.metadata.ClusterCredentials;
 import io.quorummq.node.metadata.LeaderInitializer;
 import io.quorummq.node.metadata.ReplicatedFeatureLevel;
@@ -69,6 +70,7 @@ final class ShardReplica {
             ReplicatedFeatureLevel level,
             ClusterCredentials credentials,
             ReplicatedLayout layout,
+            AppliedConfiguration applied,
             LeaderInitializer initializer,
             Splits splits,
             PeerShardTransport transport,
@@ -190,7 +192,7 @@ final class ShardReplica {
         }
         shared.splits().beforeEngineStart(shard, files);
         var broker = new ActiveBroker(
-                node.configuration().forShard(shard.number()),
+                shared.applied().forNewLeader(shard.number(), files),
                 node.budgetPerShard(replicaCount()),
                 node.alarm(),
                 new ReplicatedStorage(files, shard.id().groupId(), node.home().data()),
@@ -216,7 +218,7 @@ final class ShardReplica {
                     .get();
         }
         shared.initializer().prepare(files);
-        if (node.configuration().hasPermissions()) {
+        if (shared.applied().hasPermissions()) {
             shared.credentials().warnAboutUnrestrictedCredentials();
         }
     }

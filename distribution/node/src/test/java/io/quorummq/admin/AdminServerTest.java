@@ -108,8 +108,8 @@ final class AdminServerTest {
         assertThatThrownBy(() -> AdminSettings.of(Map.of("prot", "1")))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining("'prot'")
-                .hasMessageContaining(
-                        "[host, https-port, key-store, key-store-password, port, public-metrics, session-seconds]");
+                .hasMessageContaining("[host, https-port, key-store, key-store-password, port, public-metrics,"
+                        + " session-seconds, trust-store, trust-store-password]");
         assertThatThrownBy(() -> AdminSettings.of(Map.of("port", "0")))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining("'0'; allowed: 1 to 65535");

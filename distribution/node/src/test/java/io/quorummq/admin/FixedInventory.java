@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.admin;
 
+import io.quorummq.core.management.ActivityHistory;
+import io.quorummq.core.management.AddressConfiguration;
+import io.quorummq.core.management.DeliveryStatus;
 import io.quorummq.core.management.Inventory;
 import io.quorummq.core.management.Inventory.ConnectionSummary;
 import io.quorummq.core.management.Inventory.ConsumerSummary;
@@ -19,7 +22,8 @@ record FixedInventory(List<QueueSummary> queues) implements Inventory {
                 "",
                 false,
                 true,
-                new QueueStatistics(visible, 0, 0, 0, 2, 30_000, 7, 4, 0, 3));
+                new QueueStatistics(visible, 0, 0, 0, 2, 30_000, 7, 4, 0, 3),
+                new DeliveryStatus(true, 0, 15_000, 1, 6));
     }
 
     @Override
@@ -30,6 +34,21 @@ record FixedInventory(List<QueueSummary> queues) implements Inventory {
     @Override
     public List<TopicSummary> topics() {
         return List.of();
+    }
+
+    @Override
+    public List<ActivityHistory.Sample> history() {
+        return List.of();
+    }
+
+    @Override
+    public List<ActivityHistory.Sample> history(String queue) {
+        return List.of();
+    }
+
+    @Override
+    public AddressConfiguration configuration(String address) {
+        return new AddressConfiguration(List.of(), List.of());
     }
 
     @Override

@@ -30,6 +30,10 @@ final class QueueMetersTest {
                         "quorummq_queue_acknowledged_total{queue=`com.a`} 4.0",
                         "quorummq_queue_dead_lettered_total{queue=`com.a`} 3.0",
                         "quorummq_queue_messages{queue=`com.a`,state=`visible`} 5.0",
+                        "quorummq_queue_unacknowledged_age_seconds{queue=`com.a`} 45.0",
+                        "quorummq_queue_stuck_consumers{queue=`com.a`} 1.0",
+                        "quorummq_queue_ack_timeouts_total{queue=`com.a`} 6.0",
+                        "quorummq_queue_paused{queue=`com.a`} 1.0",
                         "quorummq_queue_oldest_message_age_seconds{queue=`com.a`} 30.0")
                 .noneMatch(line -> line.contains("`b`"));
         meters.clear();

@@ -43,6 +43,13 @@ final class ArtemisUsersTest {
         assertThat(read()).isEmpty();
     }
 
+    @Test
+    void namesUserFilesInOneWordAndRelativeToTheInstanceDirectory() {
+        assertThat(new UserMigration(home, new SecureRandom()).users().files())
+                .containsExactly("etc/artemis-users.properties");
+        assertThat(ArtemisUsers.nameOf(Path.of("/srv/all users"), home)).isEqualTo("/srv/all+users");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "UTF-8, '', '\n'",

@@ -8,6 +8,7 @@ import io.quorummq.admin.AdminPlugin;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.QueuePlugin;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
+import io.quorummq.node.backup.BackupPlugin;
 import io.quorummq.replication.ReplicationPlugin;
 import io.quorummq.rest.CmqBridge;
 import java.nio.file.Files;
@@ -216,6 +217,17 @@ final class ConfigOverridesTest {
     }
 
     @Test
+    void turningOnLoginsOrBackupsKeepsThePortOverridesOfAMigratedFile() throws Exception {
+        var file = Files.writeString(directory.resolve("migrated.xml"), """
+                <configuration><core xmlns="urn:activemq:core"><broker-plugins>
+                  <broker-plugin class-name="io.quorummq.core.artemis.LoginPlugin"/>
+                  <broker-plugin class-name="io.quorummq.node.backup.BackupPlugin"/>
+                </broker-plugins></core></configuration>""");
+
+        assertThat(BrokerConfiguration.read(file, directory).isPlainArtemis()).isTrue();
+    }
+
+    @Test
     void plainArtemisFileGetsPluginSettingsOfTemplate() throws Exception {
         var template = BrokerConfiguration.read(home.brokerXml(), home.directory());
         var plain = BrokerConfiguration.read(
@@ -226,7 +238,8 @@ final class ConfigOverridesTest {
 
         assertThat(plain.isPlainArtemis()).isTrue();
         assertThat(template.isPlainArtemis()).isFalse();
-        for (var plugin : List.of(new QueuePlugin(), new ReplicationPlugin(), new CmqBridge(), new AdminPlugin())) {
+        for (var plugin : List.of(
+                new QueuePlugin(), new ReplicationPlugin(), new CmqBridge(), new AdminPlugin(), new BackupPlugin())) {
             assertThat(plain.pluginSettings(plugin)).isEqualTo(template.pluginSettings(plugin));
         }
     }

@@ -26,7 +26,7 @@ final class ConfigChangeMonitorTest {
         home = InstanceDirectory.at(directory);
         Files.createDirectories(home.etc());
         write("");
-        watch = new ConfigChangeMonitor(home, List.of());
+        watch = new ConfigChangeMonitor(home, List.of(), () -> false);
     }
 
     private void write(String elements) throws IOException {

@@ -4,19 +4,23 @@ package io.quorummq.cli.admin;
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.client.ListOptions;
 import io.quorummq.cli.output.ListingReport;
+import io.quorummq.cli.output.Terminal;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** The {@code connections} command, which lists the clients of a running node. */
+/** The {@code connections} command, which lists or closes the client connections of a running node. */
 @Command(
         name = "connections",
         mixinStandardHelpOptions = true,
-        description = "List client connections of JMS, AMQP and other messaging protocols.")
+        description = "List client connections of JMS, AMQP and other messaging protocols, or close one.")
 public final class ConnectionsCommand implements Callable<Integer> {
     @Mixin
     private CmqCommandSupport commands;
@@ -30,6 +34,12 @@ public final class ConnectionsCommand implements Callable<Integer> {
             description = "Show only connections whose user, protocol, remote address or client ID contains this text")
     private @Nullable String word;
 
+    @Option(
+            names = "--close",
+            paramLabel = "ID",
+            description = "Close the connection with this ID and redeliver its unacknowledged messages")
+    private @Nullable String closedId;
+
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
@@ -40,6 +50,18 @@ public final class ConnectionsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        return list.search(commands, spec, ListingReport.CONNECTIONS, word);
+        if (closedId == null) {
+            return list.search(commands, spec, ListingReport.CONNECTIONS, word);
+        }
+        if (word != null) {
+            throw new ParameterException(
+                    spec.commandLine(), "--close takes one ID and no search word, but got " + word);
+        }
+        var parameters = Map.of("connectionId", closedId);
+        return commands.run(spec, (client, out) -> {
+            var closed = client.callAndWait("CloseConnection", parameters);
+            out.println(Terminal.printable(
+                    "closed the connection of " + closed.text("user") + " from " + closed.text("remoteAddress")));
+        });
     }
 }

@@ -20,6 +20,7 @@ import io.quorummq.definitions.DefinitionsFile;
 import io.quorummq.definitions.ImportPlan;
 import io.quorummq.definitions.TenantUserRegistry;
 import io.quorummq.definitions.UserRegistry;
+import io.quorummq.node.liveconfig.AppliedConfiguration;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -137,8 +138,8 @@ public final class DefinitionsCommand implements Runnable {
             if (home != null) {
                 plan.addUsers(
                         usersOf(home),
-                        () -> BrokerConfiguration.read(home.brokerXml(), home.directory())
-                                .hasPermissions(),
+                        () -> AppliedConfiguration.hadPermissionsIn(
+                                home, BrokerConfiguration.read(home.brokerXml(), home.directory())),
                         random);
             }
             var changes = plan.changes();

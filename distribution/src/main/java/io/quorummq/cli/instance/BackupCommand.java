@@ -6,11 +6,15 @@ import io.quorummq.cli.option.VersionProvider;
 import io.quorummq.cluster.BackupResponse;
 import io.quorummq.cluster.ClusterConnector;
 import io.quorummq.cluster.ClusterRequest;
+import io.quorummq.core.file.FileFailure;
+import io.quorummq.replication.backup.BackupFiles;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -33,6 +37,11 @@ public final class BackupCommand implements Runnable {
     @Parameters(paramLabel = "DIR", description = "Directory for the backup; must be empty or not exist yet")
     private Path directory = Path.of("");
 
+    @Option(
+            names = "--verify",
+            description = "Write nothing, but check that the existing backup in DIR can be restored; needs no node")
+    private boolean isVerification;
+
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
@@ -44,6 +53,27 @@ public final class BackupCommand implements Runnable {
     @Override
     public void run() {
         var target = directory.toAbsolutePath().normalize();
+        if (isVerification) {
+            verify(target);
+        } else {
+            write(target);
+        }
+    }
+
+    private void verify(Path backup) {
+        try {
+            var metadata = new BackupFiles(backup).verify(() -> false);
+            var count = metadata.shards().size();
+            spec.commandLine()
+                    .getOut()
+                    .println("The backup in " + backup + " is intact: " + count + (count == 1 ? " shard" : " shards")
+                            + ", taken at " + metadata.taken());
+        } catch (IOException e) {
+            throw new IllegalStateException(FileFailure.text(e), e);
+        }
+    }
+
+    private void write(Path target) {
         try (var session = connector.open(home.home())) {
             var request = ClusterRequest.of(ClusterRequest.BACKUP).with(ClusterRequest.DIRECTORY, target.toString());
             var made = session.client().callLocalNode(request, BACKUP_MAX, BackupResponse::parse);

@@ -10,9 +10,12 @@ import io.quorummq.config.InstanceDirectory;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.configuration.ConfigFinding;
 import io.quorummq.node.InstanceValidator;
+import io.quorummq.node.hardening.HardeningCheck;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -53,11 +56,28 @@ public final class CheckCommand implements Callable<Integer> {
             description = "Set a property of broker.xml, as with 'run'")
     private Map<String, String> properties = new LinkedHashMap<>();
 
+    @Option(
+            names = "--production",
+            description = "Also report each item of the hardening checklist that the instance fails, and then exit"
+                    + " with code 1")
+    private boolean isProduction;
+
+    @Option(
+            names = "--skip",
+            paramLabel = "ITEM",
+            split = ",",
+            description = "With --production, do not check these items, such as three-nodes")
+    private List<String> skipped = new ArrayList<>();
+
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
     @Override
     public Integer call() {
+        if (!isProduction && !skipped.isEmpty()) {
+            throw new ConfigurationException("--skip needs --production");
+        }
+        var hardening = new HardeningReport(skipped);
         var home = directory == null ? new HomeOption().home() : InstanceDirectory.at(directory);
         var refused = applyOverrides(home);
         var check = new InstanceValidator(home);
@@ -73,7 +93,14 @@ public final class CheckCommand implements Callable<Integer> {
                                         ? " can be started"
                                         : " can be migrated with 'quorummq create --from'")
                         : count + (count == 1 ? " error" : " errors") + " in " + home.directory());
-        return count == 0 ? 0 : CliErrorHandler.USAGE;
+        if (!isProduction) {
+            return count == 0 ? 0 : CliErrorHandler.USAGE;
+        }
+        if (count > 0 || !check.isQuorumMqInstance()) {
+            throw new ConfigurationException("the hardening checklist was not checked: "
+                    + (count > 0 ? "fix the errors first" : "migrate the instance first"));
+        }
+        return hardening.print(new HardeningCheck(home), out) ? 0 : CliErrorHandler.FAILED;
     }
 
     /** Applies the command-line overrides and returns an error message if they are invalid for this instance. */

@@ -38,7 +38,9 @@ public record ListingReport(
                     age("OLDEST", "oldestMillis"),
                     rate("IN/S", "addedPerSecond"),
                     rate("OUT/S", "acknowledgedPerSecond"),
-                    rate("DEAD/S", "deadLetteredPerSecond")));
+                    rate("DEAD/S", "deadLetteredPerSecond"),
+                    TableColumn.unlessZero("STUCK", "stuckConsumers"),
+                    TableColumn.unlessZero("PAUSED", "paused")));
     public static final ListingReport TOPICS = new ListingReport(
             PagedListAction.TOPICS,
             PagedListAction.CMQ_TOPICS,
@@ -74,7 +76,11 @@ public record ListingReport(
                     text("CLIENT ID", "clientId"),
                     age("AGE", "sinceMillis"),
                     count("HOLDS", "held"),
-                    text("SELECTOR", "selector")));
+                    text("SELECTOR", "selector"),
+                    text("OLDEST", "oldestMsgId"),
+                    age("WAITING", "unacknowledgedSinceMillis"),
+                    age("LAST ACK", "lastAcknowledgedMillis"),
+                    text("ID", "consumerId")));
     public static final ListingReport CONNECTIONS = new ListingReport(
             PagedListAction.CONNECTIONS,
             null,
@@ -85,7 +91,8 @@ public record ListingReport(
                     text("CLIENT ID", "clientId"),
                     age("AGE", "sinceMillis"),
                     count("SESSIONS", "sessions"),
-                    count("CONSUMERS", "consumers")));
+                    count("CONSUMERS", "consumers"),
+                    text("ID", "connectionId")));
     public static final ListingReport DEAD_LETTERS = new ListingReport(
             PagedListAction.DEAD_LETTERS,
             null,
@@ -132,6 +139,8 @@ public record ListingReport(
                 .filter(column -> hasRates || column.kind() != TableColumn.Kind.RATE)
                 .filter(column -> column.kind() != TableColumn.Kind.OPTIONAL
                         || rows.stream().anyMatch(row -> row.members().containsKey(column.member())))
+                .filter(column -> column.kind() != TableColumn.Kind.UNLESS_ZERO
+                        || rows.stream().anyMatch(row -> row.number(column.member()) != 0))
                 .toList();
         var cells = new ArrayList<List<String>>();
         cells.add(shown.stream().map(TableColumn::heading).toList());

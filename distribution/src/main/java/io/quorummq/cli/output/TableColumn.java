@@ -20,6 +20,10 @@ public record TableColumn(String heading, String member, Kind kind) {
         return new TableColumn(heading, member, Kind.OPTIONAL);
     }
 
+    static TableColumn unlessZero(String heading, String member) {
+        return new TableColumn(heading, member, Kind.UNLESS_ZERO);
+    }
+
     static TableColumn age(String heading, String member) {
         return new TableColumn(heading, member, Kind.AGE);
     }
@@ -34,7 +38,7 @@ public record TableColumn(String heading, String member, Kind kind) {
             return UNKNOWN;
         }
         return switch (kind) {
-            case TEXT, COUNT, RATE, OPTIONAL -> Terminal.printable(text);
+            case TEXT, COUNT, RATE, OPTIONAL, UNLESS_ZERO -> Terminal.printable(text);
             case AGE ->
                 row.number(member) == 0
                         ? UNKNOWN
@@ -48,6 +52,8 @@ public record TableColumn(String heading, String member, Kind kind) {
         COUNT,
         AGE,
         RATE,
-        OPTIONAL
+        OPTIONAL,
+        /** A count that is shown only if it is not zero in some row. */
+        UNLESS_ZERO
     }
 }

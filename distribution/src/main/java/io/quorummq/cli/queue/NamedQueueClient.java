@@ -8,11 +8,13 @@ import io.quorummq.cmqclient.QueueDescription;
 import io.quorummq.cmqclient.ResponseRow;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.message.NameRules;
+import io.quorummq.core.queue.QueueAttribute;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
@@ -42,6 +44,20 @@ record NamedQueueClient(CmqClient client, String name) {
         return PagedListAction.QUEUES.all(client, nameParameter()).stream()
                 .findFirst()
                 .map(ResponseRow::members);
+    }
+
+    void set(Map<String, String> changes) {
+        var timeout = QueueAttribute.ACK_TIMEOUT.parameter();
+        if (!changes.keySet().equals(Set.of(timeout))) {
+            client.setQueueAttributes(name, changes).join();
+            return;
+        }
+        // This is the only attribute that a subscription can have.
+        var parameters = new HashMap<>(changes);
+        parameters.putAll(nameParameter());
+        withFallback(
+                () -> client.callAndWait("SetQueueAttributes", parameters),
+                () -> client.callAndWait("SetAckTimeout", parameters));
     }
 
     void clear() {

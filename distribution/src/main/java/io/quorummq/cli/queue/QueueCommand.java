@@ -9,6 +9,7 @@ import io.quorummq.cli.option.PointInTime;
 import io.quorummq.cli.output.ConfirmationPrompt;
 import io.quorummq.cli.output.JsonPrinter;
 import io.quorummq.cli.output.ListingReport;
+import io.quorummq.cli.output.Terminal;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +33,7 @@ public final class QueueCommand implements Runnable {
     private static final String ATTRIBUTES =
             "Attributes by their CMQ names, case-insensitive: maxMsgHeapNum, pollingWaitSeconds,"
                     + " visibilityTimeout, maxMsgSize, msgRetentionSeconds, rewindSeconds, trace,"
-                    + " orderedGroups, deadLetterPolicy; the value none removes an attribute";
+                    + " orderedGroups, ackTimeoutSeconds, deadLetterPolicy; the value none removes an attribute";
 
     @Mixin
     private CmqCommandSupport commands;
@@ -58,7 +59,7 @@ public final class QueueCommand implements Runnable {
         throw new ParameterException(
                 spec.commandLine(),
                 "missing subcommand for queue: list, show, create, set, delete, clear, rewind, browse,"
-                        + " consumers, dead-letters, move, redrive, purge, moves or cancel");
+                        + " consumers, pause, resume, dead-letters, move, redrive, purge, moves or cancel");
     }
 
     @Command(
@@ -143,7 +144,7 @@ public final class QueueCommand implements Runnable {
                 new RetentionChangeCheck(consent)
                         .check(client, queue, changes, spec.commandLine().getErr());
             }
-            client.setQueueAttributes(queue, changes).join();
+            new NamedQueueClient(client, queue).set(changes);
         });
     }
 
@@ -189,11 +190,39 @@ public final class QueueCommand implements Runnable {
     @Command(
             name = "consumers",
             mixinStandardHelpOptions = true,
-            description = "List a queue's consumers that use JMS, AMQP and other messaging protocols.")
+            description = "List a queue's consumers that use JMS, AMQP and other messaging protocols, or close one.")
     int consumers(
             @Parameters(index = "0", paramLabel = "QUEUE", description = "Queue name") String queue,
+            @Option(
+                            names = "--close",
+                            paramLabel = "ID",
+                            description = "Close the consumer with this ID and redeliver its messages; except for"
+                                    + " AMQP, this closes its whole connection")
+                    @Nullable
+                    String id,
             @Mixin ListOptions list) {
-        return list.print(commands, spec, ListingReport.CONSUMERS, Map.of("queueName", queue));
+        if (id == null) {
+            return list.print(commands, spec, ListingReport.CONSUMERS, Map.of("queueName", queue));
+        }
+        var parameters = Map.of("queueName", queue, "consumerId", id);
+        return commands.run(spec, (client, out) -> {
+            var closed = client.callAndWait("CloseConsumer", parameters);
+            out.println(Terminal.printable("closed the consumer of " + closed.text("user") + " from "
+                    + closed.text("remoteAddress") + (closed.is("connectionClosed") ? " and its connection" : "")));
+        });
+    }
+
+    @Command(
+            name = "pause",
+            mixinStandardHelpOptions = true,
+            description = "Stop delivering a queue's messages to all consumers. Producers can still send.")
+    int pause(@Parameters(paramLabel = "QUEUE", description = "Queue name") String queue) {
+        return commands.run(spec, (client, out) -> client.callAndWait("PauseQueue", Map.of("queueName", queue)));
+    }
+
+    @Command(name = "resume", mixinStandardHelpOptions = true, description = "Deliver a paused queue's messages again.")
+    int resume(@Parameters(paramLabel = "QUEUE", description = "Queue name") String queue) {
+        return commands.run(spec, (client, out) -> client.callAndWait("ResumeQueue", Map.of("queueName", queue)));
     }
 
     @Command(

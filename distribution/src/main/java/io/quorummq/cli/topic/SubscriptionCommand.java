@@ -22,14 +22,14 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * The {@code subscription list|show|create|set|delete} commands, which manage the topic subscriptions of a running
+ * The {@code subscription list|show|create|set|retry|delete} commands, which manage the topic subscriptions of a running
  * node.
  */
 @Command(
         name = "subscription",
         addMethodSubcommands = false,
         mixinStandardHelpOptions = true,
-        description = "List, show, create, change and delete subscriptions to topics of a running node.")
+        description = "List, show, create, change, retry and delete subscriptions to topics of a running node.")
 public final class SubscriptionCommand implements Runnable {
 
     private static final List<String> LISTS = List.of("filterTag", "bindingKey");
@@ -67,7 +67,7 @@ public final class SubscriptionCommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(
-                spec.commandLine(), "missing subcommand for subscription: list, show, create, set or delete");
+                spec.commandLine(), "missing subcommand for subscription: list, show, create, set, retry or delete");
     }
 
     @Command(
@@ -102,7 +102,8 @@ public final class SubscriptionCommand implements Runnable {
     @Command(
             name = "show",
             mixinStandardHelpOptions = true,
-            description = "Show a subscription's attributes and the number of messages not yet pushed.")
+            description =
+                    "Show a subscription's attributes, the number of messages not yet pushed, and the last error.")
     int show(
             @Parameters(index = "0", paramLabel = "TOPIC", description = "Topic name") String topic,
             @Parameters(index = "1", paramLabel = "SUBSCRIPTION", description = "Subscription name")
@@ -189,6 +190,20 @@ public final class SubscriptionCommand implements Runnable {
                         .join();
             }
         });
+    }
+
+    @Command(
+            name = "retry",
+            mixinStandardHelpOptions = true,
+            description = "Push the waiting messages of an HTTP subscription now, instead of at their next retries.")
+    int retry(
+            @Parameters(index = "0", paramLabel = "TOPIC", description = "Topic name") String topic,
+            @Parameters(index = "1", paramLabel = "SUBSCRIPTION", description = "Subscription name")
+                    String subscription) {
+        return commands.run(
+                spec,
+                (client, out) -> client.call("RetrySubscription", nameParameters(topic, subscription))
+                        .join());
     }
 
     @Command(

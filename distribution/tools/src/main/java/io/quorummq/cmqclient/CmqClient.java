@@ -209,7 +209,7 @@ public final class CmqClient implements AutoCloseable {
             if (!REPORTS_EACH_HANDLE.contains(reply.code())
                     || (reply.code() == DELETE_FAILED
                             && reply.objects("errorList").isEmpty())) {
-                throw new CmqErrorResponseException("BatchDeleteMessage", reply);
+                throw new CmqRefusal("BatchDeleteMessage", reply);
             }
             return reply.objects("errorList").stream()
                     .map(failure -> new DeleteFailure(
@@ -228,7 +228,7 @@ public final class CmqClient implements AutoCloseable {
         return exchange(action, parameters, QUICK.contains(action) ? Duration.ZERO : QUEUE_WAIT_MAX)
                 .thenApply(reply -> {
                     if (reply.code() != 0) {
-                        throw new CmqErrorResponseException(action, reply);
+                        throw new CmqRefusal(action, reply);
                     }
                     return reply;
                 });
@@ -240,6 +240,11 @@ public final class CmqClient implements AutoCloseable {
      */
     public ResponseRow callAndWait(String action, Map<String, String> parameters) {
         return new ResponseRow(call(action, parameters).join().members());
+    }
+
+    /** Runs {@link #callAndWait}. This name was released with the JUnit extensions. */
+    public Row answer(String action, Map<String, String> parameters) {
+        return new Row(callAndWait(action, parameters).members());
     }
 
     /** Stops the client. In-flight calls fail and connections are closed. */
@@ -261,7 +266,7 @@ public final class CmqClient implements AutoCloseable {
                 return nothing;
             }
             if (reply.code() != 0) {
-                throw new CmqErrorResponseException(action, reply);
+                throw new CmqRefusal(action, reply);
             }
             return something.apply(reply);
         });

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  * Thrown when the server rejects a call with a CMQ error. It carries the code, the module code, the message and the
  * request ID.
  */
-public final class CmqErrorResponseException extends RuntimeException {
+public abstract sealed class CmqErrorResponseException extends RuntimeException permits CmqRefusal {
     private static final Pattern MODULE_CODE = Pattern.compile("\\((\\d+)\\)");
 
     private final String action;

@@ -65,6 +65,11 @@ public final class Backup {
      * @throws IOException if no backup was created; the message gives the reason
      */
     public BackupMetadata write(Path directory) throws IOException, InterruptedException {
+        return write(directory, WriteGuard.NONE);
+    }
+
+    /** Writes a backup like {@link #write(Path)}, unless the guard stops it. */
+    public BackupMetadata write(Path directory, WriteGuard guard) throws IOException, InterruptedException {
         requireEmpty(directory);
         var barriers = new ArrayList<Long>();
         // The barrier of shard 0 comes first, because it makes the shard count current.
@@ -75,7 +80,7 @@ public final class Backup {
         OwnerOnlyFiles.createDirectory(directory);
         var whole = false;
         try {
-            var metadata = new BackupMetadata(cluster, copy(directory, barriers), wall.instant());
+            var metadata = new BackupMetadata(cluster, copy(directory, barriers, guard), wall.instant());
             metadata.write(directory);
             var parent = directory.toAbsolutePath().getParent();
             if (parent != null) {
@@ -137,16 +142,19 @@ public final class Backup {
         }
     }
 
-    private List<TableHash> copy(Path directory, List<Long> barriers) throws IOException, InterruptedException {
+    private List<TableHash> copy(Path directory, List<Long> barriers, WriteGuard guard)
+            throws IOException, InterruptedException {
         var count = barriers.size();
         var splits = source.endedSplits();
+        var disks = new ArrayList<BackupDisk>();
         var copies = new ArrayList<ShardCopy>();
         var localShards = new TreeSet<Integer>();
         try {
             for (var shard = 0; shard < count; shard++) {
                 var part = BackupMetadata.directoryOf(directory, shard, count);
                 OwnerOnlyFiles.createDirectory(part);
-                var files = part.resolve(FILES);
+                var files = new BackupDisk(part.resolve(FILES), guard);
+                disks.add(files);
                 var remote = source.remote(shard);
                 if (remote.isPresent()) {
                     copies.add(new RemoteShardCopy(remote.get(), files, applyTimeMax, RetrySleeper.real()));
@@ -174,6 +182,7 @@ public final class Backup {
             throw e;
         } finally {
             copies.forEach(ShardCopy::close);
+            disks.forEach(BackupDisk::close);
         }
     }
 

@@ -86,7 +86,7 @@ public record BackupMetadata(UUID cluster, List<TableHash> shards, Instant taken
      * @throws IOException if the directory holds no complete backup that this version can read; the message gives
      *     the reason
      */
-    static BackupMetadata read(Path directory) throws IOException {
+    public static BackupMetadata read(Path directory) throws IOException {
         var file = directory.resolve(FILE);
         if (!Files.exists(file)) {
             throw new IOException(directory + " holds no backup, or one that was not finished: there is no " + FILE);

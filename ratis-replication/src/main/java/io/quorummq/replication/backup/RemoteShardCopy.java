@@ -5,12 +5,11 @@ import io.quorummq.replication.consensus.RemoteCommittedLog;
 import io.quorummq.replication.identity.RetrySleeper;
 import io.quorummq.replication.installation.SnapshotFetcher;
 import io.quorummq.replication.peer.NodeAddress;
-import io.quorummq.replication.store.LocalDisk;
+import io.quorummq.replication.store.Disk;
 import io.quorummq.replication.store.Store;
 import io.quorummq.replication.store.StoreSettings;
 import io.quorummq.replication.store.TableHash;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +28,7 @@ final class RemoteShardCopy implements ShardCopy {
     private final RemoteShard shard;
     private final long roundsMax;
     private final RetrySleeper sleeper;
-    private final LocalDisk disk;
+    private final Disk disk;
     private final RemoteCommittedLog log;
     private final SnapshotFetcher snapshots;
     private List<NodeAddress> replicas = List.of();
@@ -42,11 +41,11 @@ final class RemoteShardCopy implements ShardCopy {
      *
      * @param retryTimeMax the total pause between the rounds in which all replicas are tried
      */
-    RemoteShardCopy(RemoteShard shard, Path files, Duration retryTimeMax, RetrySleeper sleeper) throws IOException {
+    RemoteShardCopy(RemoteShard shard, Disk disk, Duration retryTimeMax, RetrySleeper sleeper) {
         this.shard = shard;
         this.sleeper = sleeper;
         roundsMax = 1 + retryTimeMax.dividedBy(RETRY_PAUSE);
-        disk = new LocalDisk(files);
+        this.disk = disk;
         log = new RemoteCommittedLog(shard.name(), shard.peers());
         snapshots = new SnapshotFetcher(shard.name(), shard.peers(), disk);
     }

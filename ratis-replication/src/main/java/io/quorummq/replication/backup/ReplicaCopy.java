@@ -2,28 +2,27 @@
 package io.quorummq.replication.backup;
 
 import io.quorummq.replication.consensus.CommittedLog;
-import io.quorummq.replication.store.LocalDisk;
+import io.quorummq.replication.store.Disk;
 import io.quorummq.replication.store.SnapshotImport;
 import io.quorummq.replication.store.Store;
 import io.quorummq.replication.store.StoreSettings;
 import io.quorummq.replication.store.TableHash;
 import java.io.IOException;
-import java.nio.file.Path;
 
 /** Copies a shard from this node's replica, which must have applied the entry at which the copy ends. */
 final class ReplicaCopy implements ShardCopy {
     private final Store source;
     private final CommittedLog log;
-    private final LocalDisk disk;
+    private final Disk disk;
     private final CommittedLog.Hold hold;
 
     /** The index of the last entry whose effects may be in the copied blocks. */
     private long copiedUntil = -1;
 
-    ReplicaCopy(Store source, CommittedLog log, Path files) throws IOException {
+    ReplicaCopy(Store source, CommittedLog log, Disk disk) {
         this.source = source;
         this.log = log;
-        disk = new LocalDisk(files);
+        this.disk = disk;
         hold = log.hold();
     }
 

@@ -1,20 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.backup;
 
-import io.quorummq.replication.store.DamageException;
-import io.quorummq.replication.store.FormatException;
 import io.quorummq.replication.store.LocalDisk;
 import io.quorummq.replication.store.SnapshotImport;
 import io.quorummq.replication.store.Store;
-import io.quorummq.replication.store.StoreFailureException;
 import io.quorummq.replication.store.StoreSettings;
-import io.quorummq.replication.store.StoredBackup;
-import io.quorummq.replication.store.TableHash;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
@@ -38,21 +32,14 @@ public final class Restore {
      *     contains files; no partial copy is left behind
      */
     public static BackupMetadata into(IntFunction<Path> filesOfShard, Path backup) throws IOException {
-        var metadata = BackupMetadata.read(backup);
+        var source = new BackupFiles(backup);
+        var metadata = source.readComplete();
         var count = metadata.shards().size();
-        var parts = new ArrayList<Path>();
-        for (var shard = 0; shard < count; shard++) {
-            var part = BackupMetadata.directoryOf(backup, shard, count);
-            if (!Files.isDirectory(part.resolve(Backup.FILES))) {
-                throw new IOException(
-                        "the backup in " + backup + " is incomplete: " + part.resolve(Backup.FILES) + " is missing");
-            }
-            parts.add(part);
-        }
         var restored = 0;
         try {
             for (; restored < count; restored++) {
-                restoreShard(parts.get(restored), metadata.shards().get(restored), filesOfShard.apply(restored));
+                var files = filesOfShard.apply(restored);
+                source.readShard(metadata, restored, stored -> copy(files, stored.restoredManifest(), stored::read));
             }
         } finally {
             if (restored < count) {
@@ -67,18 +54,6 @@ public final class Restore {
                     filesOfShard.apply(shard));
         }
         return metadata;
-    }
-
-    private static void restoreShard(Path part, TableHash expected, Path files) throws IOException {
-        try (var stored = StoredBackup.open(new LocalDisk(part.resolve(Backup.FILES)))) {
-            if (!stored.hash().equals(expected)) {
-                throw new IOException("the backup in " + part + " is damaged: its files have state hash "
-                        + stored.hash() + ", but the expected state hash is " + expected);
-            }
-            copy(files, stored.restoredManifest(), stored::read);
-        } catch (DamageException | FormatException | StoreFailureException e) {
-            throw new IOException("the backup in " + part + " cannot be restored: " + e.getMessage(), e);
-        }
     }
 
     /** Creates the files of a node that has none. If the copy fails, the partial output is removed. */

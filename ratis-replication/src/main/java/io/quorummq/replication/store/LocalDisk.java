@@ -24,10 +24,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LocalDisk implements Disk {
     private final Path root;
+    private final String fileMode;
 
     public LocalDisk(Path root) throws IOException {
-        this.root = root.toAbsolutePath().normalize();
+        this(root, "rw");
         OwnerOnlyFiles.createDirectory(this.root);
+    }
+
+    private LocalDisk(Path root, String fileMode) {
+        this.root = root.toAbsolutePath().normalize();
+        this.fileMode = fileMode;
+    }
+
+    /** Returns a disk that opens its files only for reading, so that they can be on read-only storage. */
+    public static LocalDisk forReading(Path root) {
+        return new LocalDisk(root, "r");
     }
 
     @Override
@@ -39,7 +50,7 @@ public final class LocalDisk implements Disk {
         if (create) {
             OwnerOnlyFiles.createFile(file);
         }
-        return new LocalFile(file, new RandomAccessFile(file.toFile(), "rw"));
+        return new LocalFile(file, new RandomAccessFile(file.toFile(), fileMode));
     }
 
     @Override

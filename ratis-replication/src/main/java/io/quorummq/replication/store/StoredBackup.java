@@ -7,6 +7,8 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Reads a backup of a replica's files, verifying each block, in order to restore it. The files become the state of a
@@ -71,6 +73,19 @@ public final class StoredBackup implements AutoCloseable {
                         manifest.labels(),
                         manifest.files())
                 .encode();
+    }
+
+    /** Returns the blocks that a restore reads, which are all except the zeros at the end of each file. */
+    public Stream<SnapshotImport.Block> blocks() {
+        return manifest.files().stream().flatMap(this::blocksOf);
+    }
+
+    private Stream<SnapshotImport.Block> blocksOf(FileImage file) {
+        long blockBytes = manifest.blockBytes();
+        return IntStream.range(0, file.blocks())
+                .filter(block -> block * blockBytes < file.zeroFrom())
+                .mapToObj(block -> new SnapshotImport.Block(
+                        file.id(), block, (int) Math.min(blockBytes, file.length() - block * blockBytes)));
     }
 
     /**

@@ -2,6 +2,7 @@
 package io.quorummq.rest.action.management;
 
 import io.quorummq.core.management.Inventory.ConsumerSummary;
+import io.quorummq.core.management.Inventory.OldestMessage;
 import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
@@ -28,10 +29,21 @@ public final class DescribeConsumers implements Action {
     }
 
     private static ResponseBuilder members(ConsumerSummary consumer) {
+        var oldest = consumer.oldest();
         return new ResponseBuilder()
+                .put("consumerId", consumer.id())
+                .put("connectionId", consumer.connectionId())
                 .peer(consumer.peer())
                 .put("selector", consumer.selector())
-                .put("held", consumer.held());
+                .put("held", consumer.held())
+                .put(
+                        "oldestMsgId",
+                        oldest.map(message -> message.id().toString()).orElse(""))
+                .put(
+                        "unacknowledgedSinceMillis",
+                        oldest.map(OldestMessage::since).orElse(0L))
+                .put("lastAcknowledgedMillis", consumer.lastAcknowledged())
+                .flag("stuck", oldest.filter(OldestMessage::isStuck).isPresent());
     }
 
     @Override

@@ -16,26 +16,24 @@ import io.quorummq.rest.json.JsonValues;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
-/** Returns the totals of all queues, and the queues that have a backlog but no consumers. */
+/** Returns the totals of all queues, and names the queues that need attention. */
 public final class DescribeOverview implements Action {
     private static final Duration UNATTENDED = Duration.ofMinutes(5);
     private static final int NAMED_MAX = 10;
     private static final String UNATTENDED_QUEUES = "unattendedQueues";
+    private static final String STUCK_QUEUES = "stuckQueues";
+    private static final String PAUSED_QUEUES = "pausedQueues";
 
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         var inventory = queues.inventory();
         var all = inventory.queues();
         var now = inventory.now();
-        var unattended = all.stream()
-                .filter(queue -> queue.counts().consumers() + queue.counts().leased() == 0
-                        && queue.counts().age(now) >= UNATTENDED.toMillis())
-                .sorted(Comparator.comparingLong(queue -> -queue.counts().messages()))
-                .limit(NAMED_MAX)
-                .toList();
         return new ResponseBuilder()
                 .put("timeMillis", now)
                 .put("queues", all.size())
@@ -43,13 +41,29 @@ public final class DescribeOverview implements Action {
                 .put("connections", inventory.connections().size())
                 .counts(all.stream().map(QueueSummary::counts).reduce(QueueStatistics.NONE, QueueStatistics::plus))
                 .put(
-                        UNATTENDED_QUEUES,
-                        params.window().isPresent()
-                                ? unattended.stream()
-                                        .map(DescribeOverview::members)
-                                        .toList()
-                                : unattended.stream().map(QueueSummary::name).toList())
+                        "stuckConsumers",
+                        all.stream()
+                                .mapToLong(queue -> queue.delivery().stuckConsumers())
+                                .sum())
+                .put(UNATTENDED_QUEUES, largest(all, queue -> isUnattended(queue, now), params))
+                .put(STUCK_QUEUES, largest(all, queue -> queue.delivery().stuckConsumers() > 0, params))
+                .put(PAUSED_QUEUES, largest(all, queue -> queue.delivery().isPaused(), params))
                 .completedReply();
+    }
+
+    private static boolean isUnattended(QueueSummary queue, long now) {
+        return !queue.delivery().isPaused()
+                && queue.counts().consumers() + queue.counts().leased() == 0
+                && queue.counts().age(now) >= UNATTENDED.toMillis();
+    }
+
+    private static List<Object> largest(List<QueueSummary> all, Predicate<QueueSummary> wanted, RequestParams params) {
+        return all.stream()
+                .filter(wanted)
+                .sorted(Comparator.comparingLong(queue -> -queue.counts().messages()))
+                .limit(NAMED_MAX)
+                .<Object>map(queue -> params.window().isPresent() ? members(queue) : queue.name())
+                .toList();
     }
 
     @Override
@@ -58,23 +72,25 @@ public final class DescribeOverview implements Action {
                 shards.ask(shard -> new Page.Window(0, NAMED_MAX)).thenApply(parts -> merge(parts.values())));
     }
 
-    /** Describes an unattended queue to the shard that merges the overview, which ranks it by its backlog. */
+    /** Describes a named queue to the shard that merges the overview, which ranks it by its backlog. */
     private static Map<String, Object> members(QueueSummary queue) {
         return Map.of("queueName", queue.name(), "messages", queue.counts().messages());
     }
 
     private static Reply merge(Collection<Map<String, Object>> parts) {
         var members = ReplyMerger.totals(parts);
-        members.put(
-                UNATTENDED_QUEUES,
-                parts.stream()
-                        .flatMap(part -> JsonValues.objects(part, UNATTENDED_QUEUES).stream())
-                        .sorted(ListMerger.byNumber("messages")
-                                .reversed()
-                                .thenComparing(ListMerger.byName("queueName")))
-                        .limit(NAMED_MAX)
-                        .map(queue -> String.valueOf(queue.get("queueName")))
-                        .toList());
+        for (var list : List.of(UNATTENDED_QUEUES, STUCK_QUEUES, PAUSED_QUEUES)) {
+            members.put(
+                    list,
+                    parts.stream()
+                            .flatMap(part -> JsonValues.objects(part, list).stream())
+                            .sorted(ListMerger.byNumber("messages")
+                                    .reversed()
+                                    .thenComparing(ListMerger.byName("queueName")))
+                            .limit(NAMED_MAX)
+                            .map(queue -> String.valueOf(queue.get("queueName")))
+                            .toList());
+        }
         return Reply.of(members);
     }
 

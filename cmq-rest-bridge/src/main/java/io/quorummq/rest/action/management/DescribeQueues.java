@@ -84,6 +84,7 @@ public final class DescribeQueues implements Action {
 
     private static ResponseBuilder members(QueueSummary summary) {
         var queue = summary.definition();
+        var delivery = summary.delivery();
         return new ResponseBuilder()
                 .put("queueName", queue.name())
                 .put("address", queue.address())
@@ -96,7 +97,11 @@ public final class DescribeQueues implements Action {
                 .flag("nonDestructive", queue.isNonDestructive())
                 .flag("exclusive", queue.isExclusive())
                 .put("maxConsumers", queue.maxConsumers())
-                .counts(summary.counts());
+                .counts(summary.counts())
+                .flag("paused", delivery.isPaused())
+                .put("ackTimeoutSeconds", delivery.ackTimeoutSeconds())
+                .put("stuckConsumers", delivery.stuckConsumers())
+                .put("unacknowledgedSinceMillis", delivery.unacknowledgedSince());
     }
 
     @Override

@@ -2,12 +2,15 @@
 package io.quorummq.rest.action.management;
 
 import io.quorummq.core.queue.CmqQueueService;
+import io.quorummq.core.tenant.TenantDirectory.PartialStatistics;
 import io.quorummq.core.tenant.Tenants;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.ReplyMerger;
 import io.quorummq.rest.action.RequestParams;
 import io.quorummq.rest.action.ShardChoice;
+import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 
@@ -17,17 +20,29 @@ public final class DescribeTenants implements Action {
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         var list = ListRequest.of(params, queues.inventory());
         var withShard = queues.seesShards();
-        return queues.tenantStatistics()
-                .thenApply(all -> list.page(
-                                "tenantList", all, one -> one.tenant().name().value(), one -> members(one, withShard))
-                        .reply());
+        CompletionStage<PartialStatistics> statistics = params.allowsPartial()
+                ? queues.partialTenantStatistics()
+                : queues.tenantStatistics().thenApply(all -> new PartialStatistics(all, List.of()));
+        return statistics.thenApply(found -> {
+            var unavailable = found.unavailableShards();
+            var page = list.page(
+                    "tenantList",
+                    found.tenants(),
+                    one -> one.tenant().name().value(),
+                    one -> members(one, withShard, unavailable));
+            return (unavailable.isEmpty() ? page : page.put(ReplyMerger.UNAVAILABLE_SHARDS, unavailable)).reply();
+        });
     }
 
-    private static ResponseBuilder members(Tenants.TenantStatistics statistics, boolean withShard) {
+    private static ResponseBuilder members(
+            Tenants.TenantStatistics statistics, boolean withShard, List<Integer> unavailable) {
         var members = new ResponseBuilder()
                 .put("tenantName", statistics.tenant().name().value());
         if (withShard) {
             members.put("shard", statistics.tenant().shard());
+        }
+        if (unavailable.contains(statistics.tenant().shard())) {
+            return members.flag("unavailable", true);
         }
         if (statistics.tenant().isSpread()) {
             members.put("spread", 1);

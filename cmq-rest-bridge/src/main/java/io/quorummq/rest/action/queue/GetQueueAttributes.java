@@ -46,6 +46,9 @@ public final class GetQueueAttributes implements Action {
             members.put("heldBackMsgNum", counts.heldBack());
             members.put("readAheadBlocked", counts.isReadAheadBlocked() ? 1 : 0);
         }
+        if (counts.isPaused()) {
+            members.put("paused", 1);
+        }
         members.put("createUin", 0);
         members.put("tags", List.of());
         return CompletableFuture.completedStage(Reply.of(members));

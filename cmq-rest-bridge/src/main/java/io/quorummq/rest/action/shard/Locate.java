@@ -12,11 +12,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Tells a shard that searches for a queue of any kind, or for a move, whether this shard has it. */
+/** Tells a shard that searches for a queue of any kind, a move or a connection whether this shard has it. */
 public final class Locate implements Action {
     private static final String FOUND = "found";
 
     public static Map<String, String> parameters(Route.Holder wanted) {
+        if (wanted instanceof Route.ConnectionHolder connection) {
+            return Map.of("connectionId", connection.id());
+        }
         return wanted instanceof Route.MoveHolder move
                 ? Map.of("moveId", move.id())
                 : Map.of("queueName", wanted.firstStop().orElseThrow());
@@ -27,12 +30,13 @@ public final class Locate implements Action {
         var management = queues.management();
         var found = params.text("moveId")
                 .filter(management::hasMove)
+                .or(() -> params.text("connectionId").filter(management::hasConnection))
                 .or(() -> params.text("queueName").flatMap(management::destinationOf));
         return CompletableFuture.completedStage(
                 found.map(text -> Reply.of(FOUND, text)).orElse(Reply.done()));
     }
 
-    /** Returns the destination of the queue or the ID of the move, if the shard that sent this reply has it. */
+    /** Returns the destination of the queue or the ID of the other object, if the replying shard has it. */
     public static Optional<String> result(Map<String, Object> members) {
         return Optional.ofNullable(members.get(FOUND)).map(String::valueOf);
     }

@@ -2,16 +2,19 @@
 package io.quorummq.rest.action.subscription;
 
 import io.quorummq.core.queue.CmqQueueService;
+import io.quorummq.core.topic.CmqTopicService;
+import io.quorummq.core.topic.Subscription;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
 import io.quorummq.rest.action.Route;
 import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Returns a subscription's target, its filter and the number of messages that it has not pushed yet. */
+/** Returns a subscription's target, its filter, the number of messages that it has not pushed yet, and why. */
 public final class GetSubscriptionAttributes implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
@@ -21,6 +24,13 @@ public final class GetSubscriptionAttributes implements Action {
         var members = new LinkedHashMap<String, Object>();
         members.put("topicName", topic.name().value());
         members.put("topicOwner", topic.owner());
+        members.putAll(members(topics, subscription));
+        return CompletableFuture.completedStage(Reply.of(members));
+    }
+
+    /** Returns the members that describe the subscription itself. */
+    public static Map<String, Object> members(CmqTopicService topics, Subscription subscription) {
+        var members = new LinkedHashMap<String, Object>();
         members.put("subscriptionName", subscription.name().value());
         members.put("subscriptionId", subscription.id());
         TargetParams.add(subscription.target(), members);
@@ -28,7 +38,8 @@ public final class GetSubscriptionAttributes implements Action {
         members.put("msgCount", topics.count(subscription));
         members.put("createTime", subscription.created().getEpochSecond());
         members.put("lastModifyTime", subscription.modified().getEpochSecond());
-        return CompletableFuture.completedStage(Reply.of(members));
+        topics.pushStatus(subscription).ifPresent(status -> DeliveryMembers.add(status, members));
+        return members;
     }
 
     @Override

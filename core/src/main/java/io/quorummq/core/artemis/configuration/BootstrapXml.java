@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.w3c.dom.Element;
 
-/** The {@code bootstrap.xml} of an Artemis instance. Only its JAAS domain has an effect here: it selects the users to import. */
+/** The {@code bootstrap.xml} of an Artemis instance. Only its JAAS domains have an effect here. */
 public final class BootstrapXml {
     public static final String FILE = "bootstrap.xml";
 
@@ -53,19 +53,30 @@ public final class BootstrapXml {
                 .orElse(DEFAULT_DOMAIN));
     }
 
-    /** Returns the settings that have no effect. */
-    public List<ConfigFinding> findings() {
-        return elements.stream().flatMap(element -> finding(element).stream()).toList();
+    /** Returns the {@code login.config} domain for clients that present a certificate, if there is a separate one. */
+    public Optional<String> certificateDomain() {
+        return first("jaas-security")
+                .map(security -> security.getAttribute("certificate-domain"))
+                .filter(domain -> !domain.isEmpty());
     }
 
-    private static Optional<ConfigFinding> finding(Element element) {
+    /** Returns the settings that have no effect. */
+    public List<ConfigFinding> findings(boolean hasExternalLogins) {
+        return elements.stream()
+                .flatMap(element -> finding(element, hasExternalLogins).stream())
+                .toList();
+    }
+
+    private static Optional<ConfigFinding> finding(Element element, boolean hasExternalLogins) {
         var prefix = SourceLocation.of(element) + ": <" + element.getTagName() + ">: ";
         return switch (element.getLocalName()) {
             case "server" -> Optional.empty();
             case "jaas-security" ->
-                element.hasAttribute("certificate-domain")
-                        ? Optional.of(ConfigFinding.warning(prefix + "certificate-domain has no effect: a client with a"
-                                + " certificate also needs a credential, see 'quorummq credential add'"))
+                element.hasAttribute("certificate-domain") && !hasExternalLogins
+                        ? Optional.of(
+                                ConfigFinding.warning(
+                                        prefix + "certificate-domain has no effect unless external"
+                                                + " logins are enabled; until then, a client with a certificate also needs a credential"))
                         : Optional.empty();
             case "security-manager" ->
                 Optional.of(ConfigFinding.warning(prefix + element.getAttribute("class-name") + " is not used, and its"

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -45,6 +46,8 @@ public final class BrokerConfiguration {
     private final List<PluginSettings> ours;
     private final List<String> ignoredProtocols;
     private final List<ConfigFinding> propertyFindings;
+    private long revision;
+    private List<String> replacedDiverts = List.of();
 
     private BrokerConfiguration(
             BrokerXml xml,
@@ -101,12 +104,93 @@ public final class BrokerConfiguration {
      * in one process.
      */
     public BrokerConfiguration forShard(int number) {
-        var copy = of(xml, properties, home);
+        return forShard(number, xml);
+    }
+
+    /**
+     * Works like {@link #forShard(int)}, but with applied settings in place of the file's.
+     *
+     * @throws ConfigurationException if this node cannot use the settings
+     */
+    public BrokerConfiguration forShard(int number, AppliedSettings applied) {
+        return forShard(number, applied, UnaryOperator.identity());
+    }
+
+    /**
+     * Returns a fresh configuration with applied settings, for changing a running engine. It has none of the user's
+     * plugins, so that their code does not run again.
+     *
+     * @throws ConfigurationException if this node cannot use the settings
+     */
+    public BrokerConfiguration forReload(AppliedSettings applied) {
+        return forShard(0, applied, this::withoutUserPlugins);
+    }
+
+    /** Keeps QuorumMQ's own plugin elements, without which the acceptors would be treated as those of a plain file. */
+    private BrokerDocument withoutUserPlugins(BrokerDocument document) {
+        return document.withoutPluginsExcept(
+                ours.stream().map(plugin -> plugin.getClass().getName()).collect(Collectors.toSet()));
+    }
+
+    private BrokerConfiguration forShard(int number, AppliedSettings applied, UnaryOperator<BrokerDocument> edit) {
+        var own = document(xml);
+        try {
+            var settings = BrokerDocument.parse(new Placeholders(home).fill(applied.xml()));
+            var combined = forShard(number, BrokerXml.of(edit.apply(own.withLiveSettingsOf(settings)), file()));
+            combined.revision = applied.revision();
+            combined.replacedDiverts = own.core().descendants("divert").stream()
+                    .map(divert -> divert.attribute("name"))
+                    .toList();
+            return combined;
+        } catch (ConfigurationException e) {
+            throw new ConfigurationException("this node cannot use " + applied + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns a check of this configuration with the live settings of a document whose placeholders are resolved. */
+    ConfigurationCheck checkWith(BrokerDocument settings) {
+        var combined = withoutUserPlugins(document(xml).withLiveSettingsOf(settings));
+        return new ConfigurationCheck(BrokerXml.of(combined, file()), properties, home, usable -> {});
+    }
+
+    /** Synchronized for the same reason as {@link #parse}. */
+    private static synchronized BrokerDocument document(BrokerXml xml) {
+        return xml.document();
+    }
+
+    private BrokerConfiguration forShard(int number, BrokerXml source) {
+        var copy = of(source, properties, home);
         if (number != 0) {
             DataShardSettings.applyTo(copy.artemis, number);
         }
         return new BrokerConfiguration(
-                xml, properties, home, number, copy.artemis, copy.ours, copy.ignoredProtocols, copy.propertyFindings);
+                source,
+                properties,
+                home,
+                number,
+                copy.artemis,
+                copy.ours,
+                copy.ignoredProtocols,
+                copy.propertyFindings);
+    }
+
+    /** Returns the number of the revision whose settings replace the file's, or 0 if the file's are in effect. */
+    public long revision() {
+        return revision;
+    }
+
+    /** Returns the names of the diverts that the file declares, if a {@link #revision()} replaces them. */
+    public List<String> replacedDiverts() {
+        return replacedDiverts;
+    }
+
+    Path home() {
+        return home;
+    }
+
+    /** Returns whether a plugin supplies the permissions. Applied settings do not replace those. */
+    public boolean hasSecurityPlugin() {
+        return !artemis.getSecuritySettingPlugins().isEmpty();
     }
 
     /** Returns the number of the shard whose engine this configuration is for. */
@@ -133,7 +217,7 @@ public final class BrokerConfiguration {
         new KeyStorePathResolver(home).resolvePaths(artemis);
         ArtemisDefaults.applyAfterParsing(artemis);
         var ignoredProtocols = AcceptorProtocols.ofThisInstallation().removeUnavailable(artemis);
-        if (ours.isEmpty()) {
+        if (isPlainArtemis(ours)) {
             AcceptorOverrides.ofThisProcess().applyTo(artemis);
         }
         return new BrokerConfiguration(xml, properties, home, 0, artemis, ours, ignoredProtocols, propertyFindings);
@@ -204,7 +288,11 @@ public final class BrokerConfiguration {
      * overrides apply to all acceptors of such a file.
      */
     public boolean isPlainArtemis() {
-        return ours.isEmpty();
+        return isPlainArtemis(ours);
+    }
+
+    private static boolean isPlainArtemis(List<PluginSettings> ours) {
+        return ours.stream().noneMatch(PluginSettings::marksOwnFile);
     }
 
     /** Returns warnings for the operator about problems that do not prevent startup. */

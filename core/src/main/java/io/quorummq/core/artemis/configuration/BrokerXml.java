@@ -50,6 +50,18 @@ public final class BrokerXml {
         return new BrokerXml(file, core, first(document, "jms"), included);
     }
 
+    /** Converts a document whose placeholders are resolved. */
+    static BrokerXml of(BrokerDocument source, Path file) {
+        var document = emptyDocument();
+        source.root().appendTo(document);
+        return new BrokerXml(file, first(document, CORE).orElseThrow(), first(document, "jms"), List.of());
+    }
+
+    /** Returns an immutable copy of the elements, which no other thread may be reading. */
+    BrokerDocument document() {
+        return BrokerDocument.of(core.getOwnerDocument(), file);
+    }
+
     static Document emptyDocument() {
         try {
             return DocumentBuilderFactory.newInstance().newDocumentBuilder().newDocument();

@@ -34,13 +34,17 @@ public final class ConfigurationCheck {
      * @throws ConfigurationException if the file cannot be read as XML
      */
     public ConfigurationCheck(Path file, Path home, Consumer<BrokerConfiguration> reader) {
-        this.xml = BrokerXml.read(file, home);
+        this(BrokerXml.read(file, home), BrokerProperties.beside(file, home), home, reader);
+    }
+
+    ConfigurationCheck(BrokerXml xml, BrokerProperties properties, Path home, Consumer<BrokerConfiguration> reader) {
+        this.xml = xml;
         this.home = home;
         this.reader = reader;
         this.unfit = xml.faults();
         unfit.forEach(fault -> xml.remove(fault.element()));
         xml.removeIgnoredElements();
-        this.properties = BrokerProperties.beside(file, home);
+        this.properties = properties;
         this.unfitProperties = properties.faults();
     }
 

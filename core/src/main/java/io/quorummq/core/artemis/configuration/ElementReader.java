@@ -9,6 +9,7 @@ import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
@@ -38,6 +39,7 @@ final class ElementReader extends DefaultHandler2 {
     private final Path home;
     private final List<Path> included;
     private final int depth;
+    private final boolean keepsPlaceholders;
     private final Deque<Node> open = new ArrayDeque<>();
     private @Nullable Locator locator;
     /**
@@ -48,21 +50,30 @@ final class ElementReader extends DefaultHandler2 {
     /** The error for an included file that is missing. Cleared when the include's fallback is found. */
     private @Nullable String missing;
 
+    private boolean mayInclude = true;
+
     /**
      * Creates a reader.
      *
      * @param included collects the other files that are read
      */
     ElementReader(Path file, Path home, Node parent, List<Path> included) {
-        this(file, home, parent, included, 0);
+        this(file, home, parent, included, 0, false);
     }
 
-    private ElementReader(Path file, Path home, Node parent, List<Path> included, int depth) {
+    private ElementReader(
+            Path file, Path home, Node parent, List<Path> included, int depth, boolean keepsPlaceholders) {
         this.file = file;
         this.home = home;
         this.included = included;
         this.depth = depth;
+        this.keepsPlaceholders = keepsPlaceholders;
         open.push(parent);
+    }
+
+    /** Creates a reader that resolves placeholders only in the names of included files. */
+    static ElementReader keepingPlaceholders(Path file, Path home, Node parent) {
+        return new ElementReader(file, home, parent, new ArrayList<>(), 0, true);
     }
 
     /**
@@ -72,14 +83,25 @@ final class ElementReader extends DefaultHandler2 {
      *     read
      */
     void read() {
+        parse(source(file));
+    }
+
+    /** Parses the text instead of the file. The text may come from another machine, so it cannot refer to files. */
+    void readText(String text) {
+        mayInclude = false;
+        parse(new InputSource(new StringReader(text)));
+    }
+
+    private void parse(InputSource source) {
         try {
             var factory = SAXParserFactory.newInstance();
             factory.setNamespaceAware(true);
+            factory.setFeature("http://apache.org/xml/features/disallow-doctype-decl", !mayInclude);
             var reader = factory.newSAXParser().getXMLReader();
             reader.setContentHandler(this);
             reader.setEntityResolver(this);
             reader.setErrorHandler(this);
-            reader.parse(source(file));
+            reader.parse(source);
         } catch (SAXParseException e) {
             var at = new SourceLocation(
                     e.getSystemId() == null ? file : IncludeResolver.path(e.getSystemId()), e.getLineNumber());
@@ -91,8 +113,9 @@ final class ElementReader extends DefaultHandler2 {
 
     private InputSource source(Path of) {
         try {
-            var text = new Placeholders(home).fill(XmlFile.read(of));
-            var source = new InputSource(new StringReader(text));
+            var text = XmlFile.read(of);
+            var source =
+                    new InputSource(new StringReader(keepsPlaceholders ? text : new Placeholders(home).fill(text)));
             source.setSystemId(of.toUri().toString());
             return source;
         } catch (IOException e) {
@@ -134,6 +157,9 @@ final class ElementReader extends DefaultHandler2 {
     }
 
     private void include(Attributes attributes) {
+        if (!mayInclude) {
+            throw new ConfigurationException(place() + ": xi:include is not allowed here");
+        }
         var reference = attributes.getValue("href");
         if (reference == null
                 || attributes.getValue("xpointer") != null
@@ -145,10 +171,10 @@ final class ElementReader extends DefaultHandler2 {
             throw new ConfigurationException(place() + ": includes are nested more than " + INCLUDES_MAX
                     + " levels deep; check for a circular include");
         }
-        var other = new IncludeResolver(file, home).resolve(reference, place());
+        var other = resolve(file, reference);
         if (Files.exists(other)) {
             included.add(other);
-            new ElementReader(other, home, open.element(), included, depth + 1).read();
+            new ElementReader(other, home, open.element(), included, depth + 1, keepsPlaceholders).read();
             skipped = 1;
         } else {
             missing = place() + ": included file " + other + " does not exist";
@@ -186,9 +212,14 @@ final class ElementReader extends DefaultHandler2 {
     public InputSource resolveEntity(
             @Nullable String name, @Nullable String publicId, @Nullable String from, String reference) {
         var base = from == null ? file : IncludeResolver.path(from);
-        var other = new IncludeResolver(base, home).resolve(reference, place());
+        var other = resolve(base, reference);
         included.add(other);
         return source(other);
+    }
+
+    private Path resolve(Path from, String reference) {
+        var name = keepsPlaceholders ? new Placeholders(home).fill(reference) : reference;
+        return new IncludeResolver(from, home).resolve(name, place());
     }
 
     private SourceLocation place() {

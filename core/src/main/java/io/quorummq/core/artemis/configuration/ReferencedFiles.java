@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -16,6 +17,7 @@ import java.util.stream.Stream;
 public final class ReferencedFiles {
     private static final Pattern TLS_FILE =
             Pattern.compile("(?:" + String.join("|", AcceptorTlsSource.FILE_OPTIONS) + ")=(?:file:)?([^;&]+)");
+    private static final Pattern LOGIN_DOMAIN = Pattern.compile("securityDomain=([^;&]+)");
 
     private ReferencedFiles() {}
 
@@ -28,18 +30,36 @@ public final class ReferencedFiles {
         try {
             var xml = BrokerXml.read(brokerXml, home);
             files.addAll(xml.included());
-            var urls = Stream.of("acceptor", "connector", "amqp-connection")
-                    .flatMap(tag -> xml.elements(tag).stream())
-                    .map(element -> element.getTextContent() + ";" + element.getAttribute("uri"));
-            var properties = BrokerProperties.beside(brokerXml, home).applied().stream()
-                    .map(entry -> entry.name() + "=" + entry.value());
-            Stream.concat(urls, properties)
-                    .flatMap(text -> TLS_FILE.matcher(text).results())
-                    .forEach(found -> find(found.group(1).strip(), home).ifPresent(files::add));
+            optionValues(TLS_FILE, xml, BrokerProperties.beside(brokerXml, home))
+                    .forEach(name -> find(name, home).ifPresent(files::add));
             return files;
         } catch (ConfigurationException unreadable) {
             return files;
         }
+    }
+
+    /**
+     * Returns the domains of {@code login.config} that acceptors name, whose modules may refer to further files. The
+     * result is empty if the configuration cannot be read.
+     */
+    public static List<String> loginDomains(Path brokerXml, Path home) {
+        try {
+            return optionValues(
+                    LOGIN_DOMAIN, BrokerXml.read(brokerXml, home), BrokerProperties.beside(brokerXml, home));
+        } catch (ConfigurationException unreadable) {
+            return List.of();
+        }
+    }
+
+    private static List<String> optionValues(Pattern option, BrokerXml xml, BrokerProperties overrides) {
+        var urls = Stream.of("acceptor", "connector", "amqp-connection")
+                .flatMap(tag -> xml.elements(tag).stream())
+                .map(element -> element.getTextContent() + ";" + element.getAttribute("uri"));
+        var properties = overrides.applied().stream().map(entry -> entry.name() + "=" + entry.value());
+        return Stream.concat(urls, properties)
+                .flatMap(text -> option.matcher(text).results())
+                .map(found -> found.group(1).strip())
+                .toList();
     }
 
     private static Optional<Path> find(String name, Path home) {

@@ -68,8 +68,9 @@ public final class SecurityReview {
         var options = acceptor.getCombinedParams();
         for (var option : List.of("securityDomain", "saslLoginConfigScope")) {
             if (options.containsKey(option)) {
+                var effect = option.equals("securityDomain") ? " applies only to external logins" : " has no effect";
                 findings.add(ConfigFinding.warning(describe(
-                        transport, option, option + " has no effect: every credential can log in on every acceptor")));
+                        transport, option, option + effect + ": every credential can log in on every acceptor")));
             }
         }
     }
@@ -111,12 +112,18 @@ public final class SecurityReview {
 
     private void permissions() {
         for (var permission : xml.elements("permission")) {
-            var type = permission.getAttribute("type");
-            if (!PERMISSIONS.contains(type) && !DEPRECATED_PERMISSIONS.contains(type)) {
-                findings.add(ConfigFinding.mistake(SourceLocation.of(permission) + ": unknown permission type '" + type
-                        + "' grants nothing; allowed: " + String.join(", ", PERMISSIONS)));
-            }
+            unknownPermission(permission.getAttribute("type"))
+                    .ifPresent(
+                            text -> findings.add(ConfigFinding.mistake(SourceLocation.of(permission) + ": " + text)));
         }
+    }
+
+    /** Describes the mistake if Artemis has no permission of this type. */
+    static Optional<String> unknownPermission(String type) {
+        return PERMISSIONS.contains(type) || DEPRECATED_PERMISSIONS.contains(type)
+                ? Optional.empty()
+                : Optional.of("unknown permission type '" + type + "' grants nothing; allowed: "
+                        + String.join(", ", PERMISSIONS));
     }
 
     private String describe(Transport transport, String option, String text) {

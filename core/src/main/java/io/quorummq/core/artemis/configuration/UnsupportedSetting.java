@@ -85,7 +85,7 @@ public record UnsupportedSetting(List<String> elements, boolean isRefused, Patte
                     "node-manager-lock-directory"),
             ignored(
                     "-1|0",
-                    "configuration changes take effect when the node is restarted",
+                    "'quorummq config apply' changes the configuration of a running cluster",
                     "configuration-file-refresh-period"),
             ignored(
                     "false",

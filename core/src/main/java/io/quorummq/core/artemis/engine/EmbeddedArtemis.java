@@ -8,8 +8,11 @@ import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.artemis.configuration.OpenWireDefaults;
 import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.artemis.feature.consumer.AcknowledgementMonitor;
+import io.quorummq.core.artemis.feature.consumer.DeliverySettings;
 import io.quorummq.core.artemis.feature.delay.DelayEngine;
 import io.quorummq.core.artemis.feature.half.HalfMessageEngine;
+import io.quorummq.core.artemis.feature.management.HistorySampler;
 import io.quorummq.core.artemis.feature.management.ManagementEngine;
 import io.quorummq.core.artemis.feature.outbox.OutboxEngine;
 import io.quorummq.core.artemis.feature.push.PushQueues;
@@ -49,10 +52,13 @@ import io.quorummq.core.artemis.queue.send.FederationDurabilityPlugin;
 import io.quorummq.core.artemis.queue.send.MemoryAlarmRule;
 import io.quorummq.core.artemis.queue.send.ProducerRulesPlugin;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
+import io.quorummq.core.artemis.reload.ConfigurationReloader;
 import io.quorummq.core.artemis.security.AcceptorSecurity;
 import io.quorummq.core.artemis.security.AuthorizationPolicy;
 import io.quorummq.core.artemis.security.CallerPermissions;
+import io.quorummq.core.artemis.security.CoreLoginInterceptor;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import io.quorummq.core.artemis.security.ExternalLoginMonitor;
 import io.quorummq.core.artemis.security.RevokedConnectionCloser;
 import io.quorummq.core.artemis.security.SessionlessCreateQueueBlocker;
 import io.quorummq.core.artemis.split.LoadSampler;
@@ -92,6 +98,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
     private final IncomingFlowControl incomingFlow;
     private final EngineContext context;
     private final Credentials credentials;
+    private final AuthorizationPolicy authorization;
     private final CredentialSecurityManager security;
     private final EngineServer server;
     private volatile @Nullable ArtemisBroker broker;
@@ -120,11 +127,8 @@ public final class EmbeddedArtemis implements AutoCloseable {
         this.context = new EngineContext(settings.leaseLimits(), settings.budget(), clock, random, level);
         new AcceptorSecurity(random).applyTo(configuration.artemis(), credentials.haveHashes());
         OpenWireDefaults.applyTo(configuration.artemis());
-        this.security = new CredentialSecurityManager(
-                credentials,
-                new AuthorizationPolicy(configuration.artemis(), configuration.shard(), this::server),
-                clock,
-                random);
+        this.authorization = new AuthorizationPolicy(configuration.artemis(), configuration.shard(), this::server);
+        this.security = new CredentialSecurityManager(credentials, authorization, clock, random);
         configuration.artemis().getIncomingInterceptorClassNames().add(CoreSelectorInterceptor.class.getName());
         var sendLimits = settings.sendLimits(new MemoryAlarmRule(alarm, System::nanoTime));
         this.server = new EngineServer(configuration.artemis(), security, storage, context, sendLimits);
@@ -135,21 +139,25 @@ public final class EmbeddedArtemis implements AutoCloseable {
     /** Creates the engine's parts. The order matters: each part is invoked after those listed before it. */
     private List<EnginePart> parts() {
         var queues = context.queues();
+        var accounts = security.accounts();
         var permissions = new CallerPermissions(server, security);
         var creationTimes = new QueueCreationTimes(server);
         var limits = new ResourceLimitEngine(server, settings.limits(), alarm, context.clock());
         var tenants = new TenantEngine(server, security.owners(), context.totals(), limits.queues());
         var topics = new TopicEngine(server, context, sendPolicy, tenants);
+        var delivery = new DeliverySettings(server, context.level());
         return List.of(
                 limits,
                 tenants,
-                new ConsumerTracker(server, tenants, credentials, context.clock(), context.level()),
-                new SplitCheck(server, security.owners(), server.owners(), credentials),
+                new ConsumerTracker(server, tenants, accounts, context.clock(), context.level()),
+                new SplitCheck(server, security.owners(), server.owners(), accounts),
                 new LoadSampler(server, security.owners(), System::nanoTime),
                 creationTimes,
                 new QueueAliases(server, queues),
                 new CaseConflicts(server, queues, context.level()),
                 new QueueRecords(server, queues, creationTimes),
+                delivery,
+                new AcknowledgementMonitor(server, delivery, limits.transactions()::uncommittedAcks, context.clock()),
                 new LeaseLoader(queues),
                 new RewindEngine(server, context, settings.rewindDiskMax()),
                 new TraceEngine(server, server::traceFiles, topics.traced(), settings.trace(), context.clock()),
@@ -159,7 +167,9 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new PageTransactionCleaner(server, context.budget()),
                 new HalfMessageEngine(server, context, sendPolicy, server.answers(), permissions::mayManageItsTenant),
                 new ManagementEngine(server, context, permissions, sendPolicy, System::nanoTime),
-                new MqttEngine(server, context, security, credentials, incomingFlow.frameBytesMax()),
+                new HistorySampler(server, context),
+                new MqttEngine(server, context, security, accounts, incomingFlow.frameBytesMax()),
+                new ExternalLoginMonitor(server, security),
                 new ClientStateLimits(server, context.budget()),
                 new BlockedGroupMonitor(server, queues::all),
                 new MessageAgeScanner(server, queues, settings.ageScan()),
@@ -171,7 +181,8 @@ public final class EmbeddedArtemis implements AutoCloseable {
                         sendPolicy,
                         server.repeatedSends(),
                         settings.limits().max(ResourceLimit.QUEUES)),
-                new ForeignAddressGuard(server, security.owners()));
+                new ForeignAddressGuard(server, security.owners()),
+                new ConfigurationReloader(server, context, authorization, configuration));
     }
 
     /**
@@ -234,7 +245,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
      * @throws ConfigurationException if a configured component cannot be loaded
      */
     public void start(Gateway gateway, int shard) {
-        var acceptors = gateway.installIn(server.getServiceRegistry(), shard);
+        var acceptors = gateway.installIn(server.getServiceRegistry(), shard, credentials.externalLogins());
         load();
         acceptors.open();
     }
@@ -242,6 +253,9 @@ public final class EmbeddedArtemis implements AutoCloseable {
     private void load() {
         var failure = new AtomicReference<Throwable>();
         server.registerActivationFailureListener(failure::set);
+        if (credentials.externalLogins().isEnabled()) {
+            server.getServiceRegistry().addIncomingInterceptor(new CoreLoginInterceptor(server));
+        }
         server.getServiceRegistry().addIncomingInterceptor(server.returning());
         server.getServiceRegistry().addIncomingInterceptor(new SessionlessCreateQueueBlocker());
         server.getServiceRegistry().addIncomingInterceptor(incomingFlow);
@@ -269,7 +283,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
             throw e;
         }
         broker = new ArtemisBroker(
-                server, context, security, sendPolicy, server.repeatedSends(), server.answers(), credentials);
+                server, context, security, sendPolicy, server.repeatedSends(), server.answers(), security.accounts());
     }
 
     /** Returns the broker interface that the CMQ API uses. Must be called after {@link #start()}. */
@@ -310,6 +324,11 @@ public final class EmbeddedArtemis implements AutoCloseable {
     /** Returns the component that forwards messages between the shards of spread tenants. */
     public OutboxEngine outboxes() {
         return context.part(OutboxEngine.class);
+    }
+
+    /** Returns the component that applies configuration changes while the engine runs. */
+    public ConfigurationReloader reloader() {
+        return context.part(ConfigurationReloader.class);
     }
 
     /** Returns whether clients can connect. */

@@ -193,7 +193,7 @@ final class EngineServer extends TenantSessionServer {
     @Override
     public void reloadConfigurationFile() {
         throw new IllegalStateException(
-                "reloading is not supported; changes to broker.xml take effect when the node is restarted");
+                "reloading is not supported; use 'quorummq config apply', which changes the whole cluster");
     }
 
     @Override
@@ -303,11 +303,12 @@ final class EngineServer extends TenantSessionServer {
     @Override
     public void destroyQueue(SimpleString name, @Nullable SecurityAuth client) throws Exception {
         var queue = locateQueue(name);
-        if (client != null && queue != null && !security.isVisibleTo(client.getUsername(), queue.getAddress())) {
+        var user = client == null ? null : CredentialSecurityManager.idOf(client);
+        if (client != null && queue != null && !security.isVisibleTo(user, queue.getAddress())) {
             throw ActiveMQMessageBundle.BUNDLE.noSuchQueue(name);
         }
         if (client != null && queue == null) {
-            security.requireLocal(client.getUsername(), name);
+            security.requireLocal(user, name);
         }
         super.destroyQueue(name, client);
     }
@@ -316,7 +317,7 @@ final class EngineServer extends TenantSessionServer {
     @Override
     public void removeAddressInfo(SimpleString name, @Nullable SecurityAuth client, boolean force) throws Exception {
         if (client != null && getAddressInfo(name) == null) {
-            security.requireLocal(client.getUsername(), name);
+            security.requireLocal(CredentialSecurityManager.idOf(client), name);
         }
         super.removeAddressInfo(name, client, force);
     }

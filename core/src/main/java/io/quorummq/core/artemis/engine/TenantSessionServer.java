@@ -79,7 +79,7 @@ abstract class TenantSessionServer extends ActiveMQServerImpl {
             throws Exception {
         var user = super.validateUser(username, password, connection, securityDomain);
         if (connection != null) {
-            admission.connect(username, connection);
+            admission.connect(CredentialSecurityManager.idOf(username, password, connection), connection);
             admission.limits().logIn(connection);
         }
         return user;
@@ -89,7 +89,7 @@ abstract class TenantSessionServer extends ActiveMQServerImpl {
     @Override
     protected ServerSessionImpl internalCreateSession(
             String name,
-            String username,
+            String presentedName,
             String password,
             String validatedUser,
             int minLargeMessageSize,
@@ -106,6 +106,7 @@ abstract class TenantSessionServer extends ActiveMQServerImpl {
             String securityDomain,
             boolean isLegacyProducer)
             throws Exception {
+        var username = CredentialSecurityManager.idOf(presentedName, password, connection);
         if (OpenWire.PROTOCOL.equals(connection.getProtocolName())) {
             // Check the client id here, because the connection does not have one yet when its user logs in.
             security.checkClientId(username, connection.getClientID(), connection);

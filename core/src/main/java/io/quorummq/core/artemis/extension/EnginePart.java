@@ -58,6 +58,12 @@ public interface EnginePart extends AutoCloseable {
      */
     default void load() {}
 
+    /**
+     * Adds again the address settings that the part keeps beside the configured ones, because a reload has replaced all
+     * of them. The settings are locked during the call, so it must not wait for other threads.
+     */
+    default void restoreAddressSettings() {}
+
     /** Starts the part's work, after the acceptors have opened. */
     default void start() {}
 

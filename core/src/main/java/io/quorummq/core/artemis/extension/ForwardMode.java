@@ -44,7 +44,7 @@ public enum ForwardMode {
     /**
      * The mode of one message.
      *
-     * @param user the user who sent the message, or an empty string
+     * @param user the account of the user who sent the message, or an empty string
      */
     public record Mark(ForwardMode mode, String user) {}
 }

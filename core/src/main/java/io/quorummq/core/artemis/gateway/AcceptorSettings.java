@@ -7,6 +7,7 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.configuration.AcceptorProtocols;
 import io.quorummq.core.artemis.configuration.TrustedProxies;
+import io.quorummq.core.artemis.login.JaasDomains;
 import io.quorummq.core.artemis.security.AcceptorSecurity;
 import io.quorummq.core.artemis.tls.AcceptorTls;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.apache.activemq.artemis.api.core.TransportConfiguration;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyAcceptorFactory;
 import org.apache.activemq.artemis.core.remoting.impl.netty.TransportConstants;
 import org.apache.activemq.artemis.utils.ConfigurationHelper;
+import org.jspecify.annotations.Nullable;
 
 /** The options of one acceptor in {@code broker.xml} that concern the gateway, with Artemis' defaults. */
 final class AcceptorSettings {
@@ -98,9 +100,20 @@ final class AcceptorSettings {
         return AcceptorProtocols.serves(acceptor, protocol);
     }
 
-    /** Returns the mechanisms that AMQP clients are offered now. */
-    List<String> saslMechanisms(LoginRouting routing) {
-        var names = saslMechanisms.orElseGet(() -> AcceptorSecurity.usualMechanisms(routing.hasHashedPasswords()));
+    /** Returns the JAAS domain for the external logins of this acceptor, or null if it uses the usual one. */
+    @Nullable
+    String securityDomain() {
+        var domain = acceptor.getCombinedParams().get(JaasDomains.ACCEPTOR_OPTION);
+        return domain == null ? null : domain.toString();
+    }
+
+    /**
+     * Returns the mechanisms that AMQP clients are offered now.
+     *
+     * @param needsPasswords whether some logins can be verified only with the password itself
+     */
+    List<String> saslMechanisms(boolean needsPasswords) {
+        var names = saslMechanisms.orElseGet(() -> AcceptorSecurity.usualMechanisms(needsPasswords));
         return Stream.of(names.split(",", -1)).map(String::strip).toList();
     }
 

@@ -33,6 +33,11 @@ record ClientIdentity(
         }
     }
 
+    /** Returns the client's verified certificate chain, which is empty if it presented none. */
+    List<X509Certificate> certificates() {
+        return tls == null ? List.of() : tls.certificates();
+    }
+
     /** Stores the addresses where Artemis looks for those of a proxied connection. */
     void setAddressesOf(Channel channel) {
         channel.attr(ProxyProtocolUtil.PROXY_PROTOCOL_SOURCE_ADDRESS).set(address);

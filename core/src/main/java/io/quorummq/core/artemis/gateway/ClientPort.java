@@ -63,7 +63,7 @@ final class ClientPort {
         channel.pipeline().addLast(new ClientHandshake(settings, log, connection::identified));
         if (routing != null) {
             var opening = new OpeningSettings(
-                    settings::serves, () -> settings.saslMechanisms(routing), routing::nodeId, clock);
+                    settings::serves, () -> settings.saslMechanisms(routing.needsPasswords()), routing::nodeId, clock);
             var reader = new LoginReader(connection, new LoginScanner(opening), routing, router);
             connection.awaitLogin(reader);
             channel.pipeline().addLast(reader);

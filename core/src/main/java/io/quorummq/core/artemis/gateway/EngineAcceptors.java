@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.gateway;
 
+import io.quorummq.core.credential.ExternalLogins;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,13 +24,20 @@ public final class EngineAcceptors implements AcceptorFactory {
     private final Map<String, ClientPort> ports;
     private final Network network;
     private final ShardRouter router;
+    private final ExternalLogins logins;
     private final Runnable onChange;
     private final List<GatewayAcceptor> created = new CopyOnWriteArrayList<>();
 
-    EngineAcceptors(Map<String, ClientPort> ports, Network network, ShardRouter router, Runnable onChange) {
+    EngineAcceptors(
+            Map<String, ClientPort> ports,
+            Network network,
+            ShardRouter router,
+            ExternalLogins logins,
+            Runnable onChange) {
         this.ports = ports;
         this.network = network;
         this.router = router;
+        this.logins = logins;
         this.onChange = onChange;
     }
 
@@ -65,6 +73,7 @@ public final class EngineAcceptors implements AcceptorFactory {
                 options,
                 Objects.requireNonNull(ports.get(name), name),
                 router,
+                logins,
                 onChange);
         // The constructor has read the options above. Plugins and management see them as they were configured.
         options.clear();

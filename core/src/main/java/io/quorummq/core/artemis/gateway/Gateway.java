@@ -5,6 +5,7 @@ import io.quorummq.core.artemis.QueuePlugin;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.artemis.tls.AcceptorTls;
+import io.quorummq.core.credential.ExternalLogins;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.DaemonThreadFactory;
@@ -149,9 +150,12 @@ public final class Gateway implements AutoCloseable {
     /**
      * Makes the engine of a shard that has not started create acceptors that bind no port. They receive connections once
      * {@link EngineAcceptors#open} has been called, and until the engine stops.
+     *
+     * @param logins verifies the external logins of the engine's connections, wherever they were accepted
      */
-    public EngineAcceptors installIn(ServiceRegistry engine, int shard) {
-        var acceptors = new EngineAcceptors(Map.copyOf(ports), network, router.shard(shard), this::updateListenersSoon);
+    public EngineAcceptors installIn(ServiceRegistry engine, int shard, ExternalLogins logins) {
+        var acceptors =
+                new EngineAcceptors(Map.copyOf(ports), network, router.shard(shard), logins, this::updateListenersSoon);
         ports.keySet().forEach(name -> engine.addAcceptorFactory(name, acceptors));
         return acceptors;
     }

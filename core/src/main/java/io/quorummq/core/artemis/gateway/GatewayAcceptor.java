@@ -6,7 +6,13 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.artemis.gateway.login.LoginScanner;
+import io.quorummq.core.artemis.gateway.login.OpeningSettings;
+import io.quorummq.core.artemis.security.ConnectionLogins;
+import io.quorummq.core.credential.ExternalLogins;
 import java.lang.invoke.VarHandle;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,6 +59,7 @@ final class GatewayAcceptor extends NettyAcceptor {
     private final Map<String, ?> protocols;
     private final ClientPort port;
     private final ShardRouter router;
+    private final ExternalLogins logins;
     private final Runnable onChange;
     private final Set<Channel> local = ConcurrentHashMap.newKeySet();
 
@@ -73,6 +80,7 @@ final class GatewayAcceptor extends NettyAcceptor {
             Map<String, Object> options,
             ClientPort port,
             ShardRouter router,
+            ExternalLogins logins,
             Runnable onChange) {
         super(
                 port.settings().name(),
@@ -88,7 +96,11 @@ final class GatewayAcceptor extends NettyAcceptor {
         this.protocols = engine.protocols();
         this.port = port;
         this.router = router;
+        this.logins = logins;
         this.onChange = onChange;
+        if (logins.needsPasswords()) {
+            acceptSaslMechanisms(port.settings().saslMechanisms(true));
+        }
     }
 
     @Override
@@ -144,6 +156,9 @@ final class GatewayAcceptor extends NettyAcceptor {
      */
     void serve(ChannelHandlerContext last, ClientIdentity client, Optional<String> relayingNode) {
         var channel = last.channel();
+        if (logins.isEnabled()) {
+            channel.pipeline().addLast(newLoginGate(channel, client));
+        }
         transfer(channel);
         relayingNode.ifPresentOrElse(node -> relayed.put(channel, node), () -> local.add(channel));
         var unused = channel.closeFuture().addListener(closed -> {
@@ -158,10 +173,27 @@ final class GatewayAcceptor extends NettyAcceptor {
         channel.pipeline().remove(serverName);
     }
 
-    /** Accepts the SASL mechanisms that gateways offer now, which may differ from those at the engine's start. */
+    private LoginGate newLoginGate(Channel channel, ClientIdentity client) {
+        var settings = port.settings();
+        var ofConnection = new ConnectionLogins(
+                channel, logins, client.certificates(), settings.securityDomain(), client.address());
+        ofConnection.attach();
+        // The other settings affect only the responses, which the gate discards.
+        var opening = new OpeningSettings(settings::serves, List::of, () -> "", InstantSource.fixed(Instant.EPOCH));
+        return new LoginGate(new LoginScanner(opening), ofConnection);
+    }
+
+    /**
+     * Accepts the SASL mechanisms that any gateway may offer now, which may differ from those at the engine's start.
+     * External logins do not restrict them, because a node that has not been restarted with those still offers SCRAM.
+     */
     void updateSaslMechanisms(LoginRouting routing) {
+        acceptSaslMechanisms(port.settings().saslMechanisms(routing.hasHashedPasswords()));
+    }
+
+    private void acceptSaslMechanisms(List<String> mechanisms) {
         if (protocols.get(ProtonProtocolManagerFactory.AMQP_PROTOCOL_NAME) instanceof ProtonProtocolManager amqp) {
-            amqp.setSaslMechanisms(port.settings().saslMechanisms(routing).toArray(String[]::new));
+            amqp.setSaslMechanisms(mechanisms.toArray(String[]::new));
         }
     }
 

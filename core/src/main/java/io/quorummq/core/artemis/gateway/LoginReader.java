@@ -6,16 +6,18 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.quorummq.core.artemis.gateway.login.LoginScanner;
+import io.quorummq.core.artemis.gateway.login.PresentedLogin;
+import io.quorummq.core.credential.LoginResult;
+import io.quorummq.core.thread.BackgroundTasks;
 
 /**
  * Reads a connection up to its login, tells the {@link PendingConnection} behind it the shard, and removes itself. A
- * connection without a recognizable login counts as anonymous. All state is confined to the channel's event loop.
+ * connection without a recognizable login counts as anonymous. An external user is authenticated here to learn its
+ * tenant, and again by the engine. All state is confined to the channel's event loop.
  */
 final class LoginReader extends ChannelInboundHandlerAdapter {
     /** The limit for responses that the socket has not accepted because the client does not read them. */
     private static final int UNSENT_BYTES_MAX = 16 << 10;
-
-    private static final String ANONYMOUS = "";
 
     private final PendingConnection connection;
     private final LoginScanner scanner;
@@ -49,17 +51,17 @@ final class LoginReader extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext context, Object message) {
         var bytes = (ByteBuf) message;
         var responses = Unpooled.buffer(0);
-        var user = scanner.read(bytes, responses);
+        var login = scanner.read(bytes, responses);
         bytes.release();
         var count = responses.readableBytes();
         if (count > 0) {
             unsentBytes += count;
             var unused = context.writeAndFlush(responses).addListener(sent -> unsentBytes -= count);
         }
-        if (user.isPresent()) {
-            routeTo(user.get());
+        if (login.isPresent()) {
+            routeTo(login.get());
         } else if (unsentBytes > UNSENT_BYTES_MAX) {
-            routeTo(ANONYMOUS);
+            routeTo(PresentedLogin.NONE);
         } else if (isIdle) {
             router.idle().renew(this);
         }
@@ -89,7 +91,7 @@ final class LoginReader extends ChannelInboundHandlerAdapter {
             return;
         }
         if (router.takeAnonymousTurn()) {
-            routeTo(ANONYMOUS);
+            routeTo(PresentedLogin.NONE);
         } else {
             holdAgain();
             router.overdue().add(this);
@@ -105,16 +107,33 @@ final class LoginReader extends ChannelInboundHandlerAdapter {
 
     /** Routes the connection without a login. May be called from any thread. */
     void routeAsAnonymous() {
-        Network.execute(connection.channel(), () -> routeTo(ANONYMOUS));
+        Network.execute(connection.channel(), () -> routeTo(PresentedLogin.NONE));
     }
 
-    private void routeTo(String user) {
-        if (!isFinished) {
-            finish();
-            holdAgain();
+    private void routeTo(PresentedLogin login) {
+        if (isFinished) {
+            return;
+        }
+        finish();
+        holdAgain();
+        var request = connection.requestOf(login);
+        if (routing.externalLogins().handles(request)) {
+            BackgroundTasks.whenDone(
+                    routing.externalLogins().logIn(request, connection.clientAddress()),
+                    (result, never) -> Network.execute(connection.channel(), () -> routeExternal(result)));
+        } else {
+            var user = login.user();
             connection.routeTo(
                     () -> router.shard(user.isEmpty() ? routing.defaultTenantShard() : routing.shardOf(user)));
         }
+    }
+
+    /** Shard 0 gets the logins that were not accepted, because only an engine can reject them in their protocol. */
+    private void routeExternal(LoginResult result) {
+        connection.routeTo(() -> router.shard(
+                result instanceof LoginResult.Accepted accepted
+                        ? routing.shardOf(accepted.credential().tenant())
+                        : 0));
     }
 
     /** Prepares for closing the connection, which then has all bytes that are still unanswered. */

@@ -8,8 +8,11 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.DuplexChannel;
+import io.quorummq.core.artemis.gateway.login.PresentedLogin;
+import io.quorummq.core.credential.LoginRequest;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
@@ -61,6 +64,7 @@ final class PendingConnection extends ChannelInboundHandlerAdapter implements Re
 
     private final Channel channel;
     private final String acceptorName;
+    private final @Nullable String securityDomain;
     private final Network network;
     private final Router router;
     private final Origin origin;
@@ -86,6 +90,7 @@ final class PendingConnection extends ChannelInboundHandlerAdapter implements Re
             Function<PendingConnection, Origin> origin) {
         this.channel = channel;
         this.acceptorName = acceptor.name();
+        this.securityDomain = acceptor.securityDomain();
         this.network = network;
         this.router = router;
         this.shard = shard;
@@ -107,6 +112,16 @@ final class PendingConnection extends ChannelInboundHandlerAdapter implements Re
     /** Names the handler that will call {@link #routeTo}. Must be called before the channel is registered. */
     void awaitLogin(LoginReader reader) {
         login = reader;
+    }
+
+    /** Returns the login together with the client's certificates. */
+    LoginRequest requestOf(PresentedLogin presented) {
+        var identity = client;
+        return new LoginRequest(
+                presented.user(),
+                presented.password(),
+                identity == null ? List.of() : identity.certificates(),
+                securityDomain);
     }
 
     /** Starts to follow the route of the login's shard, which a split can change while the connection is held. */

@@ -5,14 +5,15 @@ import io.quorummq.core.artemis.extension.PrivateField;
 import io.quorummq.core.artemis.storage.message.OpenWire;
 import io.quorummq.core.limit.ResourceLimit;
 import java.lang.invoke.VarHandle;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
@@ -37,7 +38,7 @@ public final class OpenTransaction extends TransactionOperationAbstract {
     private final @Nullable ConnectionUsage owner;
 
     private final Object workLock = new Object();
-    private final Set<ServerConsumer> consumers = ConcurrentHashMap.newKeySet(1);
+    private final Map<ServerConsumer, UncommittedAcks> consumers = new ConcurrentHashMap<>(1);
     private volatile @Nullable LimitExceededException failure;
     private volatile boolean isEnded;
     private boolean isCounted;
@@ -98,10 +99,17 @@ public final class OpenTransaction extends TransactionOperationAbstract {
         return bytes;
     }
 
-    void addConsumer(ServerConsumer consumer) {
-        if (consumers.add(consumer) && failure != null) {
+    void addAcknowledgement(ServerConsumer consumer, MessageReference ref) {
+        var known = consumers.get(consumer);
+        if (known != null) {
+            known.add();
+        } else if (consumers.putIfAbsent(consumer, new UncommittedAcks(tx.getID(), ref)) == null && failure != null) {
             executor().execute(this::stopConsumers);
         }
+    }
+
+    Map<ServerConsumer, UncommittedAcks> acknowledgements() {
+        return consumers;
     }
 
     /**
@@ -168,14 +176,16 @@ public final class OpenTransaction extends TransactionOperationAbstract {
      * dead-lettered.
      */
     private void stopConsumers() {
-        consumers.forEach(consumer -> consumer.setStarted(false));
+        consumers.keySet().forEach(consumer -> consumer.setStarted(false));
         if (isEnded) {
             startConsumers();
         }
     }
 
     private void startConsumers() {
-        consumers.stream().filter(consumer -> !consumer.isClosed()).forEach(consumer -> consumer.setStarted(true));
+        consumers.keySet().stream()
+                .filter(consumer -> !consumer.isClosed())
+                .forEach(consumer -> consumer.setStarted(true));
     }
 
     @Override

@@ -4,7 +4,9 @@ package io.quorummq.core.artemis.limit;
 import io.quorummq.core.limit.ResourceLimit;
 import io.quorummq.core.limit.ResourceLimits;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -83,6 +85,21 @@ public final class TransactionLimiter implements ActiveMQServerMessagePlugin, Ac
                 : Optional.empty();
     }
 
+    /**
+     * Returns each consumer's acknowledgements in its oldest open transaction. Prepared transactions are omitted,
+     * because only their transaction manager can end them.
+     */
+    public Map<ServerConsumer, UncommittedAcks> uncommittedAcks() {
+        var byConsumer = new HashMap<ServerConsumer, UncommittedAcks>();
+        for (var tracked : open) {
+            if (tracked.canFail()) {
+                tracked.acknowledgements()
+                        .forEach((consumer, acks) -> byConsumer.merge(consumer, acks, UncommittedAcks::earlier));
+            }
+        }
+        return byConsumer;
+    }
+
     private OpenTransaction attach(Transaction tx, OpenTransaction tracked) {
         open.add(tracked);
         tx.putProperty(PROPERTY, tracked);
@@ -150,7 +167,7 @@ public final class TransactionLimiter implements ActiveMQServerMessagePlugin, Ac
             @Nullable Transaction tx, MessageReference ref, AckReason reason, @Nullable ServerConsumer consumer) {
         if (tx != null && tx.getProperty(PROPERTY) instanceof OpenTransaction tracked) {
             if (consumer != null) {
-                tracked.addConsumer(consumer);
+                tracked.addAcknowledgement(consumer, ref);
             }
             charge(tracked, ENTRY_BYTES);
         }

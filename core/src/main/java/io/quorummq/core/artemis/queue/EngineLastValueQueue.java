@@ -9,8 +9,10 @@ import org.apache.activemq.artemis.core.server.QueueFactory;
 import org.apache.activemq.artemis.core.server.impl.LastValueQueue;
 import org.jspecify.annotations.Nullable;
 
-/** Extends Artemis' last-value queue to enforce the lock order that {@link DepageLock} describes. */
-final class EngineLastValueQueue extends LastValueQueue {
+/** Extends Artemis' last-value queue with the operator's pause and the lock order of {@link DepageLock}. */
+final class EngineLastValueQueue extends LastValueQueue implements PausableQueue {
+    private volatile boolean isPausedByOperator;
+
     EngineLastValueQueue(
             QueueConfiguration configuration,
             @Nullable Filter filter,
@@ -29,6 +31,22 @@ final class EngineLastValueQueue extends LastValueQueue {
                 server.getExecutorFactory().getExecutor(),
                 server,
                 factory);
+    }
+
+    @Override
+    public void setPausedByOperator(boolean isPaused) {
+        isPausedByOperator = isPaused;
+    }
+
+    @Override
+    @SuppressWarnings("UnsynchronizedOverridesSynchronized")
+    public boolean isPaused() {
+        return isPausedByOperator || super.isPaused();
+    }
+
+    @Override
+    public boolean isAutoDelete() {
+        return !isPausedByOperator && super.isAutoDelete();
     }
 
     @Override

@@ -26,6 +26,7 @@ import io.quorummq.core.visibility.VisibilityTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.apache.activemq.artemis.api.core.Pair;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
@@ -49,7 +50,8 @@ import org.jspecify.annotations.Nullable;
  * scheduled delivery is never used, because it follows the wall clock and persists nothing for a paged message. Leased
  * messages do not count as in delivery for Artemis, so they do not stop it from reading pages.
  */
-public final class GateQueue extends QueueImpl implements TraceableQueue, DeadLetterSource, ReadAheadOverhead {
+public final class GateQueue extends QueueImpl
+        implements TraceableQueue, DeadLetterSource, ReadAheadOverhead, PausableQueue {
     private final ActiveMQServer server;
     private final VisibilityTable<MessageReference> table;
     private final QueueRules rules;
@@ -64,8 +66,10 @@ public final class GateQueue extends QueueImpl implements TraceableQueue, DeadLe
     private final QueueTrace trace;
     private final OrderedGroups groups;
     private final NonDurableArrivals arrivals = new NonDurableArrivals();
+    private final AtomicInteger runningRewinds = new AtomicInteger();
     private final MessageTransit transit = new MessageTransit();
     private volatile boolean closed;
+    private volatile boolean isPausedByOperator;
 
     GateQueue(
             QueueConfiguration configuration,
@@ -192,6 +196,36 @@ public final class GateQueue extends QueueImpl implements TraceableQueue, DeadLe
      */
     public long activeCount() {
         return Math.max(0, countInPlace() - table.leased() - hidden.delayed() - getDeliveringCount());
+    }
+
+    @Override
+    public void setPausedByOperator(boolean isPaused) {
+        isPausedByOperator = isPaused;
+    }
+
+    /**
+     * Stops deliveries until {@link #endRewind()}, whether or not the queue is resumed meanwhile. Synchronized to wait
+     * for a delivery that has already found the queue unpaused.
+     */
+    public synchronized void beginRewind() {
+        runningRewinds.incrementAndGet();
+    }
+
+    /** Restarts deliveries, unless the queue is paused or another rewind is running. */
+    public void endRewind() {
+        runningRewinds.decrementAndGet();
+        forceDelivery();
+    }
+
+    @Override
+    @SuppressWarnings("UnsynchronizedOverridesSynchronized")
+    public boolean isPaused() {
+        return isPausedByOperator || runningRewinds.get() > 0 || super.isPaused();
+    }
+
+    @Override
+    public boolean isAutoDelete() {
+        return !isPausedByOperator && super.isAutoDelete();
     }
 
     @Override

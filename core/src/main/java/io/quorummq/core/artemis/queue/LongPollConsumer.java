@@ -103,7 +103,7 @@ public final class LongPollConsumer implements Consumer {
                 return; // The request is being completed, and will poll again if there is no message to return.
             }
         }
-        if (queue.activeCount() > queue.groups().heldBackCount()) {
+        if (queue.activeCount() > queue.groups().heldBackCount() && !queue.isPaused()) {
             endAfter(request, PAGE_READ_WAIT);
         } else {
             end(request);
@@ -164,6 +164,15 @@ public final class LongPollConsumer implements Consumer {
                         "the engine stopped before the receive request on queue " + queue.getName() + " completed")));
     }
 
+    /** Completes every waiting request with no messages, as if its wait time were over. */
+    public void endWaitingRequests() {
+        List<PendingReceive<?>> ended;
+        synchronized (queue) {
+            ended = List.copyOf(waiting);
+        }
+        ended.forEach(this::end);
+    }
+
     /** Completes every waiting request with no messages, because the queue is being deleted. */
     void close() {
         close(false);
@@ -178,13 +187,11 @@ public final class LongPollConsumer implements Consumer {
     }
 
     private void close(boolean withEngine) {
-        List<PendingReceive<?>> ended;
         synchronized (queue) {
             engineCloses = engineCloses || withEngine;
             closed = true;
-            ended = List.copyOf(waiting);
         }
-        ended.forEach(this::end);
+        endWaitingRequests();
     }
 
     // --- Callbacks from the queue ---

@@ -70,8 +70,8 @@ public final class AcceptorSecurity {
     }
 
     /** Returns the value of {@link #SASL_MECHANISMS} for an acceptor that does not set it. */
-    public static String usualMechanisms(boolean areHashed) {
-        return areHashed ? PLAIN : SCRAM_AND_PLAIN;
+    public static String usualMechanisms(boolean needsPasswords) {
+        return needsPasswords ? PLAIN : SCRAM_AND_PLAIN;
     }
 
     private static void warnAboutHashedPasswords(List<String> others) {

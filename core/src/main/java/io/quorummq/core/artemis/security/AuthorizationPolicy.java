@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Evaluates {@code <security-settings>} as Artemis does, and adds the checks that Artemis omits. Without such settings,
- * every user has all permissions.
+ * every built-in credential has all permissions.
  */
 public final class AuthorizationPolicy {
     /**
@@ -34,11 +34,11 @@ public final class AuthorizationPolicy {
     private static final String ADVISORIES = "ActiveMQ.Advisory.";
     private static final Set<CheckType> READS = Set.of(CheckType.CONSUME, CheckType.BROWSE);
 
-    private final boolean areSet;
     private final TenantResolver owners;
     private final ShardBoundary boundary;
     private final Supplier<ActiveMQServer> server;
     private final TemporaryQueueExemption temporaryQueues;
+    private volatile boolean areSet;
 
     /**
      * Creates the permissions for a configuration.
@@ -56,8 +56,19 @@ public final class AuthorizationPolicy {
 
     /** Returns whether the configuration defines security settings, without which roles have no effect. */
     public static boolean areConfiguredIn(Configuration configuration) {
-        return !configuration.getSecurityRoles().isEmpty()
-                || !configuration.getSecuritySettingPlugins().isEmpty();
+        // Plugins come first, because getSecurityRoles makes them contact their servers.
+        return !configuration.getSecuritySettingPlugins().isEmpty()
+                || !configuration.getSecurityRoles().isEmpty();
+    }
+
+    /** Returns whether the engine currently has security settings. */
+    public boolean isEnforced() {
+        return areSet;
+    }
+
+    /** Records that a reload has added the first security settings or removed the last. */
+    public void enforce(boolean areConfigured) {
+        areSet = areConfigured;
     }
 
     /**
@@ -79,7 +90,7 @@ public final class AuthorizationPolicy {
      * credential.
      */
     boolean isOnlyExempt(Credential credential, CheckType permission, String address) {
-        return areSet
+        return (areSet || credential.isExternal())
                 && temporaryQueues.exempt(credential, permission, address, null)
                 && !rolesAllow(credential, server.get().getSecurityRepository().getMatch(address), permission, address);
     }
@@ -89,7 +100,7 @@ public final class AuthorizationPolicy {
     }
 
     private boolean rolesAllow(Credential credential, Set<Role> granted, CheckType permission, String address) {
-        if (!areSet || credential.isUnlimited()) {
+        if (credential.isUnlimited() || (!areSet && !credential.isExternal())) {
             return true;
         }
         if (address.startsWith(BETWEEN_BROKERS)) {
@@ -100,7 +111,7 @@ public final class AuthorizationPolicy {
 
     /** Works like {@link #allow}, but looks up the security setting for the address. */
     boolean allow(Credential credential, CheckType permission, SimpleString address) {
-        return !areSet
+        return (!areSet && !credential.isExternal())
                 ? isVisibleTo(credential, address.toString())
                 : allow(
                         credential,

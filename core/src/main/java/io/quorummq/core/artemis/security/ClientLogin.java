@@ -36,6 +36,11 @@ final class ClientLogin {
         return new ClientLogin(credential, key, null, remoteAddress);
     }
 
+    /** Creates the login of an external user. It has no key, and its {@link ExternalLogin} keeps the password. */
+    static ClientLogin ofExternal(Credential credential, @Nullable String remoteAddress) {
+        return new ClientLogin(credential, "", null, remoteAddress);
+    }
+
     /** Returns a copy of this login for the updated credential. */
     ClientLogin with(Credential changed) {
         return new ClientLogin(changed, key, password, remoteAddress);

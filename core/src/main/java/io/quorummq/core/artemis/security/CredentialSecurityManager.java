@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.security;
 
+import io.quorummq.core.Accounts;
 import io.quorummq.core.artemis.feature.tenant.TenantResolver;
 import io.quorummq.core.artemis.feature.tenant.WrongShardException;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.credential.LoginRequest;
+import io.quorummq.core.credential.LoginResult;
 import io.quorummq.core.credential.PasswordVerifier;
 import io.quorummq.core.credential.RejectionLog;
 import io.quorummq.core.tenant.TenantName;
@@ -12,6 +15,7 @@ import java.security.Principal;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import javax.security.auth.Subject;
@@ -35,17 +39,24 @@ import org.slf4j.LoggerFactory;
  * user name and the secretKey is the password. {@link AuthorizationPolicy} are granted to the roles of a credential.
  *
  * <p>An in-process connection without a user name belongs to the node itself or to a plugin. It does not have to
- * authenticate and has all permissions. Every other connection needs a credential.
+ * authenticate and has all permissions. Every other connection needs a credential or an external login. The sessions of an
+ * external user have its {@linkplain #idOf ID} as their user name, whatever name the client sent.
  *
  * <p>Artemis calls this manager for each login and again for each permission check, including the one for each message,
  * so a changed credential also applies to open connections.
  */
 public final class CredentialSecurityManager implements ActiveMQSecurityManager5 {
     private static final Logger LOG = LoggerFactory.getLogger(CredentialSecurityManager.class);
+    private static final String OTHER_SHARD = "the connection is served by a shard that does not serve this user";
+
+    /** MQTT client IDs, and the queues named after them, share one namespace. */
+    private static final String MQTT_OF_TENANT = "MQTT is available only to the default tenant";
+
     private static final Subject INTERNAL = new Subject(
             true, Set.<Principal>of(new UserPrincipal("internal"), new InProcessPrincipal()), Set.of(), Set.of());
 
     private final Credentials credentials;
+    private final EngineAccounts accounts;
     private final AuthorizationPolicy permissions;
     private final PasswordVerifier passwords;
     private final ScramSecrets scramSecrets;
@@ -59,6 +70,7 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
     public CredentialSecurityManager(
             Credentials credentials, AuthorizationPolicy permissions, InstantSource clock, SecureRandom random) {
         this.credentials = credentials;
+        this.accounts = new EngineAccounts(credentials);
         this.permissions = permissions;
         this.passwords = new PasswordVerifier(random);
         this.scramSecrets = new ScramSecrets(credentials, random);
@@ -77,20 +89,30 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
             @Nullable String password,
             @Nullable RemotingConnection connection,
             @Nullable String securityDomain) {
+        var credential = user == null ? null : credentials.find(user).orElse(null);
+        var external = credential == null ? ConnectionLogins.of(connection) : null;
+        if (connection != null && external != null) {
+            var established = external.find(user, password);
+            if (established != null) {
+                return established.isRevoked() ? null : established.subject();
+            }
+            var request = external.requestOf(user, password);
+            if (credentials.externalLogins().handles(request)) {
+                return authenticateExternal(request, external, connection);
+            }
+        }
         if (user == null) {
             return isInternal(password, connection)
                     ? INTERNAL
                     : rejectLogin(null, connection, "no user name was given");
         }
-        var credential = credentials.find(user).orElse(null);
         if (credential == null) {
             return isMisrouted(user, connection)
                     ? rejectMisrouted(user, connection)
                     : rejectLogin(user, connection, "there is no such credential");
         }
         if (!credential.tenant().isDefault() && isMqtt(connection)) {
-            // MQTT client IDs, and the queues named after them, share one namespace.
-            return rejectLogin(user, connection, "MQTT is available only to the default tenant");
+            return rejectLogin(user, connection, MQTT_OF_TENANT);
         }
         if (!serves(credential)) {
             return rejectMisrouted(user, connection);
@@ -108,6 +130,94 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
         return key == null
                 ? rejectLogin(user, connection, "wrong password")
                 : subjectOf(ClientLogin.byPassword(credential, key, password, addressOf(connection)));
+    }
+
+    private @Nullable Subject authenticateExternal(
+            LoginRequest request, ConnectionLogins logins, RemotingConnection connection) {
+        var name = request.claimedName();
+        var result = logins.take(request);
+        if (result instanceof LoginResult.Unavailable outage) {
+            return rejectUntilReconnect(name, connection, outage.reason());
+        }
+        if (result instanceof LoginResult.Rejected rejected) {
+            // The gateway has accepted what it sends to a data shard, or knows a credential that this node lacks.
+            return owners().shard() == 0 || isMqtt(connection)
+                    ? rejectLogin(name, connection, rejected.reason())
+                    : rejectUntilReconnect(name, connection, rejected.reason());
+        }
+        var login = new ExternalLogin(connection, request, (LoginResult.Accepted) result);
+        if (!login.credential().tenant().isDefault() && isMqtt(connection)) {
+            return rejectLogin(login.id(), connection, MQTT_OF_TENANT);
+        }
+        if (!serves(login.credential())) {
+            return rejectUntilReconnect(login.id(), connection, OTHER_SHARD);
+        }
+        if (logins.isFull()) {
+            return rejectLogin(
+                    login.id(),
+                    connection,
+                    "the connection already has " + ConnectionLogins.LOGINS_MAX + " external logins");
+        }
+        accounts.add(login);
+        logins.add(login, () -> accounts.remove(login));
+        return login.subject();
+    }
+
+    /** Rejects a login that may succeed later. Clients retry after a lost connection, but not after a failed login. */
+    private @Nullable Subject rejectUntilReconnect(
+            @Nullable String user, RemotingConnection connection, String reason) {
+        if (userOf(connection).isEmpty()) {
+            MisroutedConnectionCloser.close(connection);
+        }
+        return rejectLogin(user, connection, reason);
+    }
+
+    /** Returns the ID under which the engine knows a client that has logged in with this user name and password. */
+    public static @Nullable String idOf(
+            @Nullable String user, @Nullable String password, @Nullable RemotingConnection connection) {
+        var login = externalLoginOf(user, password, connection);
+        return login == null ? user : login.id();
+    }
+
+    /** Returns the ID of the client's user, or null for this process itself. */
+    public static @Nullable String idOf(SecurityAuth client) {
+        return idOf(client.getUsername(), client.getPassword(), client.getRemotingConnection());
+    }
+
+    /** Returns the {@linkplain Credential#account account} of the client, or an empty string for this process itself. */
+    public static String accountOf(SecurityAuth client) {
+        var login = externalLoginOf(client.getUsername(), client.getPassword(), client.getRemotingConnection());
+        return login == null ? Objects.toString(client.getUsername(), "") : login.account();
+    }
+
+    private static @Nullable ExternalLogin externalLoginOf(
+            @Nullable String user, @Nullable String password, @Nullable RemotingConnection connection) {
+        var logins = ConnectionLogins.of(connection);
+        return logins == null ? null : logins.find(user, password);
+    }
+
+    /** Returns the tenant that a client will belong to if the login that it has just sent succeeds. */
+    TenantName tenantOfLogin(@Nullable String user, @Nullable String password, RemotingConnection connection) {
+        var logins = ConnectionLogins.of(connection);
+        if (logins == null || !credentials.externalLogins().handles(logins.requestOf(user, password))) {
+            return tenantOf(user);
+        }
+        var established = logins.find(user, password);
+        if (established != null) {
+            return established.credential().tenant();
+        }
+        return logins.peek(logins.requestOf(user, password)) instanceof LoginResult.Accepted accepted
+                ? accepted.credential().tenant()
+                : TenantName.DEFAULT;
+    }
+
+    /** Returns the lookup for the users that sessions, requests and stored objects name, including external ones. */
+    public Credentials accounts() {
+        return accounts;
+    }
+
+    EngineAccounts engineAccounts() {
+        return accounts;
     }
 
     @Override
@@ -136,6 +246,10 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
      * denial is left to Artemis.
      */
     boolean maySend(SecurityAuth session, SimpleString address) {
+        var external = externalLoginOf(session.getUsername(), session.getPassword(), session.getRemotingConnection());
+        if (external != null) {
+            return !external.isRevoked() && permissions.allow(external.credential(), CheckType.SEND, address);
+        }
         var login = ClientLogin.of(session.getRemotingConnection().getSubject());
         if (login == null || session.getUsername() == null) {
             return false;
@@ -152,7 +266,7 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
      */
     boolean isOnlyExempt(@Nullable String user, CheckType permission, SimpleString address) {
         return Optional.ofNullable(user)
-                .flatMap(credentials::find)
+                .flatMap(accounts::find)
                 .filter(credential -> permissions.isOnlyExempt(credential, permission, address.toString()))
                 .isPresent();
     }
@@ -165,15 +279,14 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
     public boolean isVisibleTo(@Nullable String user, SimpleString address) {
         return user == null
                 || !owners().isMultiTenant()
-                || credentials
-                        .find(user)
+                || accounts.find(user)
                         .map(credential -> permissions.isVisibleTo(credential, address.toString()))
                         .orElse(true);
     }
 
     public boolean isOperator(@Nullable String user) {
         return Optional.ofNullable(user)
-                .flatMap(credentials::find)
+                .flatMap(accounts::find)
                 .filter(permissions::isOperator)
                 .isPresent();
     }
@@ -203,7 +316,7 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
      */
     public TenantName tenantOf(@Nullable String user) {
         return Optional.ofNullable(user)
-                .flatMap(credentials::find)
+                .flatMap(accounts::find)
                 .map(Credential::tenant)
                 .orElse(TenantName.DEFAULT);
     }
@@ -232,13 +345,18 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
 
     /** Logs that an operation was denied for lack of a permission. */
     public void logDenial(String secretId, @Nullable String from, String permission, String address) {
-        denials.addOnce(secretId, from, "the user lacks permission " + permission + " on address " + address);
+        denials.addOnce(
+                Accounts.idOf(secretId), from, "the user lacks permission " + permission + " on address " + address);
     }
 
     /** Returns the ID of the credential with which the connection's client last logged in. */
     public static Optional<String> userOf(RemotingConnection connection) {
         return Optional.ofNullable(ClientLogin.of(connection.getSubject()))
-                .map(login -> login.credential().secretId());
+                .map(login -> login.credential().secretId())
+                // After SASL EXTERNAL, Artemis returns a subject of its own.
+                .or(() -> Optional.ofNullable(ConnectionLogins.of(connection))
+                        .flatMap(ConnectionLogins::first)
+                        .map(ExternalLogin::id));
     }
 
     /**
@@ -246,7 +364,7 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
      * callers that do not connect through Artemis.
      */
     public Optional<String> missingPermission(String secretId, SimpleString address, CheckType... needed) {
-        var credential = credentials.find(secretId);
+        var credential = accounts.find(secretId);
         return Arrays.stream(needed)
                 .filter(permission -> credential.isEmpty()
                         || !permissions.allow(credential.get(), permission, address)
@@ -284,7 +402,7 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
     private @Nullable Subject rejectMisrouted(String user, @Nullable RemotingConnection connection) {
         if (connection == null
                 || userOf(connection).filter(first -> !first.equals(user)).isPresent()) {
-            return rejectLogin(user, connection, "the connection is served by a shard that does not serve this user");
+            return rejectLogin(user, connection, OTHER_SHARD);
         }
         closeIfMisrouted(user, connection);
         return null;
@@ -344,7 +462,7 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
     }
 
     static Subject subjectOf(ClientLogin login) {
-        var user = new UserPrincipal(login.credential().secretId());
+        var user = new UserPrincipal(login.credential().userName());
         return new Subject(true, Set.<Principal>of(user), Set.of(login), Set.of());
     }
 

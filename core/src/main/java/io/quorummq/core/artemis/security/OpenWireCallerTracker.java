@@ -11,6 +11,7 @@ import org.apache.activemq.artemis.api.core.BaseInterceptor;
 import org.apache.activemq.artemis.core.persistence.OperationContext;
 import org.apache.activemq.artemis.core.persistence.impl.journal.OperationContextImpl;
 import org.apache.activemq.artemis.core.security.SecurityAuth;
+import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,7 +57,7 @@ public final class OpenWireCallerTracker {
                         && arguments[1] instanceof SecurityAuth client) {
                     LAST.set(new Command(client, OperationContextImpl.getContext()));
                 }
-                prefixClientId(arguments[0]);
+                prefixClientId(arguments[0], (RemotingConnection) arguments[1]);
                 unsafe.interceptOpenWire(arguments[0]);
                 OpenWireDuplicateBypass.inspect(arguments[0]);
                 yield true;
@@ -68,12 +69,15 @@ public final class OpenWireCallerTracker {
     }
 
     /** Adds the tenant's prefix to the client ID, because Artemis keeps all client IDs in one namespace. */
-    private void prefixClientId(Object command) throws ReflectiveOperationException {
+    private void prefixClientId(Object command, RemotingConnection connection) throws ReflectiveOperationException {
         var kind = command.getClass();
         if (!kind.getSimpleName().equals("ConnectionInfo")) {
             return;
         }
-        var tenant = security.tenantOf((String) kind.getMethod("getUserName").invoke(command));
+        var tenant = security.tenantOfLogin(
+                (String) kind.getMethod("getUserName").invoke(command),
+                (String) kind.getMethod("getPassword").invoke(command),
+                connection);
         if (!tenant.isDefault() && kind.getMethod("getClientId").invoke(command) instanceof String id) {
             kind.getMethod("setClientId", String.class).invoke(command, tenant.addressOf(id));
         }

@@ -91,6 +91,6 @@ final class TemporaryQueueExemption {
 
     private boolean isCreator(Credential credential, @Nullable String queue) {
         var found = queue == null ? null : server.get().locateQueue(SimpleString.of(queue));
-        return found == null || SimpleString.of(credential.secretId()).equals(found.getUser());
+        return found == null || SimpleString.of(credential.userName()).equals(found.getUser());
     }
 }

@@ -160,7 +160,11 @@ final class BindingsPruner implements LoaderCallback {
                 TopicEngine.topicOfStoredSubscription(pair.getValue())
                         .map(keptAddresses::test)
                         .orElse(true);
-            case "quorummq.created", "quorummq.cleared", "quorummq.case-conflict" -> {
+            case "quorummq.created",
+                    "quorummq.cleared",
+                    "quorummq.case-conflict",
+                    "quorummq.paused",
+                    "quorummq.ack-timeout" -> {
                 var queue = queues.get(Long.valueOf(key));
                 yield queue == null ? !side.isNewShard() : keeps(queue);
             }

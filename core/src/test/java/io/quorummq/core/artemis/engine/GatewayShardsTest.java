@@ -290,6 +290,22 @@ final class GatewayShardsTest {
     }
 
     @Test
+    void engineWithExternalLoginsStillAcceptsTheScramThatAnotherNodeMayOffer() throws Exception {
+        cluster.hasDirectoryPasswords(true);
+        try {
+            assertThat(saslExchange(true, "all", BOB)).contains("PLAIN").doesNotContain("SCRAM");
+            connect("amqp://" + cluster.endpoint(true, "all"), BOB).close();
+
+            var acceptor = (NettyAcceptor)
+                    cluster.engine(1).engine().server().getRemotingService().getAcceptor("all");
+            assertThat(((ProtonProtocolManager) acceptor.getProtocolHandler().getProtocol("AMQP")).getSaslMechanisms())
+                    .contains("SCRAM-SHA-256");
+        } finally {
+            cluster.hasDirectoryPasswords(false);
+        }
+    }
+
+    @Test
     void webSocketCompressionIsDeclinedTowardTheClientAndTheEngine() throws Exception {
         try (var client = new GatewayClient(cluster.node(false), "amqp")) {
             client.write("GET / HTTP/1.1\r\nHost: test\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"

@@ -275,6 +275,66 @@ class PushQueueTest {
         assertThat(now(last)).extracting(message -> message.body().get().text()).containsExactly("second");
     }
 
+    /** The second delay is long enough for the message to be held in a bucket. */
+    @Test
+    void retryRedeliversPostponedMessagesAtOnceWithoutUsingUpAnAttempt() {
+        var queue = subscribed("impatient", Optional.empty());
+        var id = topics.publish("impatient", "again");
+        var message = take(queue);
+        for (var wait : List.of(Duration.ofSeconds(4), Duration.ofSeconds(512))) {
+            now(queue.postpone(message, wait));
+            await().until(() -> gate(queue).getScheduledCount() == 1);
+
+            assertThat(retry(queue)).isOne();
+
+            message = take(queue);
+            assertThat(message.id()).isEqualTo(id);
+            assertThat(message.attempt()).isOne();
+        }
+        assertThat(retry(queue)).as("a message that is being posted").isZero();
+        now(queue.delete(message));
+        clock.advance(Duration.ofSeconds(512));
+        engine.engine().catchUp();
+        assertThat(count(queue)).isZero();
+    }
+
+    @Test
+    void retryKeepsTheOrderOfAnOrderedSubscription() {
+        var queue = subscribed("in-line", Optional.empty(), true);
+        var first = topics.publish("in-line", "first");
+        topics.publish("in-line", "second");
+        now(queue.postpone(take(queue), Duration.ofSeconds(512)));
+        var next = queue.take(8, LEASE);
+        assertThat(topics.domain()
+                        .pushStatus(queue.subscription())
+                        .orElseThrow()
+                        .nextAttempt())
+                .isEqualTo(clock.millis() + 512_000);
+
+        retry(queue);
+
+        assertThat(now(next)).extracting(PushMessage::id).containsExactly(first);
+    }
+
+    @Test
+    void throttledMessageOfAnOrderedSubscriptionIsNotOvertaken() {
+        var queue = subscribed("throttled-in-line", Optional.empty(), true);
+        var first = topics.publish("throttled-in-line", "first");
+        topics.publish("throttled-in-line", "second");
+        var posted = take(queue);
+        var next = queue.take(8, LEASE).toCompletableFuture();
+        await().during(Duration.ofMillis(300)).until(() -> !next.isDone());
+
+        now(queue.releaseThrottled(posted));
+
+        assertThat(now(next)).extracting(PushMessage::id).containsExactly(first);
+    }
+
+    private long retry(PushQueue queue) {
+        return now(topics.domain()
+                .retry(queue.subscription().topic(), queue.subscription().name()));
+    }
+
     @Test
     void deletedSubscriptionReturnsNoMessages() {
         var queue = subscribed("ending", Optional.empty());

@@ -3,13 +3,18 @@ package io.quorummq.core.artemis.engine;
 
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.core.artemis.configuration.AppliedSettings;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
+import io.quorummq.core.artemis.configuration.BrokerDocument;
 import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.gateway.Gateway;
 import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.reload.ReloadPreview;
 import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.credential.ExternalLogins;
 import io.quorummq.core.limit.ResourceLimit;
 import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.message.Delivery;
@@ -74,7 +79,9 @@ public final class TestEngine implements AutoCloseable {
             new ConcurrentHashMap<>(Map.of(CREDENTIAL.secretId(), CREDENTIAL));
     private UnaryOperator<String> edit;
     private volatile int featureLevel = Integer.MAX_VALUE;
+    private ExternalLogins externalLogins = ExternalLogins.DISABLED;
     private int shard;
+    private AppliedSettings applied;
     private Storage storage;
     private EmbeddedArtemis engine;
 
@@ -186,12 +193,13 @@ public final class TestEngine implements AutoCloseable {
         try {
             var file = home.resolve("broker.xml");
             Files.writeString(file, edit.apply(BROKER_XML.formatted(port, settings)));
+            var own = BrokerConfiguration.read(file, home);
             var started = new EmbeddedArtemis(
-                    BrokerConfiguration.read(file, home).forShard(shard),
+                    applied == null ? own.forShard(shard) : own.forShard(shard, applied),
                     engineSettings,
                     alarm,
                     storage,
-                    id -> Optional.ofNullable(credentials.get(id)),
+                    new TestCredentials(credentials, externalLogins),
                     clock,
                     new SecureRandom(),
                     needed -> needed <= featureLevel);
@@ -222,6 +230,43 @@ public final class TestEngine implements AutoCloseable {
     void restart(UnaryOperator<String> edited) {
         edit = edited;
         restart();
+    }
+
+    /** Restarts the engine with external logins, and with a further change to its {@code broker.xml}. */
+    void restartWith(ExternalLogins logins, UnaryOperator<String> moreEdits) {
+        var before = edit;
+        externalLogins = logins;
+        edit = xml -> moreEdits.apply(before.apply(xml));
+        restart();
+    }
+
+    /** Returns what {@link #apply} would do. */
+    ReloadPreview preview(UnaryOperator<String> change) throws Exception {
+        return engine.reloader().preview(forReload(nextRevision(change)));
+    }
+
+    /** Applies a changed copy of the engine's {@code broker.xml} as the next revision, which survives a restart. */
+    void apply(UnaryOperator<String> change) throws Exception {
+        applied = nextRevision(change);
+        engine.reloader().reload(forReload(applied));
+    }
+
+    /** Restarts the engine with the next revision, like a shard that had no leader when that was applied. */
+    void restartWithRevision(UnaryOperator<String> change) throws IOException {
+        applied = nextRevision(change);
+        restart();
+    }
+
+    private AppliedSettings nextRevision(UnaryOperator<String> change) throws IOException {
+        var file = home.resolve("changed.xml");
+        Files.writeString(file, change.apply(Files.readString(home.resolve("broker.xml"))));
+        return new AppliedSettings(
+                applied == null ? 1 : applied.revision() + 1,
+                BrokerDocument.read(file, home).liveSettings().text());
+    }
+
+    private BrokerConfiguration forReload(AppliedSettings revision) {
+        return BrokerConfiguration.read(home.resolve("broker.xml"), home).forReload(revision);
     }
 
     /** Restarts the engine as that of the given shard, which has its own files. */
@@ -473,6 +518,13 @@ public final class TestEngine implements AutoCloseable {
             } catch (Exception e) {
                 throw new IllegalStateException(e);
             }
+        }
+    }
+
+    private record TestCredentials(Map<String, Credential> byId, ExternalLogins externalLogins) implements Credentials {
+        @Override
+        public Optional<Credential> find(String secretId) {
+            return Optional.ofNullable(byId.get(secretId));
         }
     }
 

@@ -5,7 +5,9 @@ import io.quorummq.core.artemis.gateway.Gateway;
 import io.quorummq.core.artemis.gateway.LoginRouting;
 import io.quorummq.core.artemis.gateway.Route;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.credential.ExternalLogins;
 import io.quorummq.core.memory.MemoryBudget;
+import io.quorummq.core.tenant.TenantName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +31,7 @@ final class TwoShardGateways implements LoginRouting, AutoCloseable {
     private volatile int shardCount = 2;
     private volatile int shardOfBob = 1;
     private volatile boolean hasHashedPasswords;
+    private volatile boolean hasDirectoryPasswords;
 
     TwoShardGateways(Path home, String... moreAcceptors) throws Exception {
         cluster = new GatewayCluster(home, moreAcceptors).serve();
@@ -90,6 +93,10 @@ final class TwoShardGateways implements LoginRouting, AutoCloseable {
         hasHashedPasswords = hasAny;
     }
 
+    void hasDirectoryPasswords(boolean hasAny) {
+        hasDirectoryPasswords = hasAny;
+    }
+
     @Override
     public int shardCount() {
         return shardCount;
@@ -107,6 +114,16 @@ final class TwoShardGateways implements LoginRouting, AutoCloseable {
     }
 
     @Override
+    public int shardOf(TenantName tenant) {
+        return 0;
+    }
+
+    @Override
+    public ExternalLogins externalLogins() {
+        return ExternalLogins.DISABLED;
+    }
+
+    @Override
     public int defaultTenantShard() {
         return 0;
     }
@@ -119,6 +136,11 @@ final class TwoShardGateways implements LoginRouting, AutoCloseable {
     @Override
     public boolean hasHashedPasswords() {
         return hasHashedPasswords;
+    }
+
+    @Override
+    public boolean needsPasswords() {
+        return hasHashedPasswords || hasDirectoryPasswords;
     }
 
     @Override

@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.cluster.Json;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.credential.ExternalAccount;
+import io.quorummq.core.credential.LoginRequest;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.DaemonThreadFactory;
 import io.quorummq.core.thread.FutureFailure;
@@ -111,20 +113,29 @@ public final class Console implements Request.Handler, AutoCloseable {
         exchange.requireMethod("POST");
         exchange.site().requireSameOrigin(exchange.request().getHeaders().get(HttpHeader.ORIGIN));
         var call = name.substring(CALLS.length());
-        var answer = call.equals("LogIn")
-                ? logIn(exchange)
-                : logins.userForToken(exchange.token()).thenCompose(user -> admit(call, user, exchange));
+        CompletableFuture<byte[]> answer = switch (call) {
+            case "LogIn" -> logIn(exchange);
+            case "LogOut" -> logOut(exchange);
+            default ->
+                logins.sessionUser(exchange.cookie(), exchange.certificates(), exchange.address(), threads)
+                        .thenCompose(user -> admit(call, user, exchange));
+        };
         return answer.thenAccept(json -> exchange.respond(HttpStatus.OK_200, "application/json", json));
     }
 
     private CompletableFuture<byte[]> logIn(ConsoleExchange exchange) {
-        var address = exchange.site().client().getHostAddress();
+        var address = exchange.address();
+        var certificates = exchange.certificates();
         return exchange.form(LOGIN_BYTES_MAX)
-                .thenComposeAsync(
-                        form -> logins.logIn(form.getOrDefault("user", ""), form.getOrDefault("key", ""), address),
-                        threads)
+                .thenApply(form -> new LoginRequest(form.get("user"), form.get("key"), certificates, null))
+                .thenComposeAsync(login -> logins.logIn(login, address, threads), threads)
                 .thenAccept(exchange::setToken)
                 .thenApply(set -> DONE);
+    }
+
+    private CompletableFuture<byte[]> logOut(ConsoleExchange exchange) {
+        exchange.setToken("");
+        return logins.logOut(exchange.cookie(), threads).thenApply(ended -> DONE);
     }
 
     /**
@@ -132,8 +143,9 @@ public final class Console implements Request.Handler, AutoCloseable {
      * logged-in users, and only a few at a time.
      */
     private CompletableFuture<byte[]> admit(String call, Credential user, ConsoleExchange exchange) {
-        calls.acquire(user.secretId());
-        Request.addCompletionListener(exchange.request(), failure -> calls.release(user.secretId()));
+        var caller = ExternalAccount.foldId(user.secretId());
+        calls.acquire(caller);
+        Request.addCompletionListener(exchange.request(), failure -> calls.release(caller));
         return exchange.form(CALL_BYTES_MAX).thenComposeAsync(form -> perform(call, user, form, exchange), threads);
     }
 
@@ -143,15 +155,15 @@ public final class Console implements Request.Handler, AutoCloseable {
         var roles = form.getOrDefault("roles", "");
         return switch (call) {
             case "DescribeSession" -> CompletableFuture.completedFuture(Json.bytes(cluster.describe(user)));
-            case "LogOut" -> {
-                exchange.setToken("");
-                yield logins.logOut(exchange.token()).thenApply(ended -> DONE);
-            }
             case "DescribeCluster" -> cluster.status(user);
             case "DescribeUsers" -> cluster.listUsers(user);
             case "AddUser" -> cluster.addUser(user, other, roles, form.getOrDefault("tenant", ""));
             case "SetRoles" -> cluster.setRoles(user, other, roles);
             case "RemoveUser" -> cluster.removeUser(user, other);
+            case "SetNear" -> cluster.setNear(user, other, form.getOrDefault("near", ""));
+            case "TransferLeadership" ->
+                cluster.transferLeadership(user, form.getOrDefault("node", ""), form.getOrDefault("shard", "0"));
+            case "DescribeOutboxes" -> cluster.listOutboxes(user);
             default -> actions.call(call, user, form, exchange);
         };
     }

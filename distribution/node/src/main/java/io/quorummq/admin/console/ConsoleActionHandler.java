@@ -37,6 +37,11 @@ public final class ConsoleActionHandler {
             "DiscardMessages",
             "CancelMove",
             "PurgeQueue",
+            "PauseQueue",
+            "ResumeQueue",
+            "SetAckTimeout",
+            "CloseConsumer",
+            "CloseConnection",
             "PutMessage",
             "PublishMessage",
             "DeclareQueue",
@@ -49,7 +54,21 @@ public final class ConsoleActionHandler {
             "SetQueueAttributes",
             "RewindQueue",
             "QueryMessageTrace",
-            "ListSubscriptionByTopic");
+            "DescribeHistory",
+            "DescribeAddressSettings",
+            "SendMessage",
+            "GetTopicAttributes",
+            "SetTopicAttributes",
+            "DeleteTopic",
+            "DescribeSubscriptions",
+            "Subscribe",
+            "SetSubscriptionAttributes",
+            "ClearSubscriptionFilterTags",
+            "RetrySubscription",
+            "Unsubscribe",
+            "CreateTenant",
+            "SetTenantAttributes",
+            "DeleteTenant");
 
     private final RequestRouter requests;
     private final JsonResponseCodec answers = new JsonResponseCodec(false);
@@ -65,7 +84,7 @@ public final class ConsoleActionHandler {
         }
         var parameters = new HashMap<>(form);
         parameters.put("Action", action);
-        parameters.put("SecretId", user.secretId());
+        parameters.put("SecretId", user.account());
         var id = requests.nextId();
         requests.inFlight().requestStarted();
         Request.addCompletionListener(

@@ -5,19 +5,27 @@ import io.quorummq.core.Audit;
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.credential.LoginRequest;
+import io.quorummq.core.credential.LoginResult;
 import io.quorummq.core.credential.PasswordVerifier;
 import io.quorummq.core.credential.RejectionLog;
+import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.rest.transport.HttpLogins;
 import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.eclipse.jetty.http.HttpStatus;
 
 /**
- * Authenticates console users. It issues a session token in exchange for a credential's key, and resolves the token to
- * its user as long as both the session and that key remain valid.
+ * Authenticates console users. It issues a session cookie in exchange for a credential's key or an external login, and
+ * resolves the cookie to its user as long as both the session and that key or login remain valid.
  */
 public final class ConsoleAuthenticator {
 
@@ -49,22 +57,81 @@ public final class ConsoleAuthenticator {
         rejections = new RejectionLog("Console login", clock);
     }
 
-    /** Verifies the password and starts a session. The future completes with the session token. */
-    CompletableFuture<String> logIn(String user, String password, String address) {
-        var key = verifyPassword(user, password, address);
+    /**
+     * Verifies the login and starts a session. The future completes with the value of the session cookie.
+     *
+     * @param threads continue the work after the directory has responded
+     */
+    CompletableFuture<String> logIn(LoginRequest login, String address, Executor threads) {
         var bytes = new byte[TOKEN_BYTES];
         random.nextBytes(bytes);
         var token = HexFormat.of().formatHex(bytes);
-        Audit.log(user, "login to the console from " + address);
-        return sessions.begin(
-                        ConsoleSession.of(token, user, key, clock.instant().plus(lifetime)))
-                .thenApply(begun -> token);
+        var end = clock.instant().plus(lifetime);
+        if (!credentials.externalLogins().handles(login)) {
+            var key = verifyPassword(userOf(login), passwordOf(login), address);
+            return begin(ConsoleSession.of(token, userOf(login), key, end), address)
+                    .thenApply(begun -> token);
+        }
+        var sealed = SealedLogin.of(login, random);
+        return verifyExternal(login, address)
+                .thenComposeAsync(
+                        user -> begin(ConsoleSession.ofExternal(token, user.secretId(), sealed, end), address), threads)
+                .thenApply(begun -> new SessionCookie(token, sealed.text()).value());
     }
 
-    /** Verifies the password and returns the credential without starting a session. */
-    Credential authenticate(String user, String password, String address) {
-        verifyPassword(user, password, address);
-        return credentials.find(user).orElseThrow(ConsoleAuthenticator::invalidLogin);
+    private CompletableFuture<Void> begin(ConsoleSession session, String address) {
+        Audit.log(session.user(), "login to the console from " + address);
+        return sessions.begin(session);
+    }
+
+    /**
+     * Verifies the login without starting a session. A {@link ConsoleException} is thrown or fails the future, which may
+     * complete on a thread that must not be blocked.
+     */
+    CompletableFuture<Credential> authenticate(LoginRequest login, String address) {
+        if (credentials.externalLogins().handles(login)) {
+            return verifyExternal(login, address);
+        }
+        verifyPassword(userOf(login), passwordOf(login), address);
+        return CompletableFuture.completedFuture(
+                credentials.find(userOf(login)).orElseThrow(ConsoleAuthenticator::invalidLogin));
+    }
+
+    private static String userOf(LoginRequest login) {
+        return Objects.requireNonNullElse(login.user(), "");
+    }
+
+    private static String passwordOf(LoginRequest login) {
+        return Objects.requireNonNullElse(login.password(), "");
+    }
+
+    /** A token or a certificate without a user name cannot be guessed, and is not throttled. */
+    private CompletableFuture<Credential> verifyExternal(LoginRequest login, String address) {
+        var counted = Optional.ofNullable(login.user()).map(HttpLogins::throttledName);
+        if (counted.isPresent() && !throttle.allows(address, counted.get())) {
+            throw tooManyAttempts(counted.get(), address);
+        }
+        return credentials.externalLogins().logIn(login, address).thenApply(result -> {
+            if (!(result instanceof LoginResult.Rejected)) {
+                counted.ifPresent(name -> throttle.succeeded(address, name));
+            }
+            return accepted(result, login, address).orElseThrow(ConsoleAuthenticator::invalidLogin);
+        });
+    }
+
+    /** Returns the user, or an empty result if the login was rejected. Throws if it could not be verified. */
+    private Optional<Credential> accepted(LoginResult result, LoginRequest login, String address) {
+        if (result instanceof LoginResult.Accepted accepted) {
+            return Optional.of(accepted.credential());
+        }
+        if (result instanceof LoginResult.Rejected rejected) {
+            rejections.add(login.claimedName(), address, rejected::reason);
+            return Optional.empty();
+        }
+        rejections.add(login.claimedName(), address, ((LoginResult.Unavailable) result)::reason);
+        throw new ConsoleException(
+                HttpStatus.SERVICE_UNAVAILABLE_503,
+                "Your login cannot be verified at the moment. Try again, or use a built-in credential.");
     }
 
     /**
@@ -96,20 +163,71 @@ public final class ConsoleAuthenticator {
         return new ConsoleException(HttpStatus.TOO_MANY_REQUESTS_429, "Too many failed logins. Try again in a minute.");
     }
 
-    /** Returns the current credential of the token's user, so that role changes take effect immediately. */
-    CompletableFuture<Credential> userForToken(String token) {
-        if (token.length() != 2 * TOKEN_BYTES) {
+    /**
+     * Returns the current credential of the session's user, so that role changes take effect immediately, or within the
+     * cache time for an external user.
+     *
+     * @param certificates those of the client on this connection
+     */
+    CompletableFuture<Credential> sessionUser(
+            SessionCookie cookie, List<X509Certificate> certificates, String address, Executor threads) {
+        return find(cookie).thenCompose(session -> {
+            if (!session.isExternal()) {
+                return CompletableFuture.completedFuture(builtInUser(session, cookie));
+            }
+            var login = session.sealedLogin(cookie.sealed())
+                    .open(certificates)
+                    .filter(credentials.externalLogins()::handles)
+                    .orElseThrow(ConsoleAuthenticator::noSession);
+            return verifyAgain(session, login, address, threads);
+        });
+    }
+
+    private CompletableFuture<ConsoleSession> find(SessionCookie cookie) {
+        if (cookie.token().length() != 2 * TOKEN_BYTES) {
             throw noSession();
         }
-        return sessions.find(ConsoleSession.idOf(token))
+        return sessions.find(ConsoleSession.idOf(cookie.token()))
                 .thenApply(found -> found.filter(session -> !session.isExpired(clock.instant()))
-                        .flatMap(session ->
-                                credentials.find(session.user()).filter(user -> session.matchesKeyOf(user, token)))
                         .orElseThrow(ConsoleAuthenticator::noSession));
     }
 
-    CompletableFuture<Void> logOut(String token) {
-        return sessions.end(ConsoleSession.idOf(token));
+    private Credential builtInUser(ConsoleSession session, SessionCookie cookie) {
+        return credentials
+                .find(session.user())
+                .filter(user -> session.matchesKeyOf(user, cookie.token()))
+                .orElseThrow(ConsoleAuthenticator::noSession);
+    }
+
+    /** A rejection ends the session, so that an outdated password is not tried until the directory locks the user out. */
+    private CompletableFuture<Credential> verifyAgain(
+            ConsoleSession session, LoginRequest login, String address, Executor threads) {
+        return credentials
+                .externalLogins()
+                .logIn(login, address)
+                .thenApplyAsync(
+                        result -> {
+                            var user = accepted(result, login, address)
+                                    .filter(now -> now.secretId().equals(session.user()));
+                            if (user.isEmpty()) {
+                                BackgroundTasks.logFailure(sessions.end(session.id()), "end a console session");
+                            }
+                            return user.orElseThrow(ConsoleAuthenticator::noSession);
+                        },
+                        threads);
+    }
+
+    /** Ends a session. This does not need the directory. */
+    CompletableFuture<Void> logOut(SessionCookie cookie, Executor threads) {
+        return find(cookie)
+                .thenComposeAsync(
+                        session -> {
+                            if (!session.isExternal()) {
+                                builtInUser(session, cookie);
+                            }
+                            return sessions.end(session.id());
+                        },
+                        threads);
     }
 
     private static ConsoleException invalidLogin() {

@@ -4,9 +4,12 @@ package io.quorummq.admin.console;
 import io.quorummq.cluster.ClusterOverview;
 import io.quorummq.cluster.ClusterRequest;
 import io.quorummq.cluster.ClusterStatus;
+import io.quorummq.cluster.CredentialChange;
 import io.quorummq.cluster.CredentialListing;
 import io.quorummq.cluster.Json;
+import io.quorummq.cluster.LeadershipTransferResponse;
 import io.quorummq.cluster.PlacementStatus;
+import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.tenant.TenantName;
 import java.security.SecureRandom;
@@ -16,34 +19,37 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import org.eclipse.jetty.http.HttpStatus;
 
 /**
- * Implements the console calls that concern the cluster itself: node status and, for administrators, user management.
+ * Implements the console calls that concern the cluster itself: node status and, for administrators, user management,
+ * leadership transfers and outboxes.
  */
 public final class ConsoleClusterHandler {
     private static final long ANSWER_SECONDS_MAX = 15;
+    /** A transfer ends when the new leader has loaded its queues. */
+    private static final long TRANSFER_SECONDS_MAX = 120;
     /** The status is shown without the placement if that takes longer. */
     private static final long PLACEMENT_SECONDS_MAX = 3;
 
     private final Function<ClusterRequest, CompletableFuture<byte[]>> cluster;
     private final ToIntFunction<TenantName> shardOf;
-    private final boolean hasPermissions;
+    private final BooleanSupplier hasPermissions;
     private final SecureRandom random;
 
     /**
      * Creates the handler for cluster calls.
      *
      * @param shardOf returns the number of the shard on which a tenant lives
-     * @param hasPermissions whether {@code broker.xml} has {@code <security-settings>}, which grant permissions to
-     *     roles
+     * @param hasPermissions tells whether there are {@code <security-settings>}, which grant permissions to roles
      */
     public ConsoleClusterHandler(
             Function<ClusterRequest, CompletableFuture<byte[]>> cluster,
             ToIntFunction<TenantName> shardOf,
-            boolean hasPermissions,
+            BooleanSupplier hasPermissions,
             SecureRandom random) {
         this.cluster = cluster;
         this.shardOf = shardOf;
@@ -82,6 +88,8 @@ public final class ConsoleClusterHandler {
                 user.isAdministrator(),
                 "tenant",
                 user.tenant().value(),
+                "near",
+                user.near().orElse(""),
                 "unlimited",
                 user.isUnlimited(),
                 "keys",
@@ -94,7 +102,7 @@ public final class ConsoleClusterHandler {
                     var users = CredentialListing.parse(answer).credentials().stream()
                             .map(this::describe)
                             .toList();
-                    return Json.bytes(Map.of("userList", users, "hasPermissions", hasPermissions));
+                    return Json.bytes(Map.of("userList", users, "hasPermissions", hasPermissions.getAsBoolean()));
                 });
     }
 
@@ -132,6 +140,41 @@ public final class ConsoleClusterHandler {
                 by, ClusterRequest.of(ClusterRequest.CREDENTIAL_REMOVE).with(ClusterRequest.SECRET_ID, user));
     }
 
+    /** Sets the name whose shard serves a user's connections. An empty name selects the tenant's home shard. */
+    CompletableFuture<byte[]> setNear(Credential by, String user, String near) {
+        return sendAsAdministrator(by, new CredentialChange(null, false, null, near).request(user));
+    }
+
+    /** Transfers the leadership of a shard, and completes when the node is serving it. */
+    CompletableFuture<byte[]> transferLeadership(Credential by, String node, String shard) {
+        requireAdministrator(by, "Transferring leadership");
+        if (!shard.matches("0|[1-9][0-9]{0,8}")) {
+            throw new ConsoleException(
+                    HttpStatus.BAD_REQUEST_400,
+                    "The shard is '" + LineSanitizer.of(shard, 40) + "'; allowed: the number of a shard.");
+        }
+        var request = shard.equals("0")
+                ? ClusterRequest.transfer(node)
+                : ClusterRequest.of(ClusterRequest.SHARD_TRANSFER)
+                        .with(ClusterRequest.NODE, node)
+                        .with(ClusterRequest.SHARD, shard);
+        return cluster.apply(request.with(ClusterRequest.BY, by.secretId() + " (console)"))
+                .orTimeout(TRANSFER_SECONDS_MAX, TimeUnit.SECONDS)
+                .thenApply(response -> {
+                    var trouble = LeadershipTransferResponse.parse(response).trouble();
+                    if (!trouble.isEmpty()) {
+                        throw new ConsoleException(HttpStatus.CONFLICT_409, trouble);
+                    }
+                    return response;
+                });
+    }
+
+    /** Lists the outboxes, which name the queues of all tenants. */
+    CompletableFuture<byte[]> listOutboxes(Credential by) {
+        requireAdministrator(by, "Listing outboxes");
+        return send(ClusterRequest.of(ClusterRequest.SHARD_OUTBOXES));
+    }
+
     private static void requireOtherUser(Credential by, String user) {
         if (by.secretId().equals(user)) {
             throw new ConsoleException(
@@ -140,11 +183,15 @@ public final class ConsoleClusterHandler {
     }
 
     private CompletableFuture<byte[]> sendAsAdministrator(Credential by, ClusterRequest request) {
+        requireAdministrator(by, "Managing users");
+        return send(request.with(ClusterRequest.BY, by.secretId() + " (console)"));
+    }
+
+    private static void requireAdministrator(Credential by, String operation) {
         if (!by.isAdministrator()) {
             throw new ConsoleException(
-                    HttpStatus.FORBIDDEN_403, "Managing users requires the role " + Credential.ADMINISTRATOR + ".");
+                    HttpStatus.FORBIDDEN_403, operation + " requires the role " + Credential.ADMINISTRATOR + ".");
         }
-        return send(request.with(ClusterRequest.BY, by.secretId() + " (console)"));
     }
 
     private CompletableFuture<byte[]> send(ClusterRequest request) {

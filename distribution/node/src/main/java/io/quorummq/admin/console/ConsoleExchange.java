@@ -3,7 +3,9 @@ package io.quorummq.admin.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorummq.rest.transport.HttpsTls;
 import java.nio.ByteBuffer;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -64,13 +66,22 @@ record ConsoleExchange(Request request, Response response, Callback callback, St
         });
     }
 
-    /** Returns the session token from the cookie, or an empty string if the browser sent none. */
-    String token() {
-        return Request.getCookies(request).stream()
+    /** Returns the client's address, for throttling and logs. */
+    String address() {
+        return site().client().getHostAddress();
+    }
+
+    List<X509Certificate> certificates() {
+        return HttpsTls.clientCertificates(request);
+    }
+
+    /** Returns the session cookie, whose token is empty if the browser sent none. */
+    SessionCookie cookie() {
+        return SessionCookie.parse(Request.getCookies(request).stream()
                 .filter(cookie -> cookie.getName().equals(cookieName))
                 .map(HttpCookie::getValue)
                 .findFirst()
-                .orElse("");
+                .orElse(""));
     }
 
     /** Sets the session cookie. An empty token deletes the cookie. */

@@ -14,13 +14,18 @@ import java.util.HexFormat;
  * nodes store only its hash, which cannot be used to log in.
  *
  * @param keyProof a hash of the token and the key, which identifies the key used to log in but can be checked only
- *     with the token
+ *     with the token; for an external user, a prefix and the key of the {@link SealedLogin} instead
  */
 public record ConsoleSession(String id, String user, Instant end, String keyProof) {
     private static final int FIELDS = 4;
+    private static final String EXTERNAL = "sealed:";
 
     static ConsoleSession of(String token, String user, String key, Instant end) {
         return new ConsoleSession(idOf(token), user, end, sha256(token + key));
+    }
+
+    static ConsoleSession ofExternal(String token, String user, SealedLogin login, Instant end) {
+        return new ConsoleSession(idOf(token), user, end, EXTERNAL + login.key());
     }
 
     static String idOf(String token) {
@@ -44,6 +49,15 @@ public record ConsoleSession(String id, String user, Instant end, String keyProo
 
     public boolean isExpired(Instant now) {
         return !now.isBefore(end);
+    }
+
+    public boolean isExternal() {
+        return keyProof.startsWith(EXTERNAL);
+    }
+
+    /** Returns the login of an external user, given the encrypted text from the browser's cookie. */
+    SealedLogin sealedLogin(String text) {
+        return new SealedLogin(keyProof.substring(EXTERNAL.length()), text);
     }
 
     boolean matchesKeyOf(Credential credential, String token) {

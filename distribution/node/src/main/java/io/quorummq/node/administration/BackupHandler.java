@@ -8,6 +8,7 @@ import io.quorummq.node.forwarding.ClusterForwardingPause;
 import io.quorummq.node.layout.ReplicatedLayout;
 import io.quorummq.node.shard.Shards;
 import io.quorummq.replication.backup.Backup;
+import io.quorummq.replication.backup.WriteGuard;
 import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerRejectedException;
 import java.io.IOException;
@@ -18,7 +19,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Writes online backups of all shards, and fetches those of which this node has no replica from other nodes. A backup
@@ -26,11 +26,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class BackupHandler {
     private static final Duration APPLIED_MAX = Duration.ofMinutes(1);
+    private static final String BUSY = "a backup is already in progress on this node";
 
     private final Shards shards;
     private final Backup backup;
     private final Executor threads;
-    private final AtomicBoolean busy = new AtomicBoolean();
+    private final BackupProgress progress;
 
     public BackupHandler(
             UUID cluster,
@@ -38,10 +39,12 @@ public final class BackupHandler {
             ReplicatedLayout layout,
             PeerClient peers,
             InstantSource wall,
-            Executor threads) {
+            Executor threads,
+            BackupProgress progress) {
         this.shards = shards;
         this.backup = new Backup(new LocalBackupSource(shards, layout, peers), cluster, APPLIED_MAX, wall);
         this.threads = threads;
+        this.progress = progress;
     }
 
     /** Registers the backup command on shard 0, and the commands that a backup needs on every shard. */
@@ -52,9 +55,16 @@ public final class BackupHandler {
         ClusterForwardingPause.register(shards);
     }
 
-    /** Returns whether this node is writing a backup. */
-    public boolean isRunning() {
-        return busy.get();
+    /** Writes a backup on the calling thread. */
+    public void writeNow(Path directory, WriteGuard guard) throws IOException, InterruptedException {
+        if (!progress.tryBegin()) {
+            throw new IOException(BUSY);
+        }
+        try {
+            backup.write(directory, progress.tracking(guard));
+        } finally {
+            progress.end();
+        }
     }
 
     private CompletableFuture<byte[]> write(ClusterRequest request) throws PeerRejectedException {
@@ -62,18 +72,17 @@ public final class BackupHandler {
         if (!directory.isAbsolute()) {
             throw new PeerRejectedException("the backup directory must be an absolute path: " + directory);
         }
-        if (!busy.compareAndSet(false, true)) {
-            throw new PeerRejectedException(
-                    "a backup is already in progress on this node: try again when it has finished");
+        if (!progress.tryBegin()) {
+            throw new PeerRejectedException(BUSY + ": try again when it has finished");
         }
         return CompletableFuture.completedFuture(directory)
                 .thenApplyAsync(this::write, threads)
-                .whenComplete((made, failure) -> busy.set(false));
+                .whenComplete((made, failure) -> progress.end());
     }
 
     private byte[] write(Path directory) {
         try {
-            var written = backup.write(directory);
+            var written = backup.write(directory, progress.tracking(WriteGuard.NONE));
             return new BackupResponse(
                             shards.metadata().name(),
                             written.shards().get(0).position().index(),

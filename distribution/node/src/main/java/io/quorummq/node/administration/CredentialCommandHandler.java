@@ -20,6 +20,7 @@ import io.quorummq.replication.peer.PeerRejectedException;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,16 +34,15 @@ public final class CredentialCommandHandler {
 
     private final ClusterCredentials credentials;
     private final ReplicatedFeatureLevel level;
-    private final boolean hasPermissions;
+    private final BooleanSupplier hasPermissions;
 
     /**
      * Creates the handler.
      *
-     * @param hasPermissions whether {@code broker.xml} has {@code <security-settings>}, which grant permissions to
-     *     roles
+     * @param hasPermissions tells whether there are {@code <security-settings>}, which grant permissions to roles
      */
     public CredentialCommandHandler(
-            ClusterCredentials credentials, ReplicatedFeatureLevel level, boolean hasPermissions) {
+            ClusterCredentials credentials, ReplicatedFeatureLevel level, BooleanSupplier hasPermissions) {
         this.credentials = credentials;
         this.level = level;
         this.hasPermissions = hasPermissions;
@@ -128,7 +128,7 @@ public final class CredentialCommandHandler {
             requirePermissions(roles);
             return added.withRoles(roles);
         }
-        return hasPermissions && level.allows(FeatureLevel.ROLES) ? added.withRoles(List.of()) : added;
+        return hasPermissions.getAsBoolean() && level.allows(FeatureLevel.ROLES) ? added.withRoles(List.of()) : added;
     }
 
     private void requireLevel() throws PeerRejectedException {
@@ -151,7 +151,7 @@ public final class CredentialCommandHandler {
     }
 
     private void requirePermissions(@Nullable List<String> roles) {
-        if (roles != null && !hasPermissions) {
+        if (roles != null && !hasPermissions.getAsBoolean()) {
             throw CredentialException.noPermissions();
         }
     }

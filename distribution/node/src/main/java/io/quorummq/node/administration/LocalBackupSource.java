@@ -5,6 +5,7 @@ import io.quorummq.cluster.BackupResponse;
 import io.quorummq.cluster.ClusterRequest;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.node.forwarding.ClusterForwardingPause;
+import io.quorummq.node.layout.ReplicaMove;
 import io.quorummq.node.layout.ReplicatedLayout;
 import io.quorummq.node.layout.ShardSplit;
 import io.quorummq.node.shard.Shard;
@@ -90,15 +91,27 @@ record LocalBackupSource(Shards shards, ReplicatedLayout layout, PeerClient peer
         }
     }
 
-    /** Shard 0 is never remote, because the backup reads the layout from the local replica. */
+    /**
+     * Shard 0 is never remote, because the backup reads the layout from the local replica. A replica that is already
+     * moving away could vanish during the backup, so its shard is fetched from whichever replicas it has.
+     */
     @Override
     public Optional<RemoteShard> remote(int number) throws IOException {
         var shard = shard(number);
         var voter = shard.running().filter(member -> member.part() == RaftMember.Participation.MEMBER);
-        if (number == 0 || voter.isPresent()) {
+        if (number == 0 || voter.filter(member -> !isLeaving(number, member)).isPresent()) {
             return Optional.empty();
         }
         return Optional.of(new RemoteShard(shard.name(), peers, () -> leaderOf(shard)));
+    }
+
+    private boolean isLeaving(int number, RaftMember replica) {
+        return layout.current()
+                .dataShard(number)
+                .move()
+                .flatMap(ReplicaMove::from)
+                .filter(leaving -> leaving.id().equals(replica.id()))
+                .isPresent();
     }
 
     /** This node may have received a replica and become the leader since the backup began. */

@@ -4,6 +4,7 @@ package io.quorummq.node.layout;
 import io.quorummq.core.artemis.gateway.LoginRouting;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.credential.ExternalLogins;
 import io.quorummq.core.tenant.TenantName;
 import java.util.UUID;
 
@@ -31,14 +32,24 @@ public final class LayoutLoginRouting implements LoginRouting {
 
     @Override
     public int shardOf(String user) {
-        return credentials.find(user).map(this::shardOf).orElse(0);
+        return credentials.find(user).map(this::shardServing).orElse(0);
     }
 
-    private int shardOf(Credential login) {
+    private int shardServing(Credential login) {
         var target = login.target();
         return target == null
                 ? layout.current().shardOf(login.tenant())
                 : layout.current().shardOf(target.tenant(), target.name());
+    }
+
+    @Override
+    public int shardOf(TenantName tenant) {
+        return layout.current().shardOf(tenant);
+    }
+
+    @Override
+    public ExternalLogins externalLogins() {
+        return credentials.externalLogins();
     }
 
     @Override

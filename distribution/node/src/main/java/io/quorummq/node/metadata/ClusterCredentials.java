@@ -6,6 +6,7 @@ import io.quorummq.core.credential.ClusterCredentialStore;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.credential.ExternalLogins;
 import io.quorummq.core.credential.HashedKey;
 import io.quorummq.core.file.DurableFile;
 import io.quorummq.core.tenant.TenantName;
@@ -29,12 +30,17 @@ public final class ClusterCredentials implements Credentials {
     private static final int NAMED_MAX = 20;
     /** The comment in the replicated credential file that records that the Artemis users have been imported. */
     private static final String TAKEN_OVER = "taken over from artemis-users.properties";
+    /** Follows {@link #TAKEN_OVER} and precedes the names of the imported files. */
+    private static final String FILES = "; files: ";
+    /** The file that was imported if the comment names none. Earlier versions imported no other. */
+    private static final String DEFAULT_FILE = "etc/artemis-users.properties";
 
     private final ClusterFiles files;
     private final ClusterCredentialStore book;
     private final DurableFile copy;
     private volatile @Nullable FileId read;
     private volatile boolean haveHashes;
+    private volatile ExternalLogins externalLogins = ExternalLogins.DISABLED;
     private boolean isToldWhoNeedsNoRole;
 
     /**
@@ -71,6 +77,16 @@ public final class ClusterCredentials implements Credentials {
         return haveHashes;
     }
 
+    @Override
+    public ExternalLogins externalLogins() {
+        return externalLogins;
+    }
+
+    /** Enables external logins, which themselves need these credentials. Must be called before any client is served. */
+    public void enable(ExternalLogins logins) {
+        externalLogins = logins;
+    }
+
     /** Scans the credentials once per change, because the gateway of a sharded cluster asks for every connection. */
     private void findHashes() {
         haveHashes = book.list().stream()
@@ -82,9 +98,10 @@ public final class ClusterCredentials implements Credentials {
      * Imports the users of an Artemis instance. This happens only once per cluster; afterwards they are ordinary
      * credentials.
      *
+     * @param userFiles the names of the files to record as imported; empty if the feature level does not allow it
      * @return whether any users were imported
      */
-    synchronized boolean importUsers(List<Credential> users) {
+    synchronized boolean importUsers(List<Credential> users, List<String> userFiles) {
         refresh();
         var added = users.stream()
                 .filter(user -> book.find(user.secretId()).isEmpty())
@@ -101,11 +118,24 @@ public final class ClusterCredentials implements Credentials {
                     ids);
             return false;
         }
+        var comment = userFiles.isEmpty() ? TAKEN_OVER : TAKEN_OVER + FILES + String.join(" ", userFiles);
         // Apply the change locally right away, for clients that connect before it is replicated.
-        book.replaceBy(book.withAll(TAKEN_OVER, added));
+        book.replaceBy(book.withAll(comment, added));
         findHashes();
         LOG.info("Imported users from the Artemis user files: {}", ids);
         return true;
+    }
+
+    /**
+     * Returns whether the cluster has imported a user file, even if its users were removed since.
+     *
+     * @param userFile the result of {@code ArtemisUsers.nameOf}
+     */
+    public boolean hasImported(String userFile) {
+        return text().lines()
+                .filter(line -> line.contains(TAKEN_OVER))
+                .map(line -> line.contains(FILES) ? line.substring(line.indexOf(FILES) + FILES.length()) : DEFAULT_FILE)
+                .anyMatch(names -> List.of(names.split(" ", -1)).contains(userFile));
     }
 
     /** Returns all current credentials. */

@@ -24,6 +24,9 @@ public final class ClusterFiles {
     /** The shards, their replicas and their tenants. Clusters of earlier versions begin without it. */
     public static final FileName LAYOUT = new FileName("cluster/layout");
 
+    /** The configuration revision that is in effect. Every shard has one once {@code config apply} was used. */
+    public static final FileName REVISION = new FileName("cluster/revision");
+
     /** The configuration record of the most recent leader. */
     static final FileName CONFIGURATION = new FileName("cluster/configuration");
 

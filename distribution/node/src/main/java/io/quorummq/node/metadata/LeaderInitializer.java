@@ -11,8 +11,10 @@ import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.replication.leadership.LeaderFiles;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +26,7 @@ public final class LeaderInitializer {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderInitializer.class);
 
     private final String self;
-    private final BrokerConfigFingerprint fingerprint;
+    private final Supplier<BrokerConfigFingerprint> fingerprint;
     private final ClusterFiles files;
     private final ClusterCredentials credentials;
     private final ArtemisUsers users;
@@ -33,12 +35,13 @@ public final class LeaderInitializer {
     /**
      * Creates the initializer.
      *
+     * @param fingerprint supplies the fingerprint of the settings that this node takes from its own files
      * @param users the Artemis users whose files are in this instance directory
      * @param levelMax the highest feature level at which this node can be the leader
      */
     public LeaderInitializer(
             String self,
-            BrokerConfigFingerprint fingerprint,
+            Supplier<BrokerConfigFingerprint> fingerprint,
             ClusterFiles files,
             ClusterCredentials credentials,
             ArtemisUsers users,
@@ -78,13 +81,12 @@ public final class LeaderInitializer {
 
     /** Checks the record of the last leader, replaces it with this node's, and returns the shard's feature level. */
     private int recordLeader(LeaderFiles files, int firstLevel) throws IOException {
-        var last = files.readAll(ClusterFiles.CONFIGURATION)
-                .map(bytes -> LastLeaderRecord.of(UTF_8.decode(bytes).toString()));
+        var last = readRecord(files);
         last.ifPresent(this::requireKnownLevel);
         last.ifPresent(this::requireSameJournal);
         difference(last).ifPresent(words -> LOG.warn("This node is becoming the leader although {}", words));
         var mine = new LastLeaderRecord(
-                self, fingerprint, last.map(LastLeaderRecord::level).orElse(firstLevel));
+                self, fingerprint.get(), last.map(LastLeaderRecord::level).orElse(firstLevel));
         if (!last.equals(Optional.of(mine))) {
             BackgroundTasks.logFailure(write(files, mine), "recording the current leader in the replicated files");
         }
@@ -98,16 +100,31 @@ public final class LeaderInitializer {
                     + " they will be imported by the first leader elected after all nodes are upgraded");
             return false;
         }
-        return credentials.importUsers(users.credentials());
+        return credentials.importUsers(
+                users.credentials(), level >= FeatureLevel.EXTERNAL_LOGINS ? users.files() : List.of());
     }
 
     /** Raises the feature level. The future completes once the new level is in effect. */
-    public CompletableFuture<Void> raiseLevel(LeaderFiles files, int level) {
+    public synchronized CompletableFuture<Void> raiseLevel(LeaderFiles files, int level) {
         try {
-            return write(files, new LastLeaderRecord(self, fingerprint, level));
+            return write(files, new LastLeaderRecord(self, fingerprint.get(), level));
         } catch (IOException fenced) {
             return CompletableFuture.failedFuture(fenced);
         }
+    }
+
+    /** Updates the leader's record after an applied configuration has replaced a part of its files. */
+    public synchronized void refreshFingerprint(LeaderFiles files) throws IOException {
+        var outdated = readRecord(files).filter(last -> !last.behaviour().equals(fingerprint.get()));
+        if (outdated.isPresent()) {
+            BackgroundTasks.logFailure(
+                    raiseLevel(files, outdated.get().level()), "recording the current leader in the replicated files");
+        }
+    }
+
+    private static Optional<LastLeaderRecord> readRecord(LeaderFiles files) throws IOException {
+        return files.readAll(ClusterFiles.CONFIGURATION)
+                .map(bytes -> LastLeaderRecord.of(UTF_8.decode(bytes).toString()));
     }
 
     private static CompletableFuture<Void> write(LeaderFiles files, LastLeaderRecord mine) throws IOException {
@@ -123,8 +140,9 @@ public final class LeaderInitializer {
     }
 
     private void requireSameJournal(LastLeaderRecord last) {
-        if (last.behaviour().journalFileBytes() != fingerprint.journalFileBytes()) {
-            throw new ConfigurationException("journal-file-size is " + fingerprint.journalFileBytes()
+        var ownBytes = fingerprint.get().journalFileBytes();
+        if (last.behaviour().journalFileBytes() != ownBytes) {
+            throw new ConfigurationException("journal-file-size is " + ownBytes
                     + " bytes in this node's broker.xml, but the cluster's journal files have "
                     + last.behaviour().journalFileBytes()
                     + " bytes: this setting cannot be changed, so restore the previous value");
@@ -137,7 +155,7 @@ public final class LeaderInitializer {
     }
 
     private Optional<String> difference(Optional<LastLeaderRecord> last) {
-        return last.filter(leader -> !leader.behaviour().equals(fingerprint))
+        return last.filter(leader -> !leader.behaviour().equals(fingerprint.get()))
                 .map(leader -> "broker.xml of " + self + " differs from that of the most recent leader, "
                         + leader.label() + ", in settings other than ports and names");
     }

@@ -2,6 +2,7 @@
 package io.quorummq.node.metadata;
 
 import io.quorummq.admin.console.ConsoleSession;
+import io.quorummq.core.credential.ExternalAccount;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +13,9 @@ import java.util.stream.Collectors;
 record SessionTable(List<ConsoleSession> sessions) {
     static final SessionTable EMPTY = new SessionTable(List.of());
 
-    private static final int SESSIONS_MAX = 1000;
+    /** Applies separately to built-in credentials and to external users, so that neither kind evicts the other. */
+    private static final int SESSIONS_OF_KIND_MAX = 1000;
+
     private static final int SESSIONS_OF_USER_MAX = 20;
 
     static SessionTable parse(String text) {
@@ -29,18 +32,22 @@ record SessionTable(List<ConsoleSession> sessions) {
 
     /**
      * Returns a table with the session added. A user who logs in repeatedly evicts their own sessions rather than those
-     * of other users.
+     * of other users. An external user evicts another one's only to get a first session.
      */
     SessionTable with(ConsoleSession added, Instant now) {
         var next = new ArrayList<>(sessions);
         next.removeIf(session -> session.isExpired(now));
-        var own = next.stream()
-                .filter(session -> session.user().equals(added.user()))
+        var ofKind = next.stream()
+                .filter(session -> session.isExternal() == added.isExternal())
+                .toList();
+        var user = ExternalAccount.foldId(added.user());
+        var own = ofKind.stream()
+                .filter(session -> ExternalAccount.foldId(session.user()).equals(user))
                 .toList();
         if (own.size() >= SESSIONS_OF_USER_MAX) {
             next.remove(own.get(0));
-        } else if (next.size() >= SESSIONS_MAX) {
-            next.remove(0);
+        } else if (ofKind.size() >= SESSIONS_OF_KIND_MAX) {
+            next.remove(added.isExternal() && !own.isEmpty() ? own.get(0) : ofKind.get(0));
         }
         next.add(added);
         return new SessionTable(List.copyOf(next));

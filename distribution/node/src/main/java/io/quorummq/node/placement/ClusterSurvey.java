@@ -124,6 +124,15 @@ record ClusterSurvey(Layout layout, List<Member> nodes, Map<String, NodeReport> 
                 isResponding ? Duration.ZERO : Duration.ofMillis(voter.silenceMillis()));
     }
 
+    /** Returns the labels of the nodes that are writing a backup. */
+    List<String> backupWriters() {
+        return reports.entrySet().stream()
+                .filter(report -> report.getValue().isBackingUp())
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
+    }
+
     boolean isSplitting(int shard) {
         return layout.runningSplit()
                 .filter(split -> split.source() == shard || split.target() == shard)

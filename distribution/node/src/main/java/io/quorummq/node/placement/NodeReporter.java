@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -41,6 +42,7 @@ public final class NodeReporter {
     private final Path data;
     private final int replicasMax;
     private final IntFunction<UUID> replicaIds;
+    private final BooleanSupplier isBackingUp;
     private final LongSupplier nanoTicker;
     private final Map<Integer, Size> sizes = new ConcurrentHashMap<>();
 
@@ -53,11 +55,17 @@ public final class NodeReporter {
      * @param replicaIds returns the UUID of this node's current or last replica of a shard
      */
     public NodeReporter(
-            Shards shards, Path data, int replicasMax, IntFunction<UUID> replicaIds, LongSupplier nanoTicker) {
+            Shards shards,
+            Path data,
+            int replicasMax,
+            IntFunction<UUID> replicaIds,
+            BooleanSupplier isBackingUp,
+            LongSupplier nanoTicker) {
         this.shards = shards;
         this.data = data;
         this.replicasMax = replicasMax;
         this.replicaIds = replicaIds;
+        this.isBackingUp = isBackingUp;
         this.nanoTicker = nanoTicker;
         shards.metadata().commands().onReplica(NodeReport.COMMAND, request -> {
             var node = shards.metadata().member().orElseThrow(() -> new PeerRejectedException("this node is starting"));
@@ -82,7 +90,14 @@ public final class NodeReporter {
     private NodeReport report(UUID node) {
         var disk = data.toFile();
         var entries = shards.dataShards().stream().map(this::entry).toList();
-        return new NodeReport(node, process, disk.getUsableSpace(), disk.getTotalSpace(), replicasMax, entries);
+        return new NodeReport(
+                node,
+                process,
+                disk.getUsableSpace(),
+                disk.getTotalSpace(),
+                replicasMax,
+                isBackingUp.getAsBoolean(),
+                entries);
     }
 
     private NodeReport.ShardEntry entry(Shard shard) {

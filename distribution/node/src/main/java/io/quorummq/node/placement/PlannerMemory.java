@@ -50,7 +50,8 @@ final class PlannerMemory {
                 survey.nodes().stream().map(node -> node(survey, node, now)).toList(),
                 survey.dataShards().stream()
                         .map(shard -> shard(survey, shard, now))
-                        .toList());
+                        .toList(),
+                survey.backupWriters());
     }
 
     private ClusterState.Node node(ClusterSurvey survey, Member node, long now) {

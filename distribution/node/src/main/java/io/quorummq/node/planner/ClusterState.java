@@ -13,14 +13,27 @@ import java.util.Set;
  * @param isPaused whether the cluster is in maintenance
  * @param nodes the members of the cluster, each of which also has a replica of shard 0
  * @param shards the data shards
+ * @param backupWriters the nodes that are writing a backup
  */
-public record ClusterState(int copies, boolean isPaused, Limits limits, List<Node> nodes, List<DataShard> shards) {
+public record ClusterState(
+        int copies,
+        boolean isPaused,
+        Limits limits,
+        List<Node> nodes,
+        List<DataShard> shards,
+        List<String> backupWriters) {
     /** The number of copies with which every node has a replica of every shard. */
     public static final int EVERY_NODE = Integer.MAX_VALUE;
 
     public ClusterState {
         nodes = List.copyOf(nodes);
         shards = List.copyOf(shards);
+        backupWriters = List.copyOf(backupWriters);
+    }
+
+    /** Creates the state of a cluster in which no backup is being written. */
+    public ClusterState(int copies, boolean isPaused, Limits limits, List<Node> nodes, List<DataShard> shards) {
+        this(copies, isPaused, limits, nodes, shards, List.of());
     }
 
     /**

@@ -66,6 +66,10 @@ final class ClusterView {
         return new ShardView(shard, replicas);
     }
 
+    boolean isBackingUp() {
+        return !state.backupWriters().isEmpty();
+    }
+
     private Health health(Replica replica, NodeView node) {
         if (replica.isLost()) {
             return Health.LOST;

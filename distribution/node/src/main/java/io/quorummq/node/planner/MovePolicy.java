@@ -42,8 +42,14 @@ final class MovePolicy {
         return Optional.empty();
     }
 
-    /** Balancing waits for all other moves, so that it never acts on counts that a failed move would invalidate. */
+    /**
+     * A backup may be reading any working replica, so only repairs begin while it runs. Balancing waits for all other
+     * moves, so that it never acts on counts that a failed move would invalidate.
+     */
     private boolean isSuspended(Purpose purpose) {
+        if (cluster.isBackingUp() && !purpose.isRepair()) {
+            return true;
+        }
         if (purpose == Purpose.BALANCE) {
             return slots.hasActiveMove() || cluster.hasBrieflyAwayNode();
         }

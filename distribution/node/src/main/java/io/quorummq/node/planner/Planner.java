@@ -30,7 +30,7 @@ public final class Planner {
 
     /**
      * Returns the steps that follow if every move succeeds that is not already due to be aborted, and the obstacles
-     * that remain after them. During maintenance, the moves are those that follow it.
+     * that remain after them. During maintenance or a backup, the moves are those that follow it.
      */
     public static Plan preview(ClusterState state) {
         var projection = new Projection(state);
@@ -42,6 +42,10 @@ public final class Planner {
         var obstacles = new ArrayList<String>();
         if (state.isPaused() && !moves.isEmpty()) {
             obstacles.add("No move begins until the maintenance of the cluster has ended.");
+        }
+        if (!state.backupWriters().isEmpty() && !moves.isEmpty()) {
+            obstacles.add("Only moves that restore a missing replica begin until the backup on "
+                    + Phrases.enumeration(state.backupWriters()) + " has finished.");
         }
         var outcome = new ClusterView(projection.state());
         obstacles.addAll(new NodeObstacles(outcome).sentences());

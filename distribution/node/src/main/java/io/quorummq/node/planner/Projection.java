@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The state that a cluster will have after some steps, if its maintenance ends and nothing else changes. */
+/** The state that a cluster will have after some steps, if maintenance and backups end and nothing else changes. */
 final class Projection {
     private final ClusterState initial;
     private final List<Node> nodes;

@@ -8,6 +8,7 @@ import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.artemis.engine.EmbeddedArtemis;
 import io.quorummq.core.artemis.feature.outbox.OutboxEngine;
 import io.quorummq.core.artemis.gateway.Gateway;
+import io.quorummq.core.artemis.reload.ConfigurationReloader;
 import io.quorummq.core.artemis.split.LoadSampler;
 import io.quorummq.core.artemis.split.SplitCheck;
 import io.quorummq.core.artemis.storage.Storage;
@@ -97,6 +98,10 @@ public final class ActiveBroker implements AutoCloseable {
 
     public LoadSampler loadSampler() {
         return engine.loadSampler();
+    }
+
+    public ConfigurationReloader reloader() {
+        return engine.reloader();
     }
 
     /** Sets an action that runs after a graceful stop, while the leader can still write to the log. */

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 public final class LeaderRequestRouter {
     private static final Duration LEADER_MAX = Duration.ofMinutes(5);
     /** The argument that marks a forwarded request, which must not be forwarded again. */
-    private static final String FORWARDED = "handedOn";
+    static final String FORWARDED = "handedOn";
 
     private final Shard shard;
     private final PeerClient peers;

@@ -74,6 +74,7 @@ public final class ShardCommands implements PeerService {
         } catch (IllegalArgumentException e) {
             return reject("invalid cluster request: " + e.getMessage());
         }
+        ClusterAudit.log(request);
         var handler = handlers.get(request.command());
         try {
             return handler == null ? reject("unknown command '" + request.command() + "'") : handler.perform(request);

@@ -3,14 +3,17 @@ package io.quorummq.node.tenant;
 
 import io.quorummq.cluster.TenantListing;
 import io.quorummq.core.tenant.Quota;
+import io.quorummq.core.tenant.TenantDirectory.PartialStatistics;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.tenant.Tenants.TenantStatistics;
 import io.quorummq.core.thread.Futures;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +36,27 @@ record StatisticsCollector(OwnerCommands owners) {
                         throw new ShardUnavailableException(shard, "it is being created");
                     });
             return merge(listings);
+        });
+    }
+
+    /** Works like {@link #ofAll}, but takes the tenants of an unavailable shard from the records of shard 0. */
+    CompletableFuture<PartialStatistics> ofAvailable(TenantListing first, int shardCount) {
+        var others = IntStream.range(1, shardCount)
+                .mapToObj(shard -> owners.statistics(shard).handle((listing, failure) -> Optional.ofNullable(listing)))
+                .toList();
+        return Futures.allOf(others).thenApply(rest -> {
+            var listings = new TreeMap<>(Map.of(0, first));
+            var unavailable = new ArrayList<Integer>();
+            IntStream.range(1, shardCount)
+                    .forEach(shard -> rest.get(shard - 1)
+                            .ifPresentOrElse(listing -> listings.put(shard, listing), () -> unavailable.add(shard)));
+            var byName = new TreeMap<String, TenantStatistics>();
+            merge(listings).forEach(one -> byName.put(one.tenant().name().value(), one));
+            first.records().stream()
+                    .filter(tenant -> unavailable.contains(tenant.shard()))
+                    .forEach(tenant ->
+                            byName.putIfAbsent(tenant.name().value(), new TenantStatistics(tenant, Map.of(), 0, 0)));
+            return new PartialStatistics(List.copyOf(byName.values()), List.copyOf(unavailable));
         });
     }
 

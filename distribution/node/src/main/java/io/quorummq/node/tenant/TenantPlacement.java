@@ -131,6 +131,11 @@ public final class TenantPlacement implements TenantDirectory, AutoCloseable {
         return explainUnavailability(collector.ofAll(own, shardCount()), "the tenants cannot be listed completely");
     }
 
+    @Override
+    public CompletionStage<PartialStatistics> partialStatistics() {
+        return collector.ofAvailable(OwnerCommands.statisticsOf(OwnerCommands.tenants(leader())), shardCount());
+    }
+
     /** Also works on a node that is not the leader of shard 0. */
     @Override
     public CompletionStage<List<TenantStatistics>> statistics(TenantName name) {

@@ -4,6 +4,7 @@ package io.quorummq.admin.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.credential.LoginRequest;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -53,7 +54,7 @@ final class ConsoleAuthenticatorTest {
 
     private int status(String user, String key, String address) {
         try {
-            logins.authenticate(user, key, address);
+            logins.authenticate(LoginRequest.ofPassword(user, key), address).join();
             return 200;
         } catch (ConsoleException e) {
             return e.status();

@@ -2,12 +2,14 @@
 package io.quorummq.admin.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorummq.cluster.ClusterRequest;
 import io.quorummq.cluster.ClusterStatus;
 import io.quorummq.cluster.ClusterStatus.ReplicaStatus;
 import io.quorummq.cluster.ClusterStatus.ShardStatus;
 import io.quorummq.cluster.Json;
+import io.quorummq.cluster.LeadershipTransferResponse;
 import io.quorummq.cluster.PlacementStatus;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.tenant.TenantName;
@@ -37,7 +39,7 @@ final class ConsoleClusterHandlerTest {
                     ? plan
                     : CompletableFuture.completedFuture(STATUS.bytes()),
             tenant -> 1,
-            false,
+            () -> false,
             new SecureRandom());
 
     @Test
@@ -63,6 +65,30 @@ final class ConsoleClusterHandlerTest {
         assertThat(ClusterStatus.parse(response).shards().get(0).replicas())
                 .extracting(ReplicaStatus::id)
                 .containsExactly("n2");
+    }
+
+    @Test
+    void onlyAdministratorsOfTheDefaultTenantReachTheShards() {
+        var user = new Credential("user", "key", null, null, new TenantName("acme"));
+
+        assertThatThrownBy(() -> handler.transferLeadership(user, "n2", "0")).hasMessageContaining("requires the role");
+        assertThatThrownBy(() -> handler.listOutboxes(user)).hasMessageContaining("requires the role");
+        assertThatThrownBy(() -> handler.setNear(user, "user", "orders")).hasMessageContaining("requires the role");
+    }
+
+    @Test
+    void transferFailsForAnInvalidShardAndIfTheNewLeaderDoesNotServe() {
+        var troubled = new ConsoleClusterHandler(
+                request -> CompletableFuture.completedFuture(new LeadershipTransferResponse("n2 is broken").bytes()),
+                tenant -> 0,
+                () -> false,
+                new SecureRandom());
+
+        assertThatThrownBy(() -> troubled.transferLeadership(OPERATOR, "n2", "first"))
+                .hasMessage("The shard is 'first'; allowed: the number of a shard.");
+        assertThatThrownBy(
+                        () -> troubled.transferLeadership(OPERATOR, "n2", "1").join())
+                .hasRootCauseMessage("n2 is broken");
     }
 
     private static ReplicaStatus replica(String node, String role) {

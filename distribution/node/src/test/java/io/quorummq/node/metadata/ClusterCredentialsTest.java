@@ -53,10 +53,10 @@ final class ClusterCredentialsTest {
         var clusterFiles = new ClusterFiles(leadership::store);
         new LeaderInitializer(
                         "n1",
-                        BEHAVIOUR,
+                        () -> BEHAVIOUR,
                         clusterFiles,
                         credentials,
-                        new ArtemisUsers(List.of(users)),
+                        new ArtemisUsers(List.of(users), List.of("etc/staff.properties", "etc/robots.properties")),
                         ReplicatedFeatureLevel.OWN)
                 .prepare(files);
         files.sync();
@@ -81,6 +81,30 @@ final class ClusterCredentialsTest {
         becomeLeader(ADMIN);
 
         assertThat(credentials.find("admin")).isEmpty();
+    }
+
+    @Test
+    void remembersImportedFilesAfterTheirUsersAreRemoved() throws IOException {
+        assertThat(credentials.hasImported("etc/staff.properties")).isFalse();
+        becomeLeader(ADMIN);
+        files.replace(ClusterFiles.CREDENTIALS, UTF_8.encode(credentials.without("admin")))
+                .join();
+
+        var seed = Files.writeString(directory.resolve("credential-of-n2"), "AKIDfirst key\n");
+        var otherNode = new ClusterCredentials(new ClusterFiles(leadership::store), new DurableFile(seed));
+
+        assertThat(otherNode.hasImported("etc/staff.properties")).isTrue();
+        assertThat(otherNode.hasImported("etc/robots.properties")).isTrue();
+        assertThat(otherNode.hasImported("etc/artemis-users.properties")).isFalse();
+    }
+
+    @Test
+    void importByAnEarlierVersionCountsForTheDefaultFile() throws IOException {
+        var text = "AKIDfirst key\n# taken over from artemis-users.properties\n";
+        files.replace(ClusterFiles.CREDENTIALS, UTF_8.encode(text)).join();
+
+        assertThat(credentials.hasImported("etc/artemis-users.properties")).isTrue();
+        assertThat(credentials.hasImported("etc/staff.properties")).isFalse();
     }
 
     @Test

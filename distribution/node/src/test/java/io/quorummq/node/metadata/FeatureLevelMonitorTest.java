@@ -151,10 +151,10 @@ final class FeatureLevelMonitorTest {
         var credentials = Files.writeString(directory.resolve("credential"), "AKIDone key\n", UTF_8);
         return new LeaderInitializer(
                 label,
-                BEHAVIOUR,
+                () -> BEHAVIOUR,
                 clusterFiles,
                 new ClusterCredentials(clusterFiles, new DurableFile(credentials)),
-                new ArtemisUsers(List.of()),
+                new ArtemisUsers(List.of(), List.of()),
                 NEW);
     }
 

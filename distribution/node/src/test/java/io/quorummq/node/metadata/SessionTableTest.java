@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.admin.console.ConsoleSession;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -25,5 +26,44 @@ final class SessionTableTest {
                 .extracting(ConsoleSession::id)
                 .hasSize(21)
                 .startsWith("other", "own5");
+    }
+
+    @Test
+    void spellingsOfAnExternalNameShareOneLimitWithinTheirTenant() {
+        var table = new SessionTable(List.of(external("tenant", "external.acme:alice")));
+
+        for (var n = 0; n < 25; n++) {
+            var name = (n % 2 == 0 ? "alice" : "ALICE") + "%20".repeat(n);
+            table = table.with(external("own" + n, "external:" + name), NOW);
+        }
+
+        assertThat(table.sessions()).extracting(ConsoleSession::id).hasSize(21).startsWith("tenant", "own5");
+    }
+
+    @Test
+    void externalUserOfAFullTableEvictsAnOwnSessionOrElseTheOldestExternalOne() {
+        var sessions = new ArrayList<ConsoleSession>();
+        for (var n = 0; n < 1000; n++) {
+            sessions.add(new ConsoleSession("builtIn" + n, "user" + n, NOW.plusSeconds(1), "p"));
+            sessions.add(external("external" + n, "external:user" + n));
+        }
+        var full = new SessionTable(sessions);
+
+        assertThat(evictedBy(external("new", "external:user7"), full)).containsExactly("external7");
+        assertThat(evictedBy(external("new", "external:newcomer"), full)).containsExactly("external0");
+        assertThat(evictedBy(new ConsoleSession("new", "shop", NOW.plusSeconds(1), "p"), full))
+                .containsExactly("builtIn0");
+    }
+
+    private static ConsoleSession external(String id, String user) {
+        return new ConsoleSession(id, user, NOW.plusSeconds(1), "sealed:key");
+    }
+
+    private static List<String> evictedBy(ConsoleSession added, SessionTable table) {
+        var next = table.with(added, NOW);
+        return table.sessions().stream()
+                .map(ConsoleSession::id)
+                .filter(id -> next.find(id).isEmpty())
+                .toList();
     }
 }

@@ -31,6 +31,7 @@ final class ClusterSurveyTest {
     private static final ClusterState.Limits LIMITS = new ClusterState.Limits(Duration.ofMinutes(10), 80, 0);
 
     private final Map<String, NodeReport> reports = new HashMap<>();
+    private int backupWriter;
 
     private void report(int node, UUID replica, boolean isPresent, long term, List<Member> voters) {
         var entry = new NodeReport.ShardEntry(
@@ -42,7 +43,8 @@ final class ClusterSurveyTest {
                 0,
                 0,
                 voters.stream().map(voter -> new NodeReport.Voter(voter, 0, 0)).toList());
-        var report = new NodeReport(new UUID(0, node), new UUID(2, node), 1, 1, 9, List.of(entry));
+        var report =
+                new NodeReport(new UUID(0, node), new UUID(2, node), 1, 1, 9, node == backupWriter, List.of(entry));
         reports.put("n" + node, NodeReport.parse(report.bytes()));
     }
 
@@ -86,6 +88,17 @@ final class ClusterSurveyTest {
                 .as("the move is running, or was aborted too late")
                 .map(layout -> survey(layout).followed(layout).dataShard(1))
                 .allMatch(shard -> shard.move().isEmpty() && shard.holders().equals(List.of("n1", "n2", "n4")));
+    }
+
+    @Test
+    void runningBackupReachesThePlanner() {
+        backupWriter = 2;
+        report(1, new UUID(0, 1), true, 5, VOTERS);
+        report(2, new UUID(0, 2), true, 5, List.of());
+
+        var state = new PlannerMemory(LIMITS, () -> 0).observe(survey(LAYOUT), 0);
+
+        assertThat(state.backupWriters()).containsExactly("n2");
     }
 
     @Test

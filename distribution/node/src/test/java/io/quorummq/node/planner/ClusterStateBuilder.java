@@ -28,6 +28,7 @@ final class ClusterStateBuilder {
     private final List<ShardSpec> shards = new ArrayList<>();
     private int copies = 3;
     private boolean isPaused;
+    private List<String> backupWriters = List.of();
     private Duration healAfter = Duration.ofMinutes(10);
     private long copyBytesPerSecond = 50_000_000;
 
@@ -70,6 +71,11 @@ final class ClusterStateBuilder {
 
     ClusterStateBuilder paused() {
         isPaused = true;
+        return this;
+    }
+
+    ClusterStateBuilder backingUp(String... labels) {
+        backupWriters = List.of(labels);
         return this;
     }
 
@@ -231,7 +237,8 @@ final class ClusterStateBuilder {
                 isPaused,
                 new Limits(healAfter, 80, copyBytesPerSecond),
                 nodes.values().stream().map(NodeSpec::build).toList(),
-                IntStream.range(0, shards.size()).mapToObj(this::buildShard).toList());
+                IntStream.range(0, shards.size()).mapToObj(this::buildShard).toList(),
+                backupWriters);
     }
 
     private DataShard buildShard(int index) {

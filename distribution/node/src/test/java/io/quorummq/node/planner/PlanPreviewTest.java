@@ -56,6 +56,33 @@ class PlanPreviewTest {
     }
 
     @Test
+    void backupDelaysMovesOfWorkingReplicasAndListsThem() {
+        var drain = nodes(4).shard("n1", "n2", "n3").draining("n3").backingUp("n3");
+
+        assertThat(drain.next()).isEqualTo("none");
+        assertThat(drain.steps()).containsExactly("1: n3 > n4");
+        assertThat(drain.obstacles())
+                .containsExactly(
+                        "Only moves that restore a missing replica begin until the backup on n3 has finished.");
+        assertThat(drain.backingUp().next()).isEqualTo("1: n3 > n4");
+
+        var imbalance = nodes(4).shardsOnFirstNodes(4, 3);
+        assertThat(imbalance.next()).endsWith("> n4");
+        assertThat(imbalance.backingUp("n4").next()).isEqualTo("none");
+    }
+
+    @Test
+    void backupDoesNotDelayRepairs() {
+        assertThat(nodes(3).shard("n1", "n2", "n3")
+                        .withLost("n3")
+                        .backingUp("n1")
+                        .next())
+                .isEqualTo("1: n3 > n3");
+        assertThat(nodes(4).shard("n1", "n2", "n3").dead("n3").backingUp("n1").next())
+                .isEqualTo("1: n3 > n4");
+    }
+
+    @Test
     void stepsHaveReasons() {
         assertThat(firstReason(nodes(4).shard("n1", "n2", "n3").draining("n3"))).isEqualTo("n3 is being drained");
         assertThat(firstReason(nodes(4).shard("n1", "n2", "n3").dead("n3"))).isEqualTo("n3 has been silent for 11 min");

@@ -176,6 +176,40 @@ public final class DelayEngine implements EnginePart {
     }
 
     /**
+     * Returns the messages that were {@linkplain #postpone postponed} after a delivery to their queue, without counting
+     * that delivery. Messages that their producers have delayed stay in their buckets.
+     *
+     * @return the number of returned messages
+     */
+    public CompletableFuture<Long> redeliverNow(Queue queue) {
+        var id = queue.getID();
+        var search = new BucketSearchJob(
+                of(index.bucketsOf(id)),
+                planner,
+                waiting -> waiting.ticket().deliveries() > 0
+                        && planner.liveQueueIds(waiting.ticket()).contains(id),
+                this::deliverEarly,
+                // The search must end even if the messages are postponed again as fast as it finds them.
+                Math.max(1, index.count(id)));
+        scheduler.submit(search);
+        return search.found();
+    }
+
+    private void deliverEarly(List<BucketEntry> messages) {
+        var now = clock.millis();
+        scheduler.withdraw(messages);
+        var stuck = mover.move(messages.stream()
+                .map(waiting -> new BucketEntry(
+                        waiting.bucket(), waiting.ref(), waiting.ticket().redeliveredAt(now), now))
+                .toList());
+        if (!stuck.isEmpty()) {
+            // The failure makes the scheduler read its buckets again, and so find the withdrawn messages.
+            throw new IllegalStateException(
+                    "failed to redeliver " + stuck.size() + " delayed messages early; they keep their due times");
+        }
+    }
+
+    /**
      * Returns up to {@code most} of the messages in buckets that are destined for the given queue, in storage order.
      */
     public CompletableFuture<List<MessageReference>> list(Queue queue, int most) {

@@ -34,6 +34,11 @@ record DelayTicket(long firstId, long shownId, long due, int deliveries, long fi
         queues = List.copyOf(queues);
     }
 
+    /** Returns the ticket for a redelivery at the given time that does not count the last delivery. */
+    DelayTicket redeliveredAt(long time) {
+        return new DelayTicket(firstId, shownId, time, deliveries - 1, firstReceived, queues);
+    }
+
     /** Attaches this ticket to the message. */
     void attachTo(Message message) {
         var bytes = ByteBuffer.allocate(SIZE_WITHOUT_QUEUES + queues.size() * Long.BYTES)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.half;
 
+import io.quorummq.core.Accounts;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +41,7 @@ final class HalfMessage {
      */
     record Sender(String account, String replyTo, String key) {
         static Sender ofCmq(String account) {
-            return new Sender(account, "", "");
+            return new Sender(Accounts.idOf(account), "", "");
         }
 
         /**

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.half;
 
+import io.quorummq.core.Accounts;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.feature.half.CheckBackPolls.Poll;
@@ -159,7 +160,7 @@ final class HalfMessageQueue implements HalfMessages {
     @Override
     public synchronized CompletionStage<Void> confirm(MessageId id, String account, boolean commits) {
         var half = byId.get(id.value());
-        if (half != null && !half.sender.is(account) && !managers.test(account)) {
+        if (half != null && !half.sender.is(Accounts.idOf(account)) && !managers.test(account)) {
             throw CmqError.NO_PERMISSION.because(
                     "msgId",
                     id,

@@ -2,9 +2,12 @@
 package io.quorummq.core.artemis.feature.management;
 
 import io.quorummq.core.Permission;
+import io.quorummq.core.artemis.feature.consumer.AcknowledgementMonitor;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
+import io.quorummq.core.management.ActivityHistory;
+import io.quorummq.core.management.AddressConfiguration;
 import io.quorummq.core.management.Inventory;
 import io.quorummq.core.management.Inventory.ConnectionSummary;
 import io.quorummq.core.management.Inventory.ConsumerSummary;
@@ -18,6 +21,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -46,7 +50,7 @@ record ArtemisInventory(ActiveMQServer server, EngineContext context, TopicBroke
                 .toList();
     }
 
-    private static Optional<QueueSummary> counted(Queue queue) {
+    private Optional<QueueSummary> counted(Queue queue) {
         try {
             return Optional.of(figuresOf(queue));
         } catch (RuntimeException e) {
@@ -55,14 +59,15 @@ record ArtemisInventory(ActiveMQServer server, EngineContext context, TopicBroke
         }
     }
 
-    private static QueueSummary figuresOf(Queue queue) {
+    private QueueSummary figuresOf(Queue queue) {
         var record = queue instanceof GateQueue gate ? gate.rules().record() : Optional.<QueueRecord>empty();
         return new QueueSummary(
                 DestinationManager.definitionOf(queue),
                 record.map(QueueRecord::id).orElse(""),
                 record.filter(QueueRecord::governed).isPresent(),
                 queue.isDurable(),
-                countsOf(queue));
+                countsOf(queue),
+                monitor().statusOf(queue));
     }
 
     private static QueueStatistics countsOf(Queue queue) {
@@ -124,12 +129,36 @@ record ArtemisInventory(ActiveMQServer server, EngineContext context, TopicBroke
     }
 
     @Override
+    public List<ActivityHistory.Sample> history() {
+        return context.part(HistorySampler.class).historyOf(operator.queues());
+    }
+
+    @Override
+    public List<ActivityHistory.Sample> history(String queue) {
+        return context.part(HistorySampler.class)
+                .historyOf(Stream.of(operator.queue("queueName", queue, Permission.SEE)));
+    }
+
+    @Override
+    public AddressConfiguration configuration(String address) {
+        return new AddressConfigurationReader(server, operator).read(address);
+    }
+
+    @Override
     public List<ConnectionSummary> connections() {
-        return new ClientInventory(server, operator).connections();
+        return clients().connections();
     }
 
     @Override
     public List<ConsumerSummary> consumers(String queue) {
-        return new ClientInventory(server, operator).consumers(operator.queue("queueName", queue, Permission.SEE));
+        return clients().consumers(operator.queue("queueName", queue, Permission.SEE));
+    }
+
+    private ClientInventory clients() {
+        return new ClientInventory(server, operator, monitor());
+    }
+
+    private AcknowledgementMonitor monitor() {
+        return context.part(AcknowledgementMonitor.class);
     }
 }

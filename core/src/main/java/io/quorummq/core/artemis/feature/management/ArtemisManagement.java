@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.feature.management;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.Permission;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
+import io.quorummq.core.management.Inventory.ClientInfo;
 import io.quorummq.core.management.MessageMove;
 import io.quorummq.core.management.QueueDefinition;
 import io.quorummq.core.management.QueueManagement;
@@ -14,6 +15,7 @@ import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.remote.RemoteQueues;
 import io.quorummq.core.thread.FutureExecutor;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -27,6 +29,7 @@ record ArtemisManagement(
         MessageTransferService transfers,
         MoveRegistry running,
         DeadLetterCounter census,
+        DeliveryManager deliveries,
         FutureExecutor control,
         Function<Queue, CompletionStage<Void>> clear,
         LongSupplier nanoTime)
@@ -41,6 +44,11 @@ record ArtemisManagement(
     @Override
     public boolean hasMove(String moveId) {
         return findMove(moveId).isPresent();
+    }
+
+    @Override
+    public boolean hasConnection(String connectionId) {
+        return deliveries.findConnection(connectionId).isPresent();
     }
 
     @Override
@@ -86,6 +94,32 @@ record ArtemisManagement(
         return control.call(() -> clear.apply(queue))
                 .thenCompose(cleared -> cleared)
                 .thenApply(done -> count);
+    }
+
+    @Override
+    public CompletionStage<Void> setPaused(String name, boolean isPaused) {
+        return control.call(() -> {
+            deliveries.setPaused(name, isPaused);
+            return null;
+        });
+    }
+
+    @Override
+    public CompletionStage<Void> setAckTimeout(String name, Duration timeout) {
+        return control.call(() -> {
+            deliveries.setAckTimeout(name, timeout);
+            return null;
+        });
+    }
+
+    @Override
+    public CompletionStage<ClientInfo> closeConnection(String connectionId) {
+        return deliveries.closeConnection(connectionId);
+    }
+
+    @Override
+    public CompletionStage<ClosedConsumer> closeConsumer(String name, String consumerId) {
+        return deliveries.closeConsumer(name, consumerId);
     }
 
     @Override

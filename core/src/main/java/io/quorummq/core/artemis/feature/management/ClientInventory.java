@@ -1,11 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.management;
 
+import io.quorummq.core.artemis.feature.consumer.AcknowledgementMonitor;
+import io.quorummq.core.artemis.feature.consumer.HeldMessages;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.management.Inventory.ClientInfo;
 import io.quorummq.core.management.Inventory.ConnectionSummary;
 import io.quorummq.core.management.Inventory.ConsumerSummary;
+import io.quorummq.core.management.Inventory.OldestMessage;
+import io.quorummq.core.message.MessageId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -17,16 +21,17 @@ import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+import org.jspecify.annotations.Nullable;
 
 /** Lists the client connections and consumers of an engine. */
-record ClientInventory(ActiveMQServer server, OperatorAccess operator) {
+record ClientInventory(ActiveMQServer server, OperatorAccess operator, AcknowledgementMonitor monitor) {
     List<ConnectionSummary> connections() {
         var sessions = server.getSessions().stream().collect(Collectors.groupingBy(ServerSession::getConnectionID));
         var isManager = operator.isManager();
         return server.getRemotingService().getConnections().stream()
                 .map(connection -> figuresOf(connection, sessions.getOrDefault(connection.getID(), List.of())))
                 .filter(connection -> operator.isTenantUser(connection.peer().user()))
-                .filter(connection -> isManager || connection.peer().user().equals(operator.account()))
+                .filter(connection -> isManager || connection.peer().user().equals(operator.userId()))
                 .sorted(Comparator.comparingLong(connection -> connection.peer().since()))
                 .toList();
     }
@@ -46,29 +51,38 @@ record ClientInventory(ActiveMQServer server, OperatorAccess operator) {
     List<ConsumerSummary> consumers(Queue queue) {
         var consumers = new ArrayList<ConsumerSummary>();
         var all = queue.getConsumers();
+        var held = monitor.heldIn(queue);
         for (var consumer : all) {
             if (consumer instanceof ServerConsumer client) {
-                figuresOf(client).ifPresent(consumers::add);
+                figuresOf(client, held.get(client)).ifPresent(consumers::add);
             }
         }
         if (queue instanceof GateQueue gate
                 && (all.contains(gate.receiver()) || gate.table().leased() > 0)) {
-            consumers.add(new ConsumerSummary(
-                    new ClientInfo("", "CMQ", "", "", 0), "", gate.table().leased()));
+            var callers = new ClientInfo("", "CMQ", "", "", 0);
+            consumers.add(new ConsumerSummary("", "", callers, "", gate.table().leased(), Optional.empty(), 0));
         }
         consumers.sort(Comparator.comparingLong(consumer -> consumer.peer().since()));
         return consumers;
     }
 
-    private Optional<ConsumerSummary> figuresOf(ServerConsumer consumer) {
+    private Optional<ConsumerSummary> figuresOf(ServerConsumer consumer, @Nullable HeldMessages held) {
         return Optional.ofNullable(server.getSessionByID(consumer.getSessionID()))
                 .map(session -> new ConsumerSummary(
+                        Long.toString(consumer.getSequentialID()),
+                        String.valueOf(session.getRemotingConnection().getID()),
                         peerOf(session.getRemotingConnection(), consumer.getCreationTime()),
                         Objects.toString(consumer.getFilterString(), ""),
-                        consumer.getMessagesInTransit()));
+                        held == null ? 0 : held.count(),
+                        Optional.ofNullable(held).map(ClientInventory::oldestOf),
+                        consumer.getLastAcknowledgedTime()));
     }
 
-    private static ClientInfo peerOf(RemotingConnection connection, long since) {
+    private static OldestMessage oldestOf(HeldMessages held) {
+        return new OldestMessage(new MessageId(MessageSelector.idOf(held.oldest())), held.since(), held.isStuck());
+    }
+
+    static ClientInfo peerOf(RemotingConnection connection, long since) {
         return new ClientInfo(
                 CredentialSecurityManager.userOf(connection).orElse(""),
                 connection.getProtocolName(),

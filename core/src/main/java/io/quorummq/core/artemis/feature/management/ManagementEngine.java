@@ -2,6 +2,8 @@
 package io.quorummq.core.artemis.feature.management;
 
 import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.artemis.feature.consumer.AcknowledgementMonitor;
+import io.quorummq.core.artemis.feature.consumer.DeliverySettings;
 import io.quorummq.core.artemis.feature.tenant.TenantEngine;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
@@ -66,7 +68,10 @@ public final class ManagementEngine implements EnginePart, ActiveMQServerQueuePl
             Optional<TenantName> tenant,
             FutureExecutor control,
             Function<Queue, CompletionStage<Void>> clear) {
-        return new ArtemisManagement(operator(account, tenant), transfers, moves, census, control, clear, nanoTime);
+        var operator = operator(account, tenant);
+        var deliveries = new DeliveryManager(
+                operator, context.part(DeliverySettings.class), context.part(AcknowledgementMonitor.class));
+        return new ArtemisManagement(operator, transfers, moves, census, deliveries, control, clear, nanoTime);
     }
 
     private OperatorAccess operator(String account, Optional<TenantName> tenant) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.management;
 
+import io.quorummq.core.Accounts;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.Permission;
 import io.quorummq.core.artemis.extension.InternalQueues;
@@ -17,7 +18,7 @@ import org.apache.activemq.artemis.core.server.Queue;
 /**
  * Determines which queues one credential may manage.
  *
- * @param account the credential's id, or empty for this process itself
+ * @param account the credential's account, or empty for this process itself
  * @param tenant the tenant that access is restricted to, or empty for all tenants
  */
 record OperatorAccess(
@@ -26,6 +27,11 @@ record OperatorAccess(
         String account,
         TenantEngine tenants,
         Optional<TenantName> tenant) {
+    /** Returns the ID of the credential, without the roles that the account of an external user includes. */
+    String userId() {
+        return Accounts.idOf(account);
+    }
+
     Stream<Queue> queues() {
         var isManager = isManager();
         return server.getPostOffice()
@@ -89,6 +95,15 @@ record OperatorAccess(
     /** Returns whether the user belongs to the tenant. */
     boolean isTenantUser(String user) {
         return tenant.isEmpty() || tenant.get().equals(permissions.tenantOf(user));
+    }
+
+    /** Returns whether the credential may list and close the connections of the user. */
+    boolean managesClientsOf(String user) {
+        return isTenantUser(user) && (user.equals(userId()) || isManager());
+    }
+
+    boolean managesAllTenants() {
+        return account.isEmpty() || (permissions.tenantOf(account).isDefault() && permissions.mayManage(account));
     }
 
     boolean isManager() {

@@ -158,7 +158,7 @@ final class RunningMove {
         skippedInMemory = batch.skipped();
         if (!batch.refs().isEmpty()) {
             emptyLooks = 0;
-            return transfers.move(source, backlog.take(batch.refs()), batch.targets(), false, operator.account());
+            return transfers.move(source, backlog.take(batch.refs()), batch.targets(), false, operator.userId());
         }
         emptyLooks++;
         return emptyLooks >= EMPTY_LOOKS && hasPages ? moveFromPage() : CompletableFuture.completedFuture(0);
@@ -177,7 +177,7 @@ final class RunningMove {
         var batch = batchOf(empty -> empty.fill(unread, ref -> backlog.isUnread(ref) && isSelected(ref)));
         page = page.subList(unread.nextIndex(), page.size());
         skippedOnPages += batch.skipped();
-        return transfers.move(source, batch.refs(), batch.targets(), true, operator.account());
+        return transfers.move(source, batch.refs(), batch.targets(), true, operator.userId());
     }
 
     private MoveBatch batchOf(Consumer<MoveBatch> filling) {
@@ -226,7 +226,7 @@ final class RunningMove {
         page = List.of();
         var last = snapshot(state);
         Audit.log(
-                operator.account(),
+                operator.userId(),
                 "move %d out of %s is %s: %d moved, %d skipped"
                         .formatted(id, request.queue(), state, moved, last.skipped()));
         progress = last;
@@ -237,7 +237,7 @@ final class RunningMove {
         return new MessageMove(
                 Long.toString(id),
                 request,
-                operator.account(),
+                operator.userId(),
                 started,
                 state,
                 moved,

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.outbox;
 
+import io.quorummq.core.Accounts;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.extension.ForwardMode;
@@ -282,7 +283,7 @@ final class BatchDelivery {
             message.reencode();
         }
         var stored = LargeServerMessageImpl.checkLargeMessage(message, server.getStorageManager());
-        new ForwardOrigin(source, user).applyTo(stored);
+        new ForwardOrigin(source, Accounts.idOf(user)).applyTo(stored);
         var routing = new RoutingContextImpl(tx).setRoutingType(destination.routing());
         routing.setAddress(destination.address());
         routing.setDuplicateDetection(deduplicates);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.outbox;
 
+import io.quorummq.core.Accounts;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.extension.ForwardMode;
@@ -127,7 +128,8 @@ record DestinationResolver(ActiveMQServer server, TenantEngine tenants, Credenti
                 needsQueue ? Stream.of(CheckType.CREATE_DURABLE_QUEUE) : Stream.empty());
         var lacking = security.missingPermission(user, name, needed.toArray(CheckType[]::new));
         if (lacking.isPresent()) {
-            throw NotStoredException.permanent(missing + ", and user " + user + " lacks permission " + lacking.get());
+            throw NotStoredException.permanent(
+                    missing + ", and user " + Accounts.idOf(user) + " lacks permission " + lacking.get());
         }
         if (needsQueue) {
             create(QueueConfiguration.of(CompositeAddress.extractQueueName(envelope.address()))

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.feature.outbox;
 
 import io.quorummq.core.artemis.extension.ForwardMode;
 import io.quorummq.core.artemis.extension.RelativeDelay;
+import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import java.util.Objects;
 import org.apache.activemq.artemis.api.core.Message;
@@ -38,7 +39,7 @@ record Envelope(
         var session = context.getServerSession();
         var mark = ForwardMode.markOf(message)
                 .orElseGet(() -> new ForwardMode.Mark(
-                        ForwardMode.BROKER, session == null ? "" : Objects.toString(session.getUsername(), "")));
+                        ForwardMode.BROKER, session == null ? "" : CredentialSecurityManager.accountOf(session)));
         var isClient = mark.mode().isClient();
         var isDeadLetter = !isClient && MessageMapper.deadLetter(message).isPresent();
         var origin = isDeadLetter ? message.getBrokerProperty(Message.HDR_ORIGINAL_ADDRESS) : null;

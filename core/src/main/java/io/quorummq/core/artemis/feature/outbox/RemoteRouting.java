@@ -6,6 +6,7 @@ import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.extension.PrivateField;
 import io.quorummq.core.artemis.feature.tenant.TenantResolver;
 import io.quorummq.core.artemis.queue.send.SendRejectedException;
+import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -113,7 +114,7 @@ final class RemoteRouting implements ActiveMQServerMessagePlugin {
         if (address == null || owners.isRemote(address.toString())) {
             var mode =
                     session.getRemotingConnection() instanceof MQTTConnection ? ForwardMode.MQTT : ForwardMode.CLIENT;
-            mode.applyTo(message, Objects.toString(session.getUsername(), ""));
+            mode.applyTo(message, CredentialSecurityManager.accountOf(session));
         }
     }
 

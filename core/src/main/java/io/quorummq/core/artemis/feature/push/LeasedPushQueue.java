@@ -15,11 +15,13 @@ import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.artemis.storage.message.MessageMetadataReader;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.message.ReceiptHandle;
+import io.quorummq.core.push.PushDelivery;
 import io.quorummq.core.push.PushListener;
 import io.quorummq.core.push.PushMessage;
 import io.quorummq.core.push.PushQueue;
 import io.quorummq.core.queue.BrokerClosedException;
 import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.core.topic.PushStatus;
 import io.quorummq.core.topic.Subscription;
 import io.quorummq.core.topic.SubscriptionTarget;
 import io.quorummq.core.trace.TraceStage;
@@ -27,13 +29,17 @@ import io.quorummq.core.visibility.Lease;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.impl.AckReason;
@@ -64,6 +70,7 @@ final class LeasedPushQueue implements PushQueue {
     private final FailedPushHandler dead;
     private final long bytesMax;
     private volatile Subscription subscription;
+    private volatile Optional<PushDelivery> delivery = Optional.empty();
 
     /**
      * The number of messages that are being settled. An ordered subscription must not deliver the next message until
@@ -142,6 +149,11 @@ final class LeasedPushQueue implements PushQueue {
     @Override
     public String topicOwner() {
         return topics.ownerOf(subscription.topic());
+    }
+
+    @Override
+    public void attach(PushDelivery attached) {
+        delivery = Optional.of(attached);
     }
 
     @Override
@@ -252,11 +264,22 @@ final class LeasedPushQueue implements PushQueue {
     private CompletionStage<Void> release(ReceiptHandle handle, String reason) {
         return settle(handle, ref -> {
             gate.trace().returned(ref, reason);
-            ref.decrementDeliveryCount();
-            gate.leases().remember(ref, 0);
-            gate.addSorted(ref, true);
-            gate.deliverAsync();
+            requeueWithoutAttempt(ref);
         });
+    }
+
+    private void requeueWithoutAttempt(MessageReference ref) throws Exception {
+        ref.decrementDeliveryCount();
+        gate.leases().remember(ref, 0);
+        requeue(ref);
+    }
+
+    /**
+     * Returns a message to its position. Only the overload for lists rewinds the queue's consumers, which would
+     * otherwise continue with the message behind it.
+     */
+    private void requeue(MessageReference ref) {
+        gate.addSorted(List.of(ref), true);
     }
 
     @Override
@@ -312,10 +335,16 @@ final class LeasedPushQueue implements PushQueue {
 
     /** Settles a message on the queue's executor. A message whose lease has expired is left to its next receiver. */
     private CompletionStage<Void> settle(ReceiptHandle handle, Settlement settlement) {
-        var settled = new CompletableFuture<Void>();
+        return settleAll(() -> gate.leases().take(handle.value()).stream(), settlement)
+                .thenAccept(count -> {});
+    }
+
+    /** Takes and settles messages on the queue's executor, and completes with their number when that is durable. */
+    private CompletionStage<Long> settleAll(Supplier<Stream<MessageReference>> take, Settlement settlement) {
+        var settled = new CompletableFuture<Long>();
         unsettled.incrementAndGet();
         try {
-            gate.getExecutor().execute(() -> settle(handle, settlement, settled));
+            gate.getExecutor().execute(() -> settleAll(take, settlement, settled));
         } catch (RejectedExecutionException stopping) {
             settled.completeExceptionally(stopping);
         }
@@ -328,16 +357,19 @@ final class LeasedPushQueue implements PushQueue {
         });
     }
 
-    private void settle(ReceiptHandle handle, Settlement settlement, CompletableFuture<Void> settled) {
+    private void settleAll(
+            Supplier<Stream<MessageReference>> take, Settlement settlement, CompletableFuture<Long> settled) {
         try (var operation = new StorageOperation(server)) {
+            var count = 0L;
             var move = gate.transit().start();
             try (move) {
-                var taken = gate.leases().take(handle.value());
-                if (taken.isPresent()) {
-                    settle(taken.get(), settlement);
+                // Messages are taken one at a time, so that a failure leaves the others hidden instead of lost.
+                for (var taken = take.get().iterator(); taken.hasNext(); count++) {
+                    settle(taken.next(), settlement);
                 }
             }
-            operation.whenDurable(() -> settled.complete(null), settled::completeExceptionally);
+            var total = count;
+            operation.whenDurable(() -> settled.complete(total), settled::completeExceptionally);
         } catch (Throwable e) {
             settled.completeExceptionally(e);
         }
@@ -347,10 +379,40 @@ final class LeasedPushQueue implements PushQueue {
         try {
             settlement.of(ref);
         } catch (Throwable e) {
-            gate.addSorted(ref, true); // Otherwise the message would be in no queue until the next engine loads it.
-            gate.deliverAsync();
+            requeue(ref); // Otherwise the message would be in no queue until the next engine loads it.
             throw e;
         }
+    }
+
+    // Inspection and control by operators.
+
+    PushStatus status() {
+        var status = delivery.map(PushDelivery::status).orElse(PushStatus.UNUSED);
+        var nextRetry = isOrdered() || gate.activeCount() == 0 ? gate.hidden().nextDelayed() : OptionalLong.empty();
+        return status.withNextAttempt(Math.max(status.nextAttempt(), nextRetry.orElse(0)));
+    }
+
+    /**
+     * Makes the messages that wait for a retry visible, and completes with their number. Each gets its last attempt
+     * back, because an impatient operator could otherwise exhaust its retries within seconds.
+     */
+    CompletionStage<Long> retryNow() {
+        return settleAll(this::takeWaitingForRetry, this::requeueWithoutAttempt)
+                .thenCompose(inMemory ->
+                        context.part(DelayEngine.class).redeliverNow(gate).thenApply(onDisk -> inMemory + onDisk))
+                .thenApply(count -> {
+                    delivery.ifPresent(PushDelivery::resume);
+                    return count;
+                });
+    }
+
+    /** Leaves out the messages that their publishers have delayed, which were never delivered. */
+    private Stream<MessageReference> takeWaitingForRetry() {
+        var waiting = gate.table().firstDelayed(Integer.MAX_VALUE).stream()
+                .filter(ref -> ref.getDeliveryCount() > 0)
+                .sorted(Comparator.comparingLong(MessageReference::getSequence))
+                .toList();
+        return waiting.stream().flatMap(ref -> gate.table().takeMessage(ref.getMessageID()).stream());
     }
 
     // Background enforcement of the retention and backlog limits.

@@ -1,15 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.push;
 
+import io.quorummq.core.CmqError;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.feature.topic.HttpDeliveries;
 import io.quorummq.core.artemis.feature.topic.TopicEngine;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.push.PushListener;
 import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.topic.PushStatus;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -22,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Passes the queues of HTTP push subscriptions to the listener that posts their messages, for as long as this engine
  * runs.
  */
-public final class PushQueues implements EnginePart, ActiveMQServerQueuePlugin {
+public final class PushQueues implements EnginePart, HttpDeliveries, ActiveMQServerQueuePlugin {
     private final ActiveMQServer server;
     private final EngineContext context;
     private final long bytesMax;
@@ -71,6 +75,21 @@ public final class PushQueues implements EnginePart, ActiveMQServerQueuePlugin {
                 pusher.opened(made);
             }
         });
+    }
+
+    @Override
+    public PushStatus status(Queue pushQueue) {
+        var queue = open.get(pushQueue.getID());
+        return queue == null ? PushStatus.UNUSED : queue.status();
+    }
+
+    @Override
+    public CompletionStage<Long> retry(Queue pushQueue) {
+        var queue = open.get(pushQueue.getID());
+        if (queue == null) {
+            throw CmqError.INTERNAL_ERROR.explained("the leader has not started to push yet, nothing was done");
+        }
+        return queue.retryNow();
     }
 
     private void scan() {

@@ -67,8 +67,7 @@ final class RewindOperation {
 
     /** Runs the rewind and returns a future that completes when it is durable. */
     CompletableFuture<Void> run(String client) {
-        var wasPaused = queue.isPaused();
-        queue.pause();
+        queue.beginRewind();
         afterDeliveryRounds(PORTIONS, () -> {
             try (var operation = new StorageOperation(server)) {
                 perform();
@@ -79,10 +78,7 @@ final class RewindOperation {
             } catch (Throwable e) {
                 done.completeExceptionally(e);
             } finally {
-                if (!wasPaused) {
-                    queue.resume();
-                }
-                queue.forceDelivery();
+                queue.endRewind();
             }
         });
         return done;

@@ -9,6 +9,7 @@ import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQIllegalStateException;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.core.config.BridgeConfiguration;
+import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.config.DivertConfiguration;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.impl.AddressInfo;
@@ -35,22 +36,25 @@ public final class ForeignAddressGuard implements EnginePart, ActiveMQServerAddr
 
     /** Removes the declarations of other shards, which Artemis would deploy next. */
     @Override
-    @SuppressWarnings("deprecation") // Artemis has no other way to remove a queue that is declared without an address.
     public void load() {
-        var configuration = server.getConfiguration();
-        // The bridges come first, because they are found through the declarations of their queues.
-        configuration.getBridgeConfigurations().removeIf(this::isForeign);
-        configuration.getAddressConfigurations().removeIf(address -> isForeign(address.getName()));
-        configuration.getQueueConfigurations().removeIf(queue -> isForeign(queue.getAddress()));
+        removeForeignDeclarations(server.getConfiguration());
         isLoaded = true;
     }
 
-    private boolean isForeign(BridgeConfiguration bridge) {
+    /** Removes the addresses, queues and bridges of other shards from a configuration. */
+    @SuppressWarnings("deprecation") // Artemis has no other way to remove a queue that is declared without an address.
+    public void removeForeignDeclarations(Configuration configuration) {
+        // The bridges come first, because they are found through the declarations of their queues.
+        configuration.getBridgeConfigurations().removeIf(bridge -> isForeign(bridge, configuration));
+        configuration.getAddressConfigurations().removeIf(address -> isForeign(address.getName()));
+        configuration.getQueueConfigurations().removeIf(queue -> isForeign(queue.getAddress()));
+    }
+
+    private boolean isForeign(BridgeConfiguration bridge, Configuration configuration) {
         var name = bridge.getQueueName();
         if (name == null) {
             return owners.shard() != 0; // Shard 0 reports the mistake.
         }
-        var configuration = server.getConfiguration();
         var declared = Stream.concat(
                 configuration.getQueueConfigs().stream(),
                 configuration.getAddressConfigurations().stream()
@@ -81,12 +85,7 @@ public final class ForeignAddressGuard implements EnginePart, ActiveMQServerAddr
         if (divert.getAddress() == null || divert.getForwardingAddress() == null) {
             return owners.shard() == 0; // Shard 0 reports the mistake.
         }
-        var foreign = Stream.concat(
-                        Stream.of(divert.getAddress().strip()).filter(this::isForeign),
-                        Arrays.stream(divert.getForwardingAddress().split(",", -1))
-                                .map(String::strip)
-                                .filter(this::isOfForeignTenant))
-                .findFirst();
+        var foreign = foreignAddressOf(divert);
         if (foreign.isEmpty()) {
             return true;
         }
@@ -102,6 +101,23 @@ public final class ForeignAddressGuard implements EnginePart, ActiveMQServerAddr
                     divert.getAddress());
         }
         return false;
+    }
+
+    /** Returns whether this shard has the address from which the divert takes its messages. */
+    public boolean ownsAddressOf(DivertConfiguration divert) {
+        return divert.getAddress() != null
+                && divert.getForwardingAddress() != null
+                && !isForeign(divert.getAddress().strip());
+    }
+
+    /** Returns an address of the divert that keeps it from being deployed on this shard. */
+    public Optional<String> foreignAddressOf(DivertConfiguration divert) {
+        return Stream.concat(
+                        Stream.of(divert.getAddress().strip()).filter(this::isForeign),
+                        Arrays.stream(divert.getForwardingAddress().split(",", -1))
+                                .map(String::strip)
+                                .filter(this::isOfForeignTenant))
+                .findFirst();
     }
 
     @Override

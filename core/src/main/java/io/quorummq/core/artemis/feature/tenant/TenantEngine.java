@@ -70,7 +70,13 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
     public void load() {
         read();
         census.recount();
+        restoreAddressSettings();
+    }
+
+    @Override
+    public void restoreAddressSettings() {
         deadLetterQueues().forEach(queues -> queues.configureFor(queues.match()));
+        owners.claims().forEach((address, tenant) -> new TenantDeadLetterQueues(server, tenant).configureFor(address));
     }
 
     /**

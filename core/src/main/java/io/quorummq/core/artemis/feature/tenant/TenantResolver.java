@@ -198,6 +198,11 @@ public final class TenantResolver {
         return temporary.putIfAbsent(address, tenant) == null;
     }
 
+    /** Returns the tenant of each generated address that a tenant has claimed. */
+    Map<String, TenantName> claims() {
+        return Map.copyOf(temporary);
+    }
+
     boolean release(String address) {
         return temporary.remove(address) != null;
     }

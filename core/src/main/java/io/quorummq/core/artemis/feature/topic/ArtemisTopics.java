@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.topic;
 
+import io.quorummq.core.CmqError;
 import io.quorummq.core.Permission;
 import io.quorummq.core.artemis.extension.CmqResourceIds;
 import io.quorummq.core.artemis.feature.tenant.TenantEngine;
@@ -12,6 +13,7 @@ import io.quorummq.core.message.MessageId;
 import io.quorummq.core.thread.FutureExecutor;
 import io.quorummq.core.topic.FilterType;
 import io.quorummq.core.topic.PublishedMessage;
+import io.quorummq.core.topic.PushStatus;
 import io.quorummq.core.topic.Subscription;
 import io.quorummq.core.topic.SubscriptionFilter;
 import io.quorummq.core.topic.SubscriptionName;
@@ -34,6 +36,7 @@ public final class ArtemisTopics implements TopicBroker {
     private final TopicCatalog catalog;
     private final TenantEngine tenants;
     private final SubscriptionManager subscriptions;
+    private final HttpDeliveries deliveries;
     private final CallerPermissions permissions;
     private final CmqTopicPublisher publisher;
     private final InstantSource clock;
@@ -47,6 +50,7 @@ public final class ArtemisTopics implements TopicBroker {
     public ArtemisTopics(
             ActiveMQServer server,
             TopicEngine engine,
+            HttpDeliveries deliveries,
             CallerPermissions permissions,
             SendPolicy policy,
             DuplicateSendHandler repeatedSends,
@@ -56,6 +60,7 @@ public final class ArtemisTopics implements TopicBroker {
         this.catalog = engine.catalog();
         this.tenants = engine.tenants();
         this.subscriptions = engine.subscriptions();
+        this.deliveries = deliveries;
         this.permissions = permissions;
         this.publisher = new CmqTopicPublisher(server, engine.subscribers(), policy, repeatedSends, clock);
         this.clock = clock;
@@ -110,6 +115,11 @@ public final class ArtemisTopics implements TopicBroker {
     }
 
     @Override
+    public List<Subscription> subscriptions() {
+        return subscriptions.all().toList();
+    }
+
+    @Override
     public CompletionStage<Subscription> subscribe(
             Topic topic, SubscriptionName name, String owner, SubscriptionTarget target, SubscriptionFilter filter) {
         return control.call(() -> {
@@ -154,6 +164,18 @@ public final class ArtemisTopics implements TopicBroker {
     @Override
     public long count(Subscription subscription) {
         return subscriptions.queueOf(subscription).map(Queue::getMessageCount).orElse(0L);
+    }
+
+    @Override
+    public Optional<PushStatus> pushStatus(Subscription subscription) {
+        return subscriptions.queueOf(subscription).map(deliveries::status);
+    }
+
+    @Override
+    public CompletionStage<Long> retry(Subscription subscription) {
+        return deliveries.retry(subscriptions
+                .queueOf(subscription)
+                .orElseThrow(() -> CmqError.SUBSCRIPTION_NOT_FOUND.because("subscriptionName", subscription.name())));
     }
 
     @Override

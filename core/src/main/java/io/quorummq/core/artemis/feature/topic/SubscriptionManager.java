@@ -133,6 +133,14 @@ final class SubscriptionManager {
                 .addBinding(new DivertBinding(server.getStorageManager().generateID(), topic, forwarder));
     }
 
+    /** Adds again the address settings of the topics that have forwarders. */
+    void restoreAddressSettings() {
+        all().filter(subscription -> subscription.target() instanceof SubscriptionTarget.QueueTarget)
+                .map(subscription -> subscription.topic().address())
+                .distinct()
+                .forEach(this::disableDeadLetterOnNoRoute);
+    }
+
     /**
      * Turns off dead-lettering of unrouted messages for the topic if {@code broker.xml} enables it, because Artemis
      * treats a message that only forwarders accepted as unrouted.

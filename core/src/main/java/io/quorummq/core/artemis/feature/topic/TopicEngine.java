@@ -152,6 +152,11 @@ public final class TopicEngine implements EnginePart, ActiveMQServerQueuePlugin,
     }
 
     @Override
+    public void restoreAddressSettings() {
+        subscriptions.restoreAddressSettings();
+    }
+
+    @Override
     public List<ActiveMQServerBasePlugin> plugins() {
         return List.of(rules, this);
     }

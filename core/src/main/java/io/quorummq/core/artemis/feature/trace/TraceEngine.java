@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.trace;
 
+import io.quorummq.core.Accounts;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.trace.TraceDestination;
 import io.quorummq.core.trace.TraceEvent;
@@ -136,7 +137,7 @@ public final class TraceEngine implements EnginePart, Traces {
 
     @Override
     public <T> T onBehalfOf(String account, Supplier<T> work) {
-        TraceClientContext.enter(() -> account + " by CMQ");
+        TraceClientContext.enter(() -> Accounts.idOf(account) + " by CMQ");
         try {
             return work.get();
         } finally {

@@ -20,7 +20,7 @@ import org.apache.qpid.proton.codec.ReadableBuffer;
 import org.apache.qpid.proton.codec.WritableBuffer;
 
 /**
- * Offers the SASL mechanisms to an AMQP client, and reads the user from its {@code sasl-init}. The engine rejects a
+ * Offers the SASL mechanisms to an AMQP client, and reads the login from its {@code sasl-init}. The engine rejects a
  * client that sends no initial response, so there is no challenge to send.
  */
 final class AmqpOpening implements Opening {
@@ -30,7 +30,11 @@ final class AmqpOpening implements Opening {
     private static final int SASL_FRAME = 1;
 
     /** The start of the client's first message (RFC 5802): channel binding, authorization id, extension and user. */
-    private static final Pattern SCRAM_USER = Pattern.compile("[^,]*,[^,]*,(?:m=[^,]*,)?n=([^,]*)");
+    private static final Pattern SCRAM_USER = Pattern.compile("^[^,]*,[^,]*,(?:m=[^,]*,)?n=([^,]*)");
+
+    private static final Pattern OAUTHBEARER_USER = Pattern.compile("^[^,]*,a=([^,\\x01]*)");
+    private static final Pattern XOAUTH2_USER = Pattern.compile("^user=([^\\x01]*)");
+    private static final Pattern TOKEN = Pattern.compile("\\x01auth=Bearer ([^\\x01]*)");
 
     private final OpeningSettings settings;
     private boolean hasOffered;
@@ -40,11 +44,11 @@ final class AmqpOpening implements Opening {
     }
 
     @Override
-    public Optional<String> read(ByteBuf input, ByteBuf replay, ByteBuf responses) {
+    public Optional<PresentedLogin> read(ByteBuf input, ByteBuf replay, ByteBuf responses) {
         if (!hasOffered) {
             if (!input.toString(input.readerIndex(), SASL_HEADER.length(), ISO_8859_1)
                     .equals(SASL_HEADER)) {
-                return NO_USER;
+                return NO_LOGIN;
             }
             var mechanisms = mechanisms();
             hasOffered = true;
@@ -62,7 +66,7 @@ final class AmqpOpening implements Opening {
             return Optional.empty();
         }
         frame.skipBytes(WORD_BYTES * frame.getUnsignedByte(Integer.BYTES));
-        return decode(frame) instanceof SaslInit init ? userOf(init) : NO_USER;
+        return decode(frame) instanceof SaslInit init ? Optional.of(loginOf(init)) : NO_LOGIN;
     }
 
     private ByteBuf mechanisms() {
@@ -93,19 +97,33 @@ final class AmqpOpening implements Opening {
         }
     }
 
-    private static Optional<String> userOf(SaslInit init) {
+    private static PresentedLogin loginOf(SaslInit init) {
         if (init.getInitialResponse() == null) {
-            return NO_USER;
+            return PresentedLogin.NONE;
         }
         var mechanism = init.getMechanism().toString();
         var response = UTF_8.decode(init.getInitialResponse().asByteBuffer()).toString();
-        if (mechanism.equals("PLAIN")) {
-            // The engine also accepts a user and a password without the separator before them.
-            var fields = response.split("\0", -1);
-            return fields.length < 2 ? NO_USER : Optional.of(fields[fields.length == 2 ? 0 : 1]);
+        return switch (mechanism) {
+            case "PLAIN" -> plainLogin(response);
+            case "OAUTHBEARER" -> new PresentedLogin(find(OAUTHBEARER_USER, response), find(TOKEN, response));
+            case "XOAUTH2" -> new PresentedLogin(find(XOAUTH2_USER, response), find(TOKEN, response));
+            default -> new PresentedLogin(mechanism.startsWith("SCRAM-") ? find(SCRAM_USER, response) : "", "");
+        };
+    }
+
+    /** The engine also accepts a user and a password without the separator before them. */
+    private static PresentedLogin plainLogin(String response) {
+        var fields = response.split("\0", -1);
+        if (fields.length < 2) {
+            return PresentedLogin.NONE;
         }
-        var scram = SCRAM_USER.matcher(response);
-        return mechanism.startsWith("SCRAM-") && scram.lookingAt() ? Optional.of(scram.group(1)) : NO_USER;
+        var user = fields.length == 2 ? 0 : 1;
+        return new PresentedLogin(fields[user], fields[user + 1]);
+    }
+
+    private static String find(Pattern field, String response) {
+        var found = field.matcher(response);
+        return found.find() ? found.group(1) : "";
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.gateway.login;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ActiveMQRoutingException;
 import org.apache.activemq.artemis.api.core.Pair;
@@ -43,7 +44,7 @@ final class CoreOpening implements Opening {
     }
 
     @Override
-    public Optional<String> read(ByteBuf input, ByteBuf replay, ByteBuf responses) {
+    public Optional<PresentedLogin> read(ByteBuf input, ByteBuf replay, ByteBuf responses) {
         if (!hasHeader) {
             hasHeader = true;
             replay.writeBytes(input, HEADER_BYTES);
@@ -70,13 +71,14 @@ final class CoreOpening implements Opening {
                     responses.writeBytes(encode(CHANNEL_ID.SESSION, new ReattachSessionResponseMessage(-1, false)));
                 case PacketImpl.CREATESESSION, PacketImpl.CREATESESSION_V2 -> {
                     awaitsSession = true;
-                    var user = decode(new CreateSessionMessage(), frame).getUsername();
-                    return user == null ? NO_USER : Optional.of(user);
+                    var session = decode(new CreateSessionMessage(), frame);
+                    return Optional.of(new PresentedLogin(
+                            Objects.toString(session.getUsername(), ""), Objects.toString(session.getPassword(), "")));
                 }
                 default -> {
                     // A reconnecting client may confirm packets of its former sessions, which an engine would ignore.
                     if (frame.getLong(Integer.BYTES + 1) < CHANNEL_ID.USER.id) {
-                        return NO_USER;
+                        return NO_LOGIN;
                     }
                 }
             }

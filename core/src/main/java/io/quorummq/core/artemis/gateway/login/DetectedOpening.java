@@ -12,7 +12,7 @@ import java.util.function.Function;
 
 /** Waits for the bytes that identify a protocol, and then continues with the opening of that protocol. */
 final class DetectedOpening implements Opening {
-    private static final Opening UNKNOWN = (input, replay, responses) -> NO_USER;
+    private static final Opening UNKNOWN = (input, replay, responses) -> NO_LOGIN;
 
     private final Function<String, Optional<Opening>> byHeader;
     private Opening detected = UNKNOWN;
@@ -23,7 +23,7 @@ final class DetectedOpening implements Opening {
     }
 
     @Override
-    public Optional<String> read(ByteBuf input, ByteBuf replay, ByteBuf responses) {
+    public Optional<PresentedLogin> read(ByteBuf input, ByteBuf replay, ByteBuf responses) {
         if (!hasHeader && input.isReadable(ClientProtocol.HEADER_BYTES)) {
             hasHeader = true;
             detected = byHeader.apply(input.toString(input.readerIndex(), ClientProtocol.HEADER_BYTES, ISO_8859_1))

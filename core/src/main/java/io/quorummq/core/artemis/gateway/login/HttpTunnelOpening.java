@@ -26,13 +26,13 @@ final class HttpTunnelOpening implements Opening {
     }
 
     @Override
-    public Optional<String> read(ByteBuf input, ByteBuf replay, ByteBuf responses) {
+    public Optional<PresentedLogin> read(ByteBuf input, ByteBuf replay, ByteBuf responses) {
         for (ByteBuf request; (request = peekRequest(input)) != null; ) {
             var startsPacket = !innerInput.isReadable();
             var innerReplay = Unpooled.buffer(0);
             var innerResponses = Unpooled.buffer(0);
             innerInput.discardReadBytes().writeBytes(request, request.readableBytes() - bodyBytes, bodyBytes);
-            var user = inner.read(innerInput, innerReplay, innerResponses);
+            var login = inner.read(innerInput, innerReplay, innerResponses);
             var isSettled = startsPacket
                     && !innerInput.isReadable()
                     && !innerReplay.isReadable()
@@ -42,8 +42,8 @@ final class HttpTunnelOpening implements Opening {
             if (!isSettled) {
                 replay.writeBytes(request);
             }
-            if (user.isPresent()) {
-                return user;
+            if (login.isPresent()) {
+                return login;
             }
         }
         return Optional.empty();

@@ -11,11 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the user name of one connection in any protocol. It checks no password, and leaves all errors to the engine.
+ * Finds the login of one connection in any protocol. It checks no password, and leaves all errors to the engine.
  * The class is not thread-safe.
  */
 public final class LoginScanner {
-    /** A client that sends more than this before its user name is treated as anonymous. */
+    /** A client that sends more than this before its login is treated as anonymous. */
     static final int BYTES_MAX = 16 << 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(LoginScanner.class);
@@ -54,18 +54,18 @@ public final class LoginScanner {
      * Consumes the client's next bytes.
      *
      * @param responses receives the bytes to send to the client
-     * @return empty if more bytes are needed, or else the user name, which is an empty string if there is none
+     * @return empty if more bytes are needed, or else the login, which may be {@link PresentedLogin#NONE}
      */
-    public Optional<String> read(ByteBuf bytes, ByteBuf responses) {
+    public Optional<PresentedLogin> read(ByteBuf bytes, ByteBuf responses) {
         input.discardReadBytes().writeBytes(bytes);
         try {
-            var user = opening.read(input, replay, responses);
-            return user.isEmpty() && replay.readableBytes() + input.readableBytes() > BYTES_MAX
-                    ? Opening.NO_USER
-                    : user;
+            var login = opening.read(input, replay, responses);
+            return login.isEmpty() && replay.readableBytes() + input.readableBytes() > BYTES_MAX
+                    ? Opening.NO_LOGIN
+                    : login;
         } catch (RuntimeException e) {
             LOG.debug("Failed to decode the first bytes of a connection", e);
-            return Opening.NO_USER;
+            return Opening.NO_LOGIN;
         }
     }
 

@@ -6,27 +6,28 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.netty.buffer.ByteBuf;
 import java.util.Optional;
 
-/** Reads the user name from an MQTT client's CONNECT packet. The client waits for nothing before it sends that. */
+/** Reads the login from an MQTT client's CONNECT packet. The client waits for nothing before it sends that. */
 final class MqttOpening implements Opening {
     private static final int VERSION_WITH_PROPERTIES = 5;
     private static final int USER_FLAG = 0x80;
+    private static final int PASSWORD_FLAG = 0x40;
     private static final int WILL_FLAG = 0x04;
     private static final int LENGTH_BYTES_MAX = 4;
 
     @Override
-    public Optional<String> read(ByteBuf input, ByteBuf replay, ByteBuf responses) {
+    public Optional<PresentedLogin> read(ByteBuf input, ByteBuf replay, ByteBuf responses) {
         // The header by which the protocol was recognized includes the length.
         var bytes = input.slice().skipBytes(1);
         var length = variableInteger(bytes);
-        return bytes.isReadable(length) ? user(bytes.readSlice(length)) : Optional.empty();
+        return bytes.isReadable(length) ? login(bytes.readSlice(length)) : Optional.empty();
     }
 
-    private static Optional<String> user(ByteBuf connect) {
+    private static Optional<PresentedLogin> login(ByteBuf connect) {
         skipField(connect); // The protocol name.
         var hasProperties = connect.readUnsignedByte() == VERSION_WITH_PROPERTIES;
         var flags = connect.readUnsignedByte();
-        if ((flags & USER_FLAG) == 0) {
-            return NO_USER;
+        if ((flags & (USER_FLAG | PASSWORD_FLAG)) == 0) {
+            return NO_LOGIN;
         }
         connect.skipBytes(Short.BYTES); // The keep alive.
         if (hasProperties) {
@@ -40,7 +41,12 @@ final class MqttOpening implements Opening {
             skipField(connect); // The topic of the will.
             skipField(connect); // Its payload.
         }
-        return Optional.of(connect.readSlice(connect.readUnsignedShort()).toString(UTF_8));
+        var user = (flags & USER_FLAG) == 0 ? "" : readField(connect);
+        return Optional.of(new PresentedLogin(user, (flags & PASSWORD_FLAG) == 0 ? "" : readField(connect)));
+    }
+
+    private static String readField(ByteBuf bytes) {
+        return bytes.readSlice(bytes.readUnsignedShort()).toString(UTF_8);
     }
 
     private static void skipField(ByteBuf bytes) {

@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
- * Greets an OpenWire client, and reads the user from its {@code ConnectionInfo}. The greeting comes from the OpenWire
+ * Greets an OpenWire client, and reads the login from its {@code ConnectionInfo}. The greeting comes from the OpenWire
  * library, like the engine's. The client's commands are read here, because the library would decode any nested object
  * that an unauthenticated client sends.
  */
@@ -69,7 +69,7 @@ final class OpenWireOpening implements Opening {
     }
 
     @Override
-    public Optional<String> read(ByteBuf input, ByteBuf replay, ByteBuf responses) {
+    public Optional<PresentedLogin> read(ByteBuf input, ByteBuf replay, ByteBuf responses) {
         if (!hasGreeted) {
             hasGreeted = true;
             responses.writeBytes(greeting);
@@ -86,7 +86,7 @@ final class OpenWireOpening implements Opening {
             } else if (type == KEEP_ALIVE_INFO) {
                 responses.writeBytes(input, frame.readableBytes());
             } else {
-                return type == CONNECTION_INFO ? Optional.of(userOf(frame.skipBytes(Integer.BYTES + 1))) : NO_USER;
+                return type == CONNECTION_INFO ? Optional.of(loginOf(frame.skipBytes(Integer.BYTES + 1))) : NO_LOGIN;
             }
         }
         return Optional.empty();
@@ -105,7 +105,7 @@ final class OpenWireOpening implements Opening {
     }
 
     /** These fields start a {@code ConnectionInfo} in every version of the protocol. */
-    private String userOf(ByteBuf info) {
+    private PresentedLogin loginOf(ByteBuf info) {
         BooleanSupplier flags = isTight ? readPackedFlags(info) : info::readBoolean;
         info.skipBytes(Integer.BYTES); // The command id
         var unused = flags.getAsBoolean(); // Whether a response is required
@@ -113,8 +113,8 @@ final class OpenWireOpening implements Opening {
             readString(info.skipBytes(1), flags); // The connection id, after its type
         }
         readString(info, flags); // The client id
-        readString(info, flags); // The password
-        return readString(info, flags);
+        var password = readString(info, flags);
+        return new PresentedLogin(readString(info, flags), password);
     }
 
     /** The tight encoding puts all booleans of a command before its other fields. */

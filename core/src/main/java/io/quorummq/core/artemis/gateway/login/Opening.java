@@ -7,10 +7,10 @@ import io.netty.channel.ChannelHandler;
 import java.util.List;
 import java.util.Optional;
 
-/** The server's side of one connection's first exchanges in one protocol, up to the frame that names the user. */
+/** The server's side of one connection's first exchanges in one protocol, up to the frame that holds the login. */
 interface Opening {
-    /** The result for a client that names no user, or whose bytes only an engine can judge. */
-    Optional<String> NO_USER = Optional.of("");
+    /** The result for a client that presents no login, or whose bytes only an engine can judge. */
+    Optional<PresentedLogin> NO_LOGIN = Optional.of(PresentedLogin.NONE);
 
     /**
      * Continues with the bytes that have arrived. The engine later receives {@code replay}, followed by the unread part
@@ -18,10 +18,10 @@ interface Opening {
      *
      * @param replay receives the consumed frames that the engine must see
      * @param responses receives the bytes to send to the client now
-     * @return the user name, or empty if more bytes are needed
+     * @return the login, or empty if more bytes are needed
      * @throws RuntimeException if the bytes cannot be decoded
      */
-    Optional<String> read(ByteBuf input, ByteBuf replay, ByteBuf responses);
+    Optional<PresentedLogin> read(ByteBuf input, ByteBuf replay, ByteBuf responses);
 
     /** Returns whether the client may now send only heartbeats for a long time, until its application logs in. */
     default boolean mayIdle() {

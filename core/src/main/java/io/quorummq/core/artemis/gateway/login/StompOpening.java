@@ -7,20 +7,23 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.netty.buffer.ByteBuf;
 import java.util.Optional;
 
-/** Reads the {@code login} header of a STOMP client's first frame. The client waits for nothing before it sends that. */
+/** Reads the login from the headers of a STOMP client's first frame. The client waits for nothing before it sends that. */
 final class StompOpening implements Opening {
-    private static final String LOGIN = "login:";
-
     private final HeaderBlock headers = new HeaderBlock();
 
     @Override
-    public Optional<String> read(ByteBuf input, ByteBuf replay, ByteBuf responses) {
+    public Optional<PresentedLogin> read(ByteBuf input, ByteBuf replay, ByteBuf responses) {
         return headers.peek(input)
-                .map(block -> new String(block.getBytes(ISO_8859_1), UTF_8)
-                        .lines()
-                        .filter(line -> line.startsWith(LOGIN))
-                        .map(line -> line.substring(LOGIN.length()).strip())
-                        .findFirst()
-                        .orElse(""));
+                .map(block -> new String(block.getBytes(ISO_8859_1), UTF_8))
+                .map(block -> new PresentedLogin(value("login:", block).strip(), value("passcode:", block)));
+    }
+
+    /** The engine drops the spaces before a value, but not those after it. */
+    private static String value(String header, String block) {
+        return block.lines()
+                .filter(line -> line.startsWith(header))
+                .map(line -> line.substring(header.length()).stripLeading())
+                .findFirst()
+                .orElse("");
     }
 }

@@ -32,7 +32,7 @@ final class WebSocketOpening implements Opening {
     }
 
     @Override
-    public Optional<String> read(ByteBuf input, ByteBuf replay, ByteBuf responses) {
+    public Optional<PresentedLogin> read(ByteBuf input, ByteBuf replay, ByteBuf responses) {
         if (requestBytes == 0) {
             var text = request.peek(input);
             if (text.isEmpty()) {
@@ -41,14 +41,14 @@ final class WebSocketOpening implements Opening {
             var upgrade = new WebSocketUpgrade(new HttpHead(text.get()));
             var response = upgrade.response(settings.servesProtocol());
             if (response.isEmpty()) {
-                return NO_USER;
+                return NO_LOGIN;
             }
             responses.writeCharSequence(response.get(), ISO_8859_1);
             input.skipBytes(text.get().length());
             requestBytes = replay.writeCharSequence(upgrade.withoutExtensions(), ISO_8859_1);
         }
-        var user = Optional.<String>empty();
-        while (user.isEmpty()) {
+        var login = Optional.<PresentedLogin>empty();
+        while (login.isEmpty()) {
             var start = input.readerIndex();
             var frame = WebSocketFrame.read(input);
             if (frame == null) {
@@ -56,16 +56,16 @@ final class WebSocketOpening implements Opening {
             }
             replay.writeBytes(input, start, input.readerIndex() - start);
             if (frame.isData()) {
-                user = readInner(frame.payload(), responses);
+                login = readInner(frame.payload(), responses);
             } else if (frame.opcode() == WebSocketFrame.CLOSE) {
-                user = NO_USER;
+                login = NO_LOGIN;
             }
         }
-        return user;
+        return login;
     }
 
     /** The frames are replayed as they came, so the inner protocol's replay is not needed. */
-    private Optional<String> readInner(ByteBuf payload, ByteBuf responses) {
+    private Optional<PresentedLogin> readInner(ByteBuf payload, ByteBuf responses) {
         var innerResponses = Unpooled.buffer(0);
         try {
             return inner.read(innerInput.writeBytes(payload), Unpooled.buffer(0), innerResponses);

@@ -8,6 +8,7 @@ import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.feature.half.HalfMessageEngine;
 import io.quorummq.core.artemis.feature.management.ManagementEngine;
 import io.quorummq.core.artemis.feature.outbox.OutboxEngine;
+import io.quorummq.core.artemis.feature.push.PushQueues;
 import io.quorummq.core.artemis.feature.rewind.RewindEngine;
 import io.quorummq.core.artemis.feature.tenant.ArtemisTenants;
 import io.quorummq.core.artemis.feature.tenant.ConsumerTracker;
@@ -47,7 +48,6 @@ import io.quorummq.core.queue.HalfMessages;
 import io.quorummq.core.queue.LeaseControl;
 import io.quorummq.core.queue.NonCmqQueue;
 import io.quorummq.core.queue.OutboxStatus;
-import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueCounts;
 import io.quorummq.core.queue.QueueRecord;
@@ -129,7 +129,14 @@ public final class ArtemisBroker implements Broker {
                 context.clock(),
                 context.part(ConsumerTracker.class));
         this.topics = new ArtemisTopics(
-                server, context.part(TopicEngine.class), permissions, policy, repeatedSends, context.clock(), control);
+                server,
+                context.part(TopicEngine.class),
+                context.part(PushQueues.class),
+                permissions,
+                policy,
+                repeatedSends,
+                context.clock(),
+                control);
     }
 
     @Override
@@ -373,7 +380,8 @@ public final class ArtemisBroker implements Broker {
                 TimeMetricsCollector.next(gate),
                 first.flatMap(MessageMapper::deadLetter),
                 gate.groups().heldBackCount(),
-                gate.isReadAheadBlocked());
+                gate.isReadAheadBlocked(),
+                gate.isPaused());
     }
 
     @Override
@@ -431,7 +439,11 @@ public final class ArtemisBroker implements Broker {
 
     private void requireClusterSupport(QueueAttributes attributes) {
         attributes.optional().forEach((attribute, value) -> {
-            var needed = attribute == QueueAttribute.ORDERED_GROUPS ? FeatureLevel.OWNERSHIP : FeatureLevel.TOPICS;
+            var needed = switch (attribute) {
+                case ORDERED_GROUPS -> FeatureLevel.OWNERSHIP;
+                case ACK_TIMEOUT -> FeatureLevel.DELIVERY_CONTROL;
+                default -> FeatureLevel.TOPICS;
+            };
             if (!level().allows(needed)) {
                 throw CmqError.PARAMETERS_ERROR.because(
                         attribute.parameter(),

@@ -1,13 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.convert;
 
-import io.quorummq.core.artemis.extension.PrivateField;
-import java.lang.invoke.VarHandle;
-import java.util.Deque;
-import java.util.List;
-import org.apache.activemq.artemis.core.server.MessageReference;
+import io.quorummq.core.artemis.extension.UnacknowledgedMessages;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
-import org.apache.activemq.artemis.core.server.impl.ServerConsumerImpl;
 import org.apache.activemq.artemis.utils.collections.LongHashSet;
 
 /**
@@ -17,14 +12,6 @@ import org.apache.activemq.artemis.utils.collections.LongHashSet;
 final class DeliveredIds {
     /** Acknowledged ids are removed when the set exceeds twice the number of unacknowledged ones by this much. */
     private static final int SLACK = 64;
-
-    // The consumer's methods do not suit a delivery thread: scanDeliveringReferences needs the monitor that close()
-    // holds while it
-    // waits for the delivery, and getDeliveringMessages reads the session's transaction while another thread replaces
-    // it.
-    private static final VarHandle LOCK = PrivateField.of(ServerConsumerImpl.class, "lock", Object.class);
-    private static final VarHandle UNACKNOWLEDGED =
-            PrivateField.of(ServerConsumerImpl.class, "deliveringRefs", Deque.class);
 
     private LongHashSet hashes = new LongHashSet();
     private int sizeMax = SLACK;
@@ -41,13 +28,10 @@ final class DeliveredIds {
     }
 
     private void removeAcknowledged(Class<?> idType, ServerConsumer consumer) {
-        List<?> refs;
-        synchronized (LOCK.get(consumer)) {
-            refs = List.copyOf((Deque<?>) UNACKNOWLEDGED.get(consumer));
-        }
+        var refs = UnacknowledgedMessages.of(consumer);
         hashes = new LongHashSet();
         for (var ref : refs) {
-            var id = ((MessageReference) ref).getProtocolData(idType);
+            var id = ref.getProtocolData(idType);
             if (id != null) {
                 hashes.add(hash(id));
             }

@@ -19,12 +19,14 @@ import org.jspecify.annotations.Nullable;
  * The parsed contents of an MQTT client's CONNECT packet.
  *
  * @param packet the packet to pass to Artemis, which always has a client id and never a will
+ * @param user the ID of the user, which is empty until the client has been authenticated
  * @param expiry how long the session is kept after its connection has closed
  * @param silenceMax the time without a packet after which the client counts as disconnected
  */
 record ConnectRequest(
         MqttConnectMessage packet,
         String clientId,
+        String user,
         Duration expiry,
         Duration silenceMax,
         @Nullable MqttWill will) {
@@ -53,6 +55,7 @@ record ConnectRequest(
         return new ConnectRequest(
                 packetForArtemis(connect, clientId),
                 clientId,
+                "",
                 expiry(header, artemis, protocol),
                 silenceMax(header, protocol),
                 header.isWillFlag() ? MqttWill.of(connect, clientId, artemis) : null);
@@ -107,9 +110,8 @@ record ConnectRequest(
                 (seconds == 0 ? MQTTUtil.DEFAULT_SERVER_KEEP_ALIVE : seconds) * MQTTUtil.KEEP_ALIVE_ADJUSTMENT);
     }
 
-    /** Returns the credential id. Valid only after authentication has succeeded. */
-    String user() {
-        return packet.payload().userName();
+    ConnectRequest authenticatedAs(String id) {
+        return new ConnectRequest(packet, clientId, id, expiry, silenceMax, will);
     }
 
     @Nullable

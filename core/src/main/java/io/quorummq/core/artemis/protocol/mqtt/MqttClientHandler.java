@@ -10,6 +10,7 @@ import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.handler.codec.mqtt.MqttSubscribeMessage;
 import io.netty.util.ReferenceCountUtil;
+import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import java.time.Duration;
 import java.util.Objects;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
@@ -125,14 +126,16 @@ final class MqttClientHandler extends MQTTProtocolHandler {
                     MQTTReasonCodes.MALFORMED_PACKET, "the first packet is not a valid CONNECT");
         }
         user = connect.payload().userName();
-        var request = ConnectRequest.read(connect, artemis(), protocol);
+        var parsed = ConnectRequest.read(connect, artemis(), protocol);
         try {
-            server.validateUser(user, request.password(), artemis().connection(), protocol.getSecurityDomain());
+            server.validateUser(user, parsed.password(), artemis().connection(), protocol.getSecurityDomain());
         } catch (ActiveMQSecurityException alreadyLogged) {
             isRejected = true;
             writer().rejectConnect(MQTTReasonCodes.BAD_USER_NAME_OR_PASSWORD, null);
             return;
         }
+        user = CredentialSecurityManager.idOf(user, parsed.password(), artemis().connection());
+        var request = parsed.authenticatedAs(Objects.requireNonNull(user));
         engine.sessions().connect(request, this, protocol.isAllowLinkStealing(), session -> attach(session, request));
     }
 

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.protocol.mqtt;
 
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.credential.ExternalAccount;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.security.CheckType;
 
@@ -20,7 +21,7 @@ record MqttSessionOwnershipPolicy(
         }
         return subscriptions.filters(session.clientId()).stream()
                 .flatMap(filter -> subscriptions.queue(session.clientId(), filter).stream())
-                .allMatch(queue -> SimpleString.of(user).equals(queue.getUser())
+                .allMatch(queue -> SimpleString.of(ExternalAccount.nameIn(user)).equals(queue.getUser())
                         || security.missingPermission(user, queue.getAddress(), CheckType.CONSUME)
                                 .isEmpty());
     }

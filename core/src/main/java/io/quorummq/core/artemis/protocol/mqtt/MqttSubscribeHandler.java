@@ -15,8 +15,10 @@ import io.netty.handler.codec.mqtt.MqttSubscriptionOption.RetainedHandlingPolicy
 import io.netty.handler.codec.mqtt.MqttTopicSubscription;
 import io.quorummq.core.artemis.feature.tenant.WrongShardException;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import io.quorummq.core.credential.ExternalAccount;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -128,7 +130,8 @@ final class MqttSubscribeHandler {
             return store.has(parts.getA(), parts.getB());
         }
         var creator = queue.getUser();
-        return (creator != null && !creator.toString().equals(session.owner()))
+        var owner = ExternalAccount.nameIn(Objects.toString(session.owner(), ""));
+        return (creator != null && !creator.toString().equals(owner))
                 || store.isShared(queue.getName().toString());
     }
 

@@ -16,7 +16,9 @@ import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureExecutor;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.Xid;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
@@ -64,13 +66,18 @@ public final class TenantSession extends ServerSessionImpl {
     private final SessionUsage usage;
     private final ClosedConsumerTracker closedConsumers = new ClosedConsumerTracker();
 
+    /** The consumers that a protocol has created for its own purposes, without a permission check. */
+    private final Set<Long> uncheckedConsumers = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean skipsPermissions;
+
     /** Whether this is the session on which an OpenWire connection begins its transactions. False during construction. */
     private final boolean beginsOpenWireTransactions;
 
     /** Creates a session with the same arguments that Artemis uses for its own. */
     public TenantSession(
             String name,
-            String username,
+            @Nullable String username,
             String password,
             String validatedUser,
             int minLargeMessageSize,
@@ -316,12 +323,16 @@ public final class TenantSession extends ServerSessionImpl {
         var name = requireVisibleQueue(queue);
         shardRules.requireLocalQueue(removePrefix(name));
         usage.addConsumer(id);
+        if (skipsPermissions || !enforceSecurity) {
+            uncheckedConsumers.add(id);
+        }
         try {
             return super.createConsumer(
                     id, name, filter, priority, browseOnly, supportLargeMessage, credits, enforceSecurity);
         } finally {
             if (locateConsumer(id) == null) {
                 usage.removeLink(id);
+                uncheckedConsumers.remove(id);
             }
         }
     }
@@ -329,7 +340,28 @@ public final class TenantSession extends ServerSessionImpl {
     @Override
     public boolean removeConsumer(long id) throws Exception {
         usage.removeLink(id);
-        return super.removeConsumer(id);
+        var wasPresent = super.removeConsumer(id);
+        uncheckedConsumers.remove(id);
+        return wasPresent;
+    }
+
+    /** Returns the consumers that needed a permission when they were created. */
+    public List<ServerConsumer> authorizedConsumers() {
+        return getServerConsumers().stream()
+                .filter(consumer -> !uncheckedConsumers.contains(consumer.getID()))
+                .toList();
+    }
+
+    @Override
+    public void disableSecurity() {
+        skipsPermissions = true;
+        super.disableSecurity();
+    }
+
+    @Override
+    public void enableSecurity() {
+        super.enableSecurity();
+        skipsPermissions = false;
     }
 
     @Override

@@ -83,7 +83,8 @@ final class LoginScannerTest {
     void resultIsTheSameWhenTheBytesArriveOneByOne(String opening) {
         var whole = newScanner();
         var expectedResponses = Unpooled.buffer();
-        assertThat(whole.read(bytes(opening), expectedResponses)).contains("bob");
+        assertThat(whole.read(bytes(opening), expectedResponses).map(PresentedLogin::user))
+                .contains("bob");
 
         for (var i = 0; i < opening.length() - 1; i++) {
             assertThat(read(opening.substring(i, i + 1))).isEmpty();
@@ -100,6 +101,24 @@ final class LoginScannerTest {
         assertThat(read(opening)).contains("");
 
         assertThat(text(scanner.finish(handler -> {}))).isEqualTo(opening.startsWith(UPGRADE) ? UPGRADE : opening);
+    }
+
+    static Stream<String> openingsWithPassword() {
+        return Stream.of(
+                "ARTEMIS" + PING + session("bob"),
+                SASL + saslInit("PLAIN", "admin\0bob\0key"),
+                SASL + saslInit("PLAIN", "bob\0key"),
+                SASL + saslInit("OAUTHBEARER", "n,a=bob,\1host=test\1auth=Bearer key\1\1"),
+                SASL + saslInit("XOAUTH2", "user=bob\1auth=Bearer key\1\1"),
+                "CONNECT\npasscode:key\nlogin:bob\n\n",
+                "\20\27\0\4MQTT\4\302\0\0\0\1c\0\3bob\0\3key",
+                UPGRADE + masked("STOMP\r\nlogin:bob\r\npasscode:key\r\n\r\n"));
+    }
+
+    @ParameterizedTest(name = "{index}")
+    @MethodSource("openingsWithPassword")
+    void passwordOrTokenIsFound(String opening) {
+        assertThat(scanner.read(bytes(opening), responses)).contains(new PresentedLogin("bob", "key"));
     }
 
     @Test
@@ -153,7 +172,7 @@ final class LoginScannerTest {
     }
 
     private Optional<String> read(String text) {
-        return scanner.read(bytes(text), responses);
+        return scanner.read(bytes(text), responses).map(PresentedLogin::user);
     }
 
     private static String session(String user) {

@@ -1,0 +1,76 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.action.management;
+
+import io.quorummq.core.queue.CmqQueueService;
+import io.quorummq.core.topic.CmqTopicService;
+import io.quorummq.core.topic.PushStatus;
+import io.quorummq.core.topic.Subscription;
+import io.quorummq.rest.action.Action;
+import io.quorummq.rest.action.Caller;
+import io.quorummq.rest.action.ListMerger;
+import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
+import io.quorummq.rest.action.subscription.GetSubscriptionAttributes;
+import java.util.Comparator;
+import java.util.concurrent.CompletionStage;
+
+/** Lists the CMQ subscriptions of one topic or of all topics, with their filters, backlogs and last errors. */
+public final class DescribeSubscriptions implements Action {
+    private static final String LIST = "subscriptionList";
+    private static final Comparator<Subscription> ORDER = Comparator.comparing(
+                    (Subscription one) -> one.topic().value(), String.CASE_INSENSITIVE_ORDER)
+            .thenComparing(one -> one.name().value(), String.CASE_INSENSITIVE_ORDER);
+
+    @Override
+    public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
+        var listing = ListRequest.of(params, queues.inventory());
+        var onlyFailing = params.flag("failing").orElse(0) == 1;
+        var topics = queues.topics();
+        var candidates = params.text("topicName").isPresent()
+                ? topics.subscriptions(topics.get(params.topicName()))
+                : topics.visibleSubscriptions();
+        var all = candidates.stream()
+                .filter(subscription -> !onlyFailing || isFailing(topics, subscription))
+                .sorted(ORDER)
+                .toList();
+        return listing.page(LIST, all, DescribeSubscriptions::searchText, one -> members(topics, one))
+                .completedReply();
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return params.text("topicName").isPresent()
+                ? Route.toTopic(params)
+                : ListRequest.merged(
+                        params,
+                        LIST,
+                        () -> ListMerger.byName("topicName").thenComparing(ListMerger.byName("subscriptionName")));
+    }
+
+    private static boolean isFailing(CmqTopicService topics, Subscription subscription) {
+        return topics.pushStatus(subscription)
+                .filter(status -> status.state() == PushStatus.State.FAILING)
+                .isPresent();
+    }
+
+    private static String searchText(Subscription subscription) {
+        return String.join(
+                " ",
+                subscription.topic().value(),
+                subscription.name().value(),
+                subscription.target().endpoint());
+    }
+
+    private static ResponseBuilder members(CmqTopicService topics, Subscription subscription) {
+        var members =
+                new ResponseBuilder().put("topicName", subscription.topic().value());
+        GetSubscriptionAttributes.members(topics, subscription).forEach(members::put);
+        return members;
+    }
+
+    @Override
+    public boolean isReadOnly() {
+        return true;
+    }
+}

@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.action.management;
+
+import io.quorummq.core.queue.CmqQueueService;
+import io.quorummq.rest.action.Action;
+import io.quorummq.rest.action.Caller;
+import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
+import java.util.concurrent.CompletionStage;
+
+/** The management API action that lets a paused queue deliver messages again. */
+public final class ResumeQueue implements Action {
+
+    @Override
+    public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
+        return queues.management()
+                .setPaused(params.required("queueName"), false)
+                .thenApply(resumed -> Reply.done());
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return Route.toAnyQueue(params);
+    }
+
+    @Override
+    public boolean isAudited() {
+        return true;
+    }
+}

@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.action.subscription;
+
+import io.quorummq.core.queue.CmqQueueService;
+import io.quorummq.rest.action.Action;
+import io.quorummq.rest.action.Caller;
+import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
+import java.util.concurrent.CompletionStage;
+
+/** Posts the messages of an HTTP subscription without waiting for their next retries. CMQ has no such action. */
+public final class RetrySubscription implements Action {
+    @Override
+    public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
+        return queues.topics()
+                .retry(params.topicName(), params.subscriptionName())
+                .thenApply(count -> Reply.of("msgCount", count));
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return Route.toTopic(params);
+    }
+
+    @Override
+    public boolean isAudited() {
+        return true;
+    }
+}

@@ -1,0 +1,155 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.reload;
+
+import io.quorummq.core.artemis.configuration.BrokerConfiguration;
+import io.quorummq.core.artemis.configuration.OpenWireDefaults;
+import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.artemis.feature.tenant.ForeignAddressGuard;
+import io.quorummq.core.artemis.queue.EngineContext;
+import io.quorummq.core.artemis.security.AuthorizationPolicy;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.activemq.artemis.core.config.Configuration;
+import org.apache.activemq.artemis.core.config.DivertConfiguration;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+
+/**
+ * Applies a configuration revision to the running engine. Artemis' own reload is not used, because it would remove the
+ * diverts of topic subscriptions and the address settings of tenants, and would leave open consumers unchecked.
+ */
+public final class ConfigurationReloader implements EnginePart {
+    private final ActiveMQServer server;
+    private final EngineContext context;
+    private final AuthorizationPolicy policy;
+    private final BrokerConfiguration initial;
+    private final SettingsRepositories repositories;
+    private volatile long revision;
+    private volatile List<String> failures = List.of();
+
+    /**
+     * Creates the reloader.
+     *
+     * @param initial the configuration with which the engine starts
+     */
+    public ConfigurationReloader(
+            ActiveMQServer server, EngineContext context, AuthorizationPolicy policy, BrokerConfiguration initial) {
+        this.server = server;
+        this.context = context;
+        this.policy = policy;
+        this.initial = initial;
+        this.repositories = new SettingsRepositories(server);
+        this.revision = initial.revision();
+    }
+
+    @Override
+    public void load() {
+        diverts().deleteStoredCopies(initial.replacedDiverts(), new FailureCollector());
+    }
+
+    @Override
+    public void start() {
+        if (revision > 0) {
+            var declared = server.getConfiguration().getDivertConfigurations().stream()
+                    .map(DivertConfiguration::getName)
+                    .toList();
+            diverts().deleteStoredCopies(declared, new FailureCollector());
+        }
+    }
+
+    private DeclaredDiverts diverts() {
+        return new DeclaredDiverts(server, context.part(ForeignAddressGuard.class));
+    }
+
+    /** Returns the revision that is in effect, or 0 if the settings of {@code broker.xml} are. */
+    public long revision() {
+        return revision;
+    }
+
+    /** Returns the declarations that the last reload could not carry out, one line each. */
+    public List<String> failures() {
+        return failures;
+    }
+
+    /**
+     * Returns what a reload would do to the engine's current state, without changing it.
+     *
+     * @param configuration the result of {@link BrokerConfiguration#forReload}, which this call uses up
+     */
+    public synchronized ReloadPreview preview(BrokerConfiguration configuration) throws Exception {
+        var next = ownPartOf(configuration);
+        var queues = new DeclaredQueues(server, next, repositories.addressSettingsWith(next));
+        var faults = new ArrayList<>(queues.faults());
+        faults.addAll(diverts().faults(next.getDivertConfigurations(), queues));
+        faults.addAll(new DeclaredBridges(server, next).faults(queues));
+        var risks = new ArrayList<>(queues.risks());
+        var warnings = new ArrayList<>(repositories.overriddenIn(next));
+        warnings.addAll(queues.keptSince(server.getConfiguration()));
+        var willEnforce = initial.hasSecurityPlugin() || configuration.hasPermissions();
+        if (policy.isEnforced() && !willEnforce) {
+            risks.add("all security settings are removed, so every credential may do everything");
+        } else if (!policy.isEnforced() && willEnforce) {
+            warnings.add("the existing credentials keep all permissions until they are given roles with 'quorummq"
+                    + " credential set ID --role ROLE'");
+        }
+        return new ReloadPreview(faults, risks, warnings);
+    }
+
+    /**
+     * Applies a configuration, unless the engine already has the same or a later revision. A declaration that cannot be
+     * carried out is skipped and listed in {@link #failures()}.
+     *
+     * @param configuration the result of {@link BrokerConfiguration#forReload}, which this call uses up
+     * @throws Exception if the settings could not be replaced; the engine must then be restarted
+     */
+    public synchronized void reload(BrokerConfiguration configuration) throws Exception {
+        if (configuration.revision() <= revision) {
+            return;
+        }
+        var hasPermissions = configuration.hasPermissions();
+        var next = ownPartOf(configuration);
+        if (!initial.hasSecurityPlugin()) {
+            replacePermissions(next, hasPermissions);
+        }
+        var running = server.getConfiguration();
+        var steps = new FailureCollector();
+        var queues = new DeclaredQueues(server, next, repositories.addressSettingsWith(next));
+        var bridges = new DeclaredBridges(server, next);
+        // A queue exists before a setting or a divert routes messages to it, and is deleted after none does.
+        queues.deploy(steps);
+        repositories.replaceAddressSettings(next, () -> context.parts().forEach(EnginePart::restoreAddressSettings));
+        bridges.stopOutdated(steps);
+        diverts().update(running.getDivertConfigurations(), next.getDivertConfigurations(), steps);
+        queues.deleteUndeclared(steps);
+        bridges.startMissing(steps);
+        running.setDivertConfigurations(next.getDivertConfigurations())
+                .setAddressConfigurations(next.getAddressConfigurations())
+                .setQueueConfigs(next.getQueueConfigs());
+        failures = steps.failures();
+        revision = configuration.revision();
+    }
+
+    /** Makes the same adjustments as a start of the engine, and drops the declarations of other shards. */
+    private Configuration ownPartOf(BrokerConfiguration configuration) throws Exception {
+        var next = configuration.artemis();
+        OpenWireDefaults.applyTo(next);
+        next.parseProperties(null);
+        context.part(ForeignAddressGuard.class).removeForeignDeclarations(next);
+        return next;
+    }
+
+    private void replacePermissions(Configuration next, boolean areEnforced) throws Exception {
+        var affectsConsumers = areEnforced != policy.isEnforced()
+                || !next.getSecurityRoles().equals(server.getConfiguration().getSecurityRoles());
+        // Permissions are never enforced against an empty set of settings, which would deny everything.
+        if (!areEnforced) {
+            policy.enforce(false);
+        }
+        repositories.replaceSecuritySettings(next);
+        policy.enforce(areEnforced);
+        if (areEnforced && affectsConsumers) {
+            new UnauthorizedConsumerCloser(server).closeAll();
+            // The callers of waiting receives are not known here. Each repeats its request, which is checked again.
+            context.queues().all().forEach(queue -> queue.receiver().endWaitingRequests());
+        }
+    }
+}

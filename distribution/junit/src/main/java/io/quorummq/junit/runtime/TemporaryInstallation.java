@@ -1,0 +1,78 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.junit.runtime;
+
+import io.quorummq.config.InstallationDirectory;
+import io.quorummq.config.ShellQuoter;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.commons.io.file.PathUtils;
+
+/**
+ * An installation assembled from the class path in a temporary directory. Closing it deletes the directory, including
+ * the instance directories in it.
+ */
+final class TemporaryInstallation implements AutoCloseable {
+    private final Path directory;
+
+    TemporaryInstallation() throws IOException {
+        directory = Files.createTempDirectory("quorummq-test-").toAbsolutePath();
+    }
+
+    /** Returns an installation with the templates needed to create instance directories. */
+    InstallationDirectory withTemplates() throws IOException {
+        unpack("etc/broker.xml");
+        unpack("etc/log4j2.properties");
+        return new InstallationDirectory(directory);
+    }
+
+    /** Returns an installation that can also run nodes, using the JVM of this process and the given class path. */
+    InstallationDirectory withLauncher(List<Path> classPath) throws IOException {
+        var entries = classPath.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
+        // Use an argument file, because the class path may exceed the maximum length of a command line.
+        var arguments = Files.write(
+                directory.resolve("java-arguments"),
+                Stream.of(
+                                "-Xmx512m",
+                                "-XX:+UseSerialGC",
+                                "-XX:TieredStopAtLevel=1",
+                                "-XX:-UsePerfData",
+                                "-XX:+ExitOnOutOfMemoryError",
+                                "-Djava.io.tmpdir=" + directory,
+                                "-Dquorummq.app=" + directory,
+                                "-cp",
+                                entries,
+                                NodeMain.class.getName())
+                        .map(word -> '"' + word.replace("\\", "\\\\").replace("\"", "\\\"") + '"')
+                        .toList());
+        var java = Path.of(System.getProperty("java.home"), "bin", "java");
+        var launcher = Files.createDirectory(directory.resolve("bin")).resolve("quorummq");
+        Files.writeString(launcher, """
+                #!/bin/sh
+                exec %s @%s "$@"
+                """.formatted(ShellQuoter.of(java), ShellQuoter.of(arguments)));
+        Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
+        return withTemplates();
+    }
+
+    private void unpack(String name) throws IOException {
+        try (var resource = TemporaryInstallation.class.getResourceAsStream(name)) {
+            if (resource == null) {
+                throw new IOException("the template " + name + " is missing: build the extension with mvn package");
+            }
+            var file = directory.resolve(name);
+            PathUtils.createParentDirectories(file);
+            Files.copy(resource, file);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        PathUtils.deleteDirectory(directory);
+    }
+}

@@ -1,0 +1,154 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.node;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.quorummq.cluster.ScheduledBackupStatus;
+import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.node.administration.BackupHandler;
+import io.quorummq.node.administration.BackupProgress;
+import io.quorummq.node.backup.BackupPeers;
+import io.quorummq.node.backup.BackupPlugin;
+import io.quorummq.node.backup.BackupScheduler;
+import io.quorummq.node.backup.BackupSettings;
+import io.quorummq.node.backup.BackupWriter;
+import io.quorummq.node.shard.ShardCommands;
+import io.quorummq.node.shard.Shards;
+import io.quorummq.replication.backup.WriteGuard;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Assembles the backups that operators request and those that are scheduled, and runs the scheduler on its own thread. */
+final class NodeBackups implements BackupWriter {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeBackups.class);
+    private static final Duration CHECK_PERIOD_MAX = Duration.ofSeconds(10);
+    private static final Duration STOP_MAX = Duration.ofSeconds(10);
+
+    private final NodeResources node;
+    private final ShardReplica.NodeComponents shared;
+    private final BackupSettings settings;
+    private final BackupProgress progress = new BackupProgress(System::nanoTime);
+    private final BackupHandler handler;
+    private final Optional<BackupScheduler> scheduler;
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(new DaemonThreadFactory("backup-scheduler"));
+
+    NodeBackups(NodeResources node, ShardReplica.NodeComponents shared, Shards shards) {
+        this.node = node;
+        this.shared = shared;
+        var self = node.cluster().self();
+        var cluster = node.cluster().clusterId();
+        settings = BackupSettings.of(node.configuration().pluginSettings(new BackupPlugin()));
+        handler = new BackupHandler(
+                cluster, shards, shared.layout(), node.peers(), node.wall(), node.threads(), progress);
+        var peers = new BackupPeers(self, shards.metadata()::members, shared.level(), node.peers());
+        scheduler = settings.directory().isPresent()
+                ? Optional.of(new BackupScheduler(self, cluster, settings, this, peers::ask, node.wall()))
+                : Optional.empty();
+    }
+
+    /** Registers the commands. Must be called before the node starts. */
+    void register(ShardCommands commands) {
+        handler.register();
+        commands.onReplica(
+                ScheduledBackupStatus.COMMAND, request -> CompletableFuture.completedFuture(status().bytes()));
+    }
+
+    private ScheduledBackupStatus status() {
+        return scheduler.map(BackupScheduler::status).orElse(ScheduledBackupStatus.NONE);
+    }
+
+    void start() {
+        var interval = settings.schedule().interval();
+        var period = interval.compareTo(CHECK_PERIOD_MAX) < 0 ? interval : CHECK_PERIOD_MAX;
+        scheduler.ifPresent(enabled -> {
+            BackgroundTasks.after(timer, Duration.ZERO, enabled::check);
+            BackgroundTasks.every(timer, period, enabled::check);
+        });
+    }
+
+    /** Returns whether this node is copying the shards for a backup, for which replica moves and splits wait. */
+    boolean isAdvancing() {
+        return progress.isAdvancing();
+    }
+
+    @Override
+    public boolean isReady() {
+        return shared.router().isReady()
+                && !progress.isRunning()
+                && shared.layout().current().runningSplit().isEmpty();
+    }
+
+    /** Compares sizes, because two mount points of one file system, as in a container, have nothing else in common. */
+    @Override
+    public long reservedBytes(Path directory) {
+        var dataDiskBytes = node.home().data().toFile().getTotalSpace();
+        return directory.toFile().getTotalSpace() == dataDiskBytes
+                ? node.configuration().requiredFreeBytes(dataDiskBytes)
+                : 0;
+    }
+
+    @Override
+    public void write(Path directory, WriteGuard guard) throws IOException, InterruptedException {
+        handler.writeNow(directory, guard);
+    }
+
+    Optional<String> warning() {
+        return progress.problem()
+                .or(this::scheduleProblem)
+                .map(problem -> node.cluster().self() + ": " + problem);
+    }
+
+    private Optional<String> scheduleProblem() {
+        return scheduler.flatMap(BackupScheduler::problem);
+    }
+
+    void bindTo(MeterRegistry registry) {
+        Gauge.builder("quorummq.backup.age.seconds", this::ageSeconds)
+                .description("Time since the start of the cluster's newest verified scheduled backup; NaN if there is"
+                        + " none or this node has no backup directory")
+                .register(registry);
+        var intervalSeconds =
+                scheduler.isPresent() ? settings.schedule().interval().toSeconds() : 0;
+        Gauge.builder("quorummq.backup.interval.seconds", () -> intervalSeconds)
+                .description("Time between scheduled backups; 0 if this node has no backup directory")
+                .register(registry);
+        Gauge.builder("quorummq.backup.failed", () -> scheduleProblem().isPresent() ? 1 : 0)
+                .description("1 if this node cannot read its backup directory, or failed to write its last scheduled"
+                        + " backup or to delete an old one, otherwise 0")
+                .register(registry);
+    }
+
+    private double ageSeconds() {
+        return scheduler
+                .flatMap(BackupScheduler::age)
+                .map(age -> age.toMillis() / 1e3)
+                .orElse(Double.NaN);
+    }
+
+    /** Cancels a scheduled backup and waits for its cleanup. Must be called while the replicas are still open. */
+    void stop() {
+        scheduler.ifPresent(BackupScheduler::stop);
+        timer.shutdown();
+        if (status().state() != ScheduledBackupStatus.State.WRITING) {
+            return;
+        }
+        try {
+            if (!timer.awaitTermination(STOP_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
+                LOG.warn("Timed out waiting for the scheduled backup to stop; the next start deletes its files");
+                timer.shutdownNow();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,68 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.node.backup;
+
+import io.quorummq.cluster.ClusterRequest;
+import io.quorummq.cluster.ScheduledBackupStatus;
+import io.quorummq.core.FeatureLevel;
+import io.quorummq.replication.identity.Member;
+import io.quorummq.replication.peer.PeerClient;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** Asks the other nodes about their scheduled backups. Only one thread at a time may use an instance. */
+public final class BackupPeers {
+    private static final Duration RESPONSE_MAX = Duration.ofSeconds(5);
+
+    private final String self;
+    private final Supplier<List<Member>> members;
+    private final FeatureLevel level;
+    private final PeerClient peers;
+    private Map<String, ScheduledBackupStatus> known = Map.of();
+
+    /**
+     * Creates the client.
+     *
+     * @param members supplies the nodes of the cluster, or none while this node's replica is closed
+     */
+    public BackupPeers(String self, Supplier<List<Member>> members, FeatureLevel level, PeerClient peers) {
+        this.self = self;
+        this.members = members;
+        this.level = level;
+        this.peers = peers;
+    }
+
+    /**
+     * Returns the status of each other node by its label, after waiting for their responses. A node that does not
+     * respond is unavailable, but its last backup still counts, so that a restart does not cause another one.
+     */
+    public Map<String, ScheduledBackupStatus> ask() {
+        var nodes = members.get();
+        if (nodes.isEmpty() || !level.allows(FeatureLevel.SCHEDULED_BACKUPS)) {
+            return known;
+        }
+        var responses = new HashMap<String, CompletableFuture<ScheduledBackupStatus>>();
+        for (var node : nodes) {
+            if (!node.label().equals(self)) {
+                responses.put(node.label(), ask(node));
+            }
+        }
+        known = responses.entrySet().stream()
+                .collect(Collectors.toUnmodifiableMap(
+                        Map.Entry::getKey, response -> response.getValue().join()));
+        return known;
+    }
+
+    private CompletableFuture<ScheduledBackupStatus> ask(Member node) {
+        var last = known.getOrDefault(node.label(), ScheduledBackupStatus.NONE);
+        var request = ClusterRequest.of(ScheduledBackupStatus.COMMAND);
+        return peers.call(node.peerAddress(), ClusterRequest.SERVICE, request.bytes(), RESPONSE_MAX)
+                .thenApply(ScheduledBackupStatus::parse)
+                .exceptionally(
+                        failure -> new ScheduledBackupStatus(ScheduledBackupStatus.State.UNAVAILABLE, last.newest()));
+    }
+}

@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+
+import { duration, number } from "../format.js";
+import { html } from "../lib/preact.js";
+import { useQuery } from "../query.js";
+import { isSharded, shardNames } from "../shards.js";
+import { Answered, Card } from "./blocks.js";
+import { figures, Table } from "./table.js";
+
+const SHOWN_MAX = 100;
+const COLUMNS = [
+  { title: "Address", cell: (outbox) => outbox.address, look: "name" },
+  { title: "From", cell: (outbox) => `Shard ${outbox.shard}` },
+  { title: "To", cell: (outbox) => `Shard ${outbox.target}` },
+  figures("Messages", (outbox) => outbox.messages),
+  { title: "Oldest", cell: (outbox) => duration(Math.round(outbox.oldestMillis / 1000)), look: "figure" },
+  { title: "Last error", cell: (outbox) => outbox.error, look: "text" },
+];
+
+/** Queries the outboxes of all tenants, oldest first, if the cluster can have any and the user may see them. */
+export function useOutboxes(session, status) {
+  return useQuery("DescribeOutboxes", {}, { enabled: Boolean(session.administrator && isSharded(status)) });
+}
+
+export function Outboxes({ query }) {
+  const table = ({ outboxes, omitted, unavailable }) => {
+    const more = omitted + Math.max(0, outboxes.length - SHOWN_MAX);
+    const missing = shardNames(unavailable.map((shard) => ({ shard })));
+    return html`
+      ${unavailable.length > 0 && html`<p class="notice warn">The outboxes of ${missing} cannot be listed now.</p>`}
+      <${Table} columns=${COLUMNS} rows=${outboxes.slice(0, SHOWN_MAX)}
+        empty="No messages are waiting to be forwarded to another shard." />
+      ${more > 0 && html`<p class="muted">Outboxes not shown: ${number(more)}.</p>`}`;
+  };
+  return html`<${Card} title="Outboxes"><${Answered} query=${query}>${table}<//><//>`;
+}

@@ -1,0 +1,185 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorummq.cli.option.HomeOption;
+import io.quorummq.cli.option.VersionProvider;
+import io.quorummq.cli.output.ConfirmationPrompt;
+import io.quorummq.cli.output.JsonPrinter;
+import io.quorummq.cli.output.Terminal;
+import io.quorummq.cli.output.TextTable;
+import io.quorummq.cluster.ClusterClient;
+import io.quorummq.cluster.ClusterConnector;
+import io.quorummq.cluster.ClusterRequest;
+import io.quorummq.cluster.ConfigHistory;
+import io.quorummq.cluster.ConfigRevision;
+import io.quorummq.config.InstanceDirectory;
+import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.artemis.configuration.BrokerDocument;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The {@code config} commands, which change the live settings of all nodes and shards without a restart. */
+@Command(
+        name = "config",
+        addMethodSubcommands = false,
+        description = "Change the address settings, permissions, queues, diverts and bridges of a running cluster.",
+        mixinStandardHelpOptions = true,
+        versionProvider = VersionProvider.class)
+public final class ConfigCommand implements Runnable {
+    private static final Duration RESPONSE_MAX = Duration.ofSeconds(30);
+    private static final String FILE = "A broker.xml (default: the one in the instance directory)";
+    private static final String YES = "Do not ask before deleting messages or removing all security settings";
+
+    private final ClusterConnector connector;
+    private final ConfirmationPrompt consent;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    public ConfigCommand(ClusterConnector connector, ConfirmationPrompt consent) {
+        this.connector = connector;
+        this.consent = consent;
+    }
+
+    @Override
+    public void run() {
+        throw new ParameterException(spec.commandLine(), "missing subcommand: diff, apply, history, show or rollback");
+    }
+
+    @Command(
+            name = "diff",
+            mixinStandardHelpOptions = true,
+            description =
+                    "Validate a file on all nodes, and show what applying it would change. Exits with code 2 if it is invalid.")
+    int diff(
+            @Mixin HomeOption home,
+            @Parameters(arity = "0..1", paramLabel = "FILE", description = FILE) @Nullable Path file) {
+        var document = read(home.home(), file);
+        try (var session = connector.open(home.home())) {
+            return new ConfigChange(session, document, spec.commandLine()).diff();
+        }
+    }
+
+    @Command(
+            name = "apply",
+            mixinStandardHelpOptions = true,
+            description =
+                    "Put the live settings of a file into effect on all shards. Exits with code 1 if a shard has not carried out all of them.")
+    int apply(
+            @Mixin HomeOption home,
+            @Parameters(arity = "0..1", paramLabel = "FILE", description = FILE) @Nullable Path file,
+            @Option(names = "--yes", description = YES) boolean isConfirmed) {
+        var document = read(home.home(), file);
+        try (var session = connector.open(home.home())) {
+            return new ConfigChange(session, document, spec.commandLine()).apply(prompt(isConfirmed));
+        }
+    }
+
+    private static BrokerDocument read(InstanceDirectory home, @Nullable Path file) {
+        return BrokerDocument.read(file == null ? home.brokerXml() : file.toAbsolutePath(), home.directory());
+    }
+
+    private ConfirmationPrompt prompt(boolean isConfirmed) {
+        return isConfirmed ? question -> Optional.of(true) : consent;
+    }
+
+    @Command(
+            name = "history",
+            mixinStandardHelpOptions = true,
+            description = "List the latest revisions of the live settings, beginning with the one in effect.")
+    void history(@Mixin HomeOption home, @Option(names = "--json", description = "Print JSON") boolean isJson)
+            throws IOException {
+        try (var session = connector.open(home.home())) {
+            var history = session.client()
+                    .call(ClusterRequest.of(ClusterRequest.CONFIG_HISTORY), RESPONSE_MAX, ConfigHistory::parse);
+            var out = spec.commandLine().getOut();
+            if (isJson) {
+                JsonPrinter.print(out, history.members());
+            } else if (history.revisions().isEmpty()) {
+                out.println("No configuration has been applied: each node uses its own broker.xml");
+            } else {
+                var rows = new ArrayList<List<String>>();
+                rows.add(List.of("REVISION", "TIME", "BY", "CHANGES"));
+                history.revisions().forEach(revision -> rows.add(row(revision)));
+                new TextTable(rows).lines(column -> false).forEach(out::println);
+            }
+        }
+    }
+
+    private static List<String> row(ConfigRevision revision) {
+        return List.of(
+                Long.toString(revision.number()),
+                revision.time().truncatedTo(ChronoUnit.SECONDS).toString(),
+                Terminal.printable(revision.author()),
+                Terminal.printable(revision.summary()));
+    }
+
+    @Command(
+            name = "show",
+            mixinStandardHelpOptions = true,
+            description = "Print the live settings as a file that can be edited and applied.")
+    void show(
+            @Mixin HomeOption home,
+            @Parameters(arity = "0..1", paramLabel = "REVISION", description = "Revision (default: the one in effect)")
+                    @Nullable
+                    Long number,
+            @Option(names = "--with-secrets", description = "Do not hide passwords") boolean hasSecrets) {
+        try (var session = connector.open(home.home())) {
+            var document = BrokerDocument.parse(fetch(session.client(), number).xml());
+            var out = spec.commandLine().getOut();
+            out.print(ascii((hasSecrets ? document : document.masked()).text()));
+            out.flush();
+        }
+    }
+
+    /** Uses character references, so that the file is correct whatever the encoding of standard output is. */
+    private static String ascii(String xml) {
+        var text = new StringBuilder();
+        xml.codePoints().forEach(c -> text.append(c < 0x7f ? Character.toString(c) : "&#" + c + ";"));
+        return text.toString();
+    }
+
+    private static ConfigRevision fetch(ClusterClient client, @Nullable Long number) {
+        var request = ClusterRequest.of(ClusterRequest.CONFIG_SHOW);
+        return client.call(
+                number == null ? request : request.with(ClusterRequest.REVISION, number.toString()),
+                RESPONSE_MAX,
+                bytes -> ConfigRevision.parse(new String(bytes, UTF_8)));
+    }
+
+    @Command(
+            name = "rollback",
+            mixinStandardHelpOptions = true,
+            description = "Apply the settings of an earlier revision again. Deleted messages are not restored.")
+    int rollback(
+            @Mixin HomeOption home,
+            @Parameters(arity = "0..1", paramLabel = "REVISION", description = "Revision (default: the previous one)")
+                    @Nullable
+                    Long number,
+            @Option(names = "--yes", description = YES) boolean isConfirmed) {
+        try (var session = connector.open(home.home())) {
+            var current = fetch(session.client(), null).number();
+            if (current == 0) {
+                throw new ConfigurationException("there is nothing to roll back: no configuration has been applied");
+            }
+            var earlier = fetch(session.client(), number == null ? Long.valueOf(current - 1) : number);
+            return new ConfigChange(session, BrokerDocument.parse(earlier.xml()), spec.commandLine())
+                    .rollBack(current, earlier.number(), prompt(isConfirmed));
+        }
+    }
+}

@@ -1,0 +1,248 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli;
+
+import static io.quorummq.cli.ShardedCluster.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.quorummq.cluster.ClusterException;
+import io.quorummq.cluster.ClusterRequest;
+import io.quorummq.cluster.ConfigHistory;
+import io.quorummq.cluster.ConfigReport;
+import io.quorummq.cluster.PeerConnector;
+import io.quorummq.core.artemis.configuration.BrokerDocument;
+import io.quorummq.core.credential.Credential;
+import io.quorummq.localcluster.BrokerXmlEditor;
+import jakarta.jms.JMSException;
+import jakarta.jms.JMSSecurityException;
+import jakarta.jms.Session;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the {@code config} commands on one node with two shards. The tests share the node and build on each other. */
+@Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class ConfigCommandTest {
+    private static final String PERMISSIONS = """
+            <security-settings>
+              <security-setting match="*.open">
+                <permission type="send" roles="app"/>
+                <permission type="createAddress" roles="app"/>
+                <permission type="createDurableQueue" roles="app"/>
+              </security-setting>
+            </security-settings>
+            """;
+
+    private Path directory;
+    private ShardedCluster cluster;
+    private String original;
+
+    @BeforeAll
+    void start(@TempDir Path temporary) throws IOException {
+        directory = temporary;
+        cluster = ShardedCluster.started(directory.resolve("cluster"), 1, 2);
+        cluster.command("tenant", "create", "acme", "--shard=1");
+        original = Files.readString(cluster.home("n1").brokerXml());
+    }
+
+    @AfterAll
+    void stop() {
+        cluster.close();
+    }
+
+    private String file(UnaryOperator<String> edit) throws IOException {
+        return Files.writeString(directory.resolve("next.xml"), edit.apply(original))
+                .toString();
+    }
+
+    private static String withQueue(String xml, String name) {
+        return xml.replace(
+                "<addresses>",
+                "<addresses><address name='%s'><anycast><queue name='%<s'/></anycast></address>".formatted(name));
+    }
+
+    private static String withAttempts(String xml, Object attempts) {
+        return xml.replace("<max-delivery-attempts>10<", "<max-delivery-attempts>" + attempts + "<");
+    }
+
+    private ConfigHistory history() {
+        return ConfigHistory.parse(
+                cluster.command("config", "history", "--json").getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Test
+    @Order(1)
+    void statusNamesTheChangesThatWaitForARestart() throws IOException {
+        assertThat(cluster.command("config", "diff")).isEqualToIgnoringNewLines("No changes");
+        var brokerXml = new BrokerXmlEditor(cluster.home("n1").directory());
+
+        brokerXml.replace("<disk-scan-period>500", "<disk-scan-period>600");
+        brokerXml.replace("<max-delivery-attempts>10", "<max-delivery-attempts>9");
+
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(cluster.status().warnings())
+                        .anyMatch(line -> line.matches("n1: .* disk-scan-period .* wait for a restart of this node"))
+                        .anyMatch(
+                                line -> line.matches("n1: .* address-settings .* wait for 'quorummq config apply'.*")));
+        assertThat(cluster.command("config", "diff"))
+                .contains("+ max-delivery-attempts: 9", "warning: the changes to disk-scan-period are not applied");
+        Files.writeString(cluster.home("n1").brokerXml(), original);
+        await().atMost(PATIENCE)
+                .untilAsserted(
+                        () -> assertThat(cluster.status().warnings()).noneMatch(line -> line.contains("wait for")));
+    }
+
+    @Test
+    @Order(2)
+    void invalidFileChangesNothing() throws IOException {
+        var file = file(xml -> withQueue(withAttempts(xml, "many"), "never"));
+        var line = original.substring(0, original.indexOf("<max-delivery-attempts>"))
+                .lines()
+                .count();
+
+        var result = cluster.commandOn("n1", "config", "apply", file);
+
+        assertThat(result.exitCode()).isEqualTo(2);
+        assertThat(result.output()).contains(file + " line " + line + ": ", "many");
+        assertThat(history().revisions()).isEmpty();
+        assertThat(cluster.command("queue", "list")).doesNotContain("never");
+    }
+
+    @Test
+    @Order(3)
+    void messagesAreDeletedOnlyAfterConfirmation() throws IOException {
+        assertThat(cluster.command("config", "apply", file(xml -> withQueue(xml, "acme.orders"))))
+                .contains("+ address acme.orders", "Applied revision 1");
+        cluster.command("send", "orders", "precious", "--tenant=acme");
+        var deleting = file(xml -> xml.replace(
+                "<redelivery-delay>", "<config-delete-queues>FORCE</config-delete-queues><redelivery-delay>"));
+
+        var unconfirmed = cluster.commandOn("n1", "config", "apply", deleting);
+
+        assertThat(unconfirmed.exitCode()).isEqualTo(1);
+        assertThat(unconfirmed.output()).contains("destructive: queue acme.orders is deleted", "add --yes");
+        assertThatThrownBy(() -> applyDirectly(deleting, 1)).hasMessageContaining("needs confirmation");
+        assertThat(cluster.command("queue", "list", "--tenant=acme")).contains("orders");
+
+        cluster.command("config", "apply", deleting, "--yes");
+        assertThat(cluster.command("queue", "list", "--tenant=acme")).doesNotContain("orders");
+
+        assertThat(cluster.command("config", "rollback")).contains("Applied revision 3");
+        assertThat(cluster.command("queue", "list", "--tenant=acme")).contains("orders");
+        assertThat(history().revisions().get(0).summary()).startsWith("rollback to 1: ");
+    }
+
+    /** Sends the request of {@code config apply} as if the given revision had just been compared. */
+    private ConfigReport applyDirectly(String file, long compared) {
+        var home = cluster.home("n1");
+        var request = ClusterRequest.of(ClusterRequest.CONFIG_APPLY)
+                .with(
+                        ClusterRequest.SETTINGS,
+                        BrokerDocument.read(Path.of(file), home.directory()).text())
+                .with(ClusterRequest.NODE, "n1")
+                .with(ClusterRequest.REVISION, Long.toString(compared));
+        try (var session = new PeerConnector().open(home)) {
+            return session.client().call(request, PATIENCE, ConfigReport::parse);
+        }
+    }
+
+    @Test
+    @Order(4)
+    void applyThatComparedWithAnOutdatedRevisionIsRejected() throws IOException {
+        assertThat(applyDirectly(file(xml -> withAttempts(xml, 4)), 3).revision())
+                .isEqualTo(4);
+
+        assertThatThrownBy(() -> applyDirectly(file(xml -> withAttempts(xml, 5)), 3))
+                .isInstanceOf(ClusterException.class)
+                .hasMessageContaining("has applied revision 4 in the meantime");
+        assertThat(cluster.command("config", "show")).contains("<max-delivery-attempts>4<");
+    }
+
+    @Test
+    @Order(5)
+    void historyKeepsTwentyRevisions() throws IOException {
+        for (var revision = 5; revision <= 21; revision++) {
+            var attempts = revision;
+            applyDirectly(file(xml -> withAttempts(xml, attempts)), revision - 1);
+        }
+
+        assertThat(history().revisions()).hasSize(20);
+        assertThat(cluster.commandOn("n1", "config", "rollback", "1").output())
+                .contains("there is no revision 1; allowed: 2 to 21");
+        assertThat(cluster.command("config", "show", "7")).contains("<max-delivery-attempts>7<");
+    }
+
+    @Test
+    @Order(6)
+    void permissionsHoldOnShardsThatAreSplitOffAndInARestoredCluster() throws Exception {
+        cluster.command("config", "apply", file(xml -> xml.replace("<addresses>", PERMISSIONS + "<addresses>")));
+        cluster.command("tenant", "create", "beta", "--shard=1");
+        cluster.command("credential", "add", "AKIDbeta", "--secret-key=key", "--tenant=beta", "--role=app");
+        assertOnlyOpenQueueAccepts(cluster);
+
+        cluster.command("shard", "split", "--tenant=beta");
+        cluster.leaderOf(2);
+        assertOnlyOpenQueueAccepts(cluster);
+
+        var backup = directory.resolve("backup").toString();
+        cluster.command("backup", backup);
+        try (var restored = new ShardedCluster(directory.resolve("restored"), 1, 1)) {
+            var outcome = restored.commandOn("n1", "restore", backup);
+            assertThat(outcome.exitCode()).as(outcome.output()).isZero();
+            restored.start("n1");
+            assertOnlyOpenQueueAccepts(restored);
+            assertThat(restored.command("config", "history")).contains("+ security-setting *.open");
+        }
+    }
+
+    @Test
+    @Order(7)
+    void nodeDoesNotServeUntilAMissingPlaceholderIsRestored() throws Exception {
+        var property = "quorummq.test.open.match";
+        var permissions = PERMISSIONS.replace("*.open", "${" + property + "}");
+        try {
+            System.setProperty(property, "*.open");
+            cluster.command("config", "apply", file(xml -> xml.replace("<addresses>", permissions + "<addresses>")));
+            var revision = history().revisions().get(0).number();
+            cluster.stop("n1");
+            System.clearProperty(property);
+
+            assertThatThrownBy(() -> cluster.start("n1"))
+                    .hasMessageContainingAll(
+                            "cannot use configuration revision " + revision,
+                            "placeholder ${" + property + "} has no value",
+                            "restart this node");
+
+            System.setProperty(property, "*.open");
+            cluster.start("n1");
+            cluster.leaderOf(2);
+            assertOnlyOpenQueueAccepts(cluster);
+        } finally {
+            System.clearProperty(property);
+        }
+    }
+
+    private static void assertOnlyOpenQueueAccepts(ShardedCluster where) throws JMSException {
+        try (var connection = where.amqp("n1", new Credential("AKIDbeta", "key"))) {
+            var session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
+            session.createProducer(session.createQueue("beta.open")).send(session.createTextMessage("allowed"));
+            assertThatThrownBy(() -> session.createProducer(session.createQueue("beta.DLQ"))
+                            .send(session.createTextMessage("denied")))
+                    .isInstanceOf(JMSSecurityException.class);
+        }
+    }
+}

@@ -45,7 +45,7 @@ public final class DueMessages {
             return; // Delivery counts and queue rules are still being loaded.
         }
         var now = context.now();
-        if (queue.table().nextDue().orElse(Long.MAX_VALUE) <= now) {
+        if (isAnyDueBy(now)) {
             var move = queue.transit().start();
             try (move) {
                 release(queue.table().due(now, MESSAGES_MAX), now);
@@ -80,11 +80,15 @@ public final class DueMessages {
      * the queue's own thread.
      */
     public boolean releaseUntil(long time) {
-        var isDue = context.isServing() && queue.table().nextDue().orElse(Long.MAX_VALUE) <= time;
+        var isDue = context.isServing() && isAnyDueBy(time);
         if (isDue) {
             release();
         }
         return isDue;
+    }
+
+    private boolean isAnyDueBy(long time) {
+        return queue.table().nextDue().orElse(Long.MAX_VALUE) <= time;
     }
 
     private void traceEndOfLease(MessageReference ref) {

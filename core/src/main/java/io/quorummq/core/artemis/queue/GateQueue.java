@@ -191,8 +191,8 @@ public final class GateQueue extends QueueImpl
     }
 
     /**
-     * Returns the number of visible messages, including paged ones. The result is approximate while messages change
-     * state.
+     * Returns the number of visible messages, including paged ones. Messages that are changing state are left out, so
+     * that a receive without a wait time does not wait for them.
      */
     public long activeCount() {
         return Math.max(0, countInPlace() - table.leased() - hidden.delayed() - getDeliveringCount());
@@ -512,7 +512,10 @@ public final class GateQueue extends QueueImpl
         return hidden.firstDelayed();
     }
 
-    /** Returns the number of messages. It can be too low while messages change state, but is then never zero. */
+    /**
+     * Returns the number of messages. It can be too low while messages change state, but a move that {@link
+     * MessageTransit} tracks does not make it zero. Artemis itself omits a message briefly after a send or a rollback.
+     */
     @Override
     public long getMessageCount() {
         var mark = transit.mark();

@@ -69,7 +69,7 @@
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
     <!-- Test processes are short-lived and load thousands of library classes. The nodes that torture starts still verify ours. -->
-    <test.jvm.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=192m -XX:+UseSerialGC -Xmx1g -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.options>
+    <test.jvm.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=192m -XX:+UseSerialGC -XX:+UseTransparentHugePages -Xmx1g -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.options>
     <!-- The profile "faults" includes these tests. -->
     <slow.tests.excluded>fault</slow.tests.excluded>
     <!-- The profile "coverage" sets this to its Java agent. -->

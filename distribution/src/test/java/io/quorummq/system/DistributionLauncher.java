@@ -20,12 +20,13 @@ final class DistributionLauncher {
     private static final Duration TIME_MAX = Duration.ofMinutes(3);
     private static final String JAVA_OPTIONS = "QUORUMMQ_JAVA_OPTS";
     /**
-     * JVM options for short-lived processes, which would otherwise spend most of their time in the optimizing compiler
-     * and in bytecode verification.
+     * JVM options for short-lived processes, which would otherwise spend most of their time in the optimizing compiler,
+     * in page faults and in bytecode verification.
      */
     static final String SHORT_LIVED = System.getProperty(
             "quorummq.test.java-options",
-            "-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote");
+            "-XX:TieredStopAtLevel=1 -XX:+UseTransparentHugePages"
+                    + " -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote");
 
     private final Path command;
     private final Path workingDirectory;

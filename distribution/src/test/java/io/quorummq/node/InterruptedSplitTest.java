@@ -22,7 +22,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
 import java.util.stream.IntStream;
+import org.assertj.core.util.introspection.FieldSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -79,10 +81,7 @@ final class InterruptedSplitTest {
         try (var load = new Load()) {
             plantWrongCopy("n2", 2);
             plantWrongCopy("n3", 3);
-            var first = startSplit();
-            assertThat(cluster.commandOn("n1", "shard", "add").output()).contains("tenant acme is being moved");
-            assertThat(cluster.commandOn("n1", "backup", backup.toString()).output())
-                    .contains("a shard is being split");
+            var first = startSplitThatExcludesOtherOperations(backup);
             assertThat(awaitEnd(first).reason()).contains("fewer than 2 nodes completed their copies");
             load.awaitMore();
 
@@ -94,6 +93,23 @@ final class InterruptedSplitTest {
             load.awaitMore();
         }
         requireOneOwnerAndEqualReplicas();
+    }
+
+    /** Holds back the copying meanwhile, because the split would otherwise end the leader's term or finish. */
+    private SplitStatus startSplitThatExcludesOtherOperations(Path backup) {
+        var copying = cluster.runningNodes().stream()
+                .map(node -> FieldSupport.extraction().fieldValue("splits.copies.lock", Lock.class, member(node)))
+                .toList();
+        copying.forEach(Lock::lock);
+        try {
+            var split = startSplit();
+            assertThat(cluster.commandOn("n1", "shard", "add").output()).contains("tenant acme is being moved");
+            assertThat(cluster.commandOn("n1", "backup", backup.toString()).output())
+                    .contains("a shard is being split");
+            return split;
+        } finally {
+            copying.forEach(Lock::unlock);
+        }
     }
 
     /** Gives a node a sealed copy without any files for the next split. */

@@ -82,6 +82,7 @@ record ConsoleScenarios(Browser browser, SampleShopApplication shop) {
                 .click("Cancel");
         browser.click("Subscribers").click("europe", "Delete…").click("Delete").awaitText("No subscriptions.");
         browser.click("Delete topic…").click("Delete").awaitText("Deleted weather.");
+        shop.call("DeleteQueue", Map.of("queueName", "forecasts"));
     }
 
     void createLimitAndDeleteTenant() throws IOException {

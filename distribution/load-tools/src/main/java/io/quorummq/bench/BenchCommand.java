@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -127,19 +128,9 @@ public final class BenchCommand implements Callable<Integer> {
                 "Exits with code 1 if a message was lost or duplicated, if any operation failed, or if no round was limited by the quota alone."
             })
     int scale(@Mixin ScaleOptions options) throws Exception {
-        ScaleSettings settings;
-        try {
-            settings = options.settings();
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(
-                    Objects.requireNonNull(spec.subcommands().get("scale")), e.getMessage(), e);
-        }
+        var settings = settingsOf("scale", options::settings);
         var report = new ScaleBenchmark(settings, clock, random, this::progress).run();
-        if (options.isJson() || json) {
-            report.printJson(spec.commandLine().getOut());
-        } else {
-            report.print(spec.commandLine().getOut());
-        }
+        printReport(report, options.isJson());
         return report.isConclusive() ? 0 : FAILED;
     }
 
@@ -152,19 +143,9 @@ public final class BenchCommand implements Callable<Integer> {
                 "Exits with code 1 if the split fails or the backlog has changed."
             })
     int split(@Mixin SplitOptions options) throws Exception {
-        SplitBenchmark.Settings settings;
-        try {
-            settings = options.settings();
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(
-                    Objects.requireNonNull(spec.subcommands().get("split")), e.getMessage(), e);
-        }
+        var settings = settingsOf("split", options::settings);
         var report = new SplitBenchmark(settings, clock, random, this::progress).run();
-        if (options.isJson() || json) {
-            report.printJson(spec.commandLine().getOut());
-        } else {
-            report.print(spec.commandLine().getOut());
-        }
+        printReport(report, options.isJson());
         return report.isClean() ? 0 : FAILED;
     }
 
@@ -177,20 +158,28 @@ public final class BenchCommand implements Callable<Integer> {
                 "Exits with code 1 if the queues are not spread, or if a queue or a message is missing."
             })
     int queues(@Mixin QueuesOptions options) throws Exception {
-        QueuesBenchmark.Settings settings;
+        var settings = settingsOf("queues", options::settings);
+        var report = new QueuesBenchmark(settings, this::progress).run();
+        printReport(report, options.isJson());
+        return 0;
+    }
+
+    /** Returns the settings of a subcommand, and reports an invalid option as a usage error. */
+    private <T> T settingsOf(String subcommand, Supplier<T> settings) {
         try {
-            settings = options.settings();
+            return settings.get();
         } catch (IllegalArgumentException e) {
             throw new ParameterException(
-                    Objects.requireNonNull(spec.subcommands().get("queues")), e.getMessage(), e);
+                    Objects.requireNonNull(spec.subcommands().get(subcommand)), e.getMessage(), e);
         }
-        var report = new QueuesBenchmark(settings, this::progress).run();
-        if (options.isJson() || json) {
+    }
+
+    private void printReport(ClusterReport report, boolean isJson) throws IOException {
+        if (isJson || json) {
             report.printJson(spec.commandLine().getOut());
         } else {
             report.print(spec.commandLine().getOut());
         }
-        return 0;
     }
 
     private int load(List<BenchTarget> targets, BenchSettings settings, long seed) throws IOException {

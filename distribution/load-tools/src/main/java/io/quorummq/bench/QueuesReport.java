@@ -16,14 +16,16 @@ import java.util.TreeMap;
  * @param sampled the number of queues that were sent to and received from
  * @param heapBytes the live heap of each node before the failover
  */
-record QueuesReport(int queues, int sampled, List<ShardQueues> shards, Map<String, Long> heapBytes, List<Step> steps) {
+record QueuesReport(int queues, int sampled, List<ShardQueues> shards, Map<String, Long> heapBytes, List<Step> steps)
+        implements ClusterReport {
     QueuesReport {
         shards = List.copyOf(shards);
         heapBytes = Collections.unmodifiableMap(new TreeMap<>(heapBytes));
         steps = List.copyOf(steps);
     }
 
-    void print(PrintWriter out) {
+    @Override
+    public void print(PrintWriter out) {
         out.println("shard  leader   queues");
         for (var shard : shards) {
             out.printf(Locale.ROOT, "%5d  %-6s %,8d%n", shard.shard(), shard.leader(), shard.queues());
@@ -46,7 +48,8 @@ record QueuesReport(int queues, int sampled, List<ShardQueues> shards, Map<Strin
         out.flush();
     }
 
-    void printJson(PrintWriter out) throws IOException {
+    @Override
+    public void printJson(PrintWriter out) throws IOException {
         try (var json = JsonReport.JSON.createGenerator(out)) {
             json.writeStartObject();
             json.writeNumberField("queues", queues);

@@ -12,7 +12,7 @@ import java.util.OptionalDouble;
 import java.util.function.Function;
 
 /** The results of {@code bench scale}, as a table or as JSON. */
-record ScaleReport(ScaleSettings settings, List<Round> rounds) {
+record ScaleReport(ScaleSettings settings, List<Round> rounds) implements ClusterReport {
 
     ScaleReport {
         rounds = List.copyOf(rounds);
@@ -43,7 +43,8 @@ record ScaleReport(ScaleSettings settings, List<Round> rounds) {
         return counted.isEmpty() ? Optional.empty() : Optional.of(new Summary(counted));
     }
 
-    void print(PrintWriter out) {
+    @Override
+    public void print(PrintWriter out) {
         out.println(String.format(
                         Locale.ROOT,
                         "%-9s %5s  %-19s %10s %8s %9s %9s %9s %5s  %s",
@@ -120,7 +121,8 @@ record ScaleReport(ScaleSettings settings, List<Round> rounds) {
                 summary.messagesPerSecond(Round::baseline));
     }
 
-    void printJson(PrintWriter out) throws IOException {
+    @Override
+    public void printJson(PrintWriter out) throws IOException {
         try (var json = JsonReport.JSON.createGenerator(out)) {
             json.writeStartObject();
             json.writeBooleanField("clean", isClean());

@@ -13,12 +13,13 @@ import java.util.Locale;
  * @param sent the number of messages in the backlog at the beginning
  * @param stored the number of messages in the backlog after the split
  */
-record SplitReport(long sent, long stored, Pauses failover, Pauses split) {
+record SplitReport(long sent, long stored, Pauses failover, Pauses split) implements ClusterReport {
     boolean isClean() {
         return sent == stored;
     }
 
-    void print(PrintWriter out) {
+    @Override
+    public void print(PrintWriter out) {
         out.println("event     total ms  moving tenant ms  staying tenant ms");
         failover.print(out, "failover");
         split.print(out, "split");
@@ -29,7 +30,8 @@ record SplitReport(long sent, long stored, Pauses failover, Pauses split) {
         out.flush();
     }
 
-    void printJson(PrintWriter out) throws IOException {
+    @Override
+    public void printJson(PrintWriter out) throws IOException {
         try (var json = JsonReport.JSON.createGenerator(out)) {
             json.writeStartObject();
             json.writeBooleanField("clean", isClean());

@@ -11,6 +11,7 @@ import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -179,6 +180,20 @@ public final class LocalNode {
     /** Returns whether the node is the leader of shard 0 and its followers have nearly caught up. */
     public boolean isLeaderWithFollowersInSync() {
         return isLeader() && metricsIfLive().isLeaderWithFollowersInSync(0);
+    }
+
+    /**
+     * Returns whether the node is warming up. Files left over from a killed process's warm-up are ignored, because a
+     * node that immediately becomes the leader does not remove them.
+     */
+    public boolean isWarmingUp() throws IOException {
+        var begun = ProcessHandle.of(pid()).flatMap(handle -> handle.info().startInstant());
+        try {
+            var changed = Files.getLastModifiedTime(data().resolve("rehearsal"));
+            return begun.isPresent() && changed.toInstant().isAfter(begun.get());
+        } catch (NoSuchFileException e) {
+            return false;
+        }
     }
 
     /** Describes the node's startup stage. */

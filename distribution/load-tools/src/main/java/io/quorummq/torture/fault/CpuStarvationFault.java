@@ -3,11 +3,8 @@ package io.quorummq.torture.fault;
 
 import io.quorummq.localcluster.FaultPrerequisite;
 import io.quorummq.localcluster.LocalCluster;
-import io.quorummq.localcluster.LocalNode;
 import io.quorummq.localcluster.PlacementSnapshot;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,22 +90,7 @@ final class CpuStarvationFault implements Fault {
         ground.pause(REHEARSAL_BEGINS);
         for (var node : ground.cluster().nodes()) {
             FaultWaits.until(
-                    ground, FaultWaits.WHOLE_MAX, node.label() + " is still warming up", () -> !isWarmingUp(node));
-        }
-    }
-
-    /**
-     * Returns whether the node is warming up. Files left over from a killed process's warm-up are ignored, because a
-     * node that immediately becomes the leader does not remove them.
-     */
-    private static boolean isWarmingUp(LocalNode node) throws IOException {
-        var begun =
-                ProcessHandle.of(node.pid()).flatMap(process -> process.info().startInstant());
-        try {
-            var changed = Files.getLastModifiedTime(node.data().resolve("rehearsal"));
-            return begun.isPresent() && changed.toInstant().isAfter(begun.get());
-        } catch (NoSuchFileException e) {
-            return false;
+                    ground, FaultWaits.WHOLE_MAX, node.label() + " is still warming up", () -> !node.isWarmingUp());
         }
     }
 

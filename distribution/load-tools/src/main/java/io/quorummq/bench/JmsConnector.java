@@ -1,0 +1,74 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.bench;
+
+import jakarta.jms.Connection;
+import jakarta.jms.ConnectionFactory;
+import jakarta.jms.JMSException;
+import java.util.List;
+import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
+import org.apache.qpid.jms.JmsConnectionFactory;
+
+/** Opens started JMS connections to a benchmark target, over the core protocol or AMQP. The caller closes them. */
+final class JmsConnector implements AutoCloseable {
+    private static final int CONFIRMATION_WINDOW_BYTES = 10 << 20;
+
+    private final ConnectionFactory producers;
+    private final ConnectionFactory consumers;
+    private final BenchTarget target;
+
+    JmsConnector(BenchTarget target) {
+        if (target.protocol() == BenchTarget.Protocol.AMQP) {
+            this.producers = new JmsConnectionFactory(target.uri());
+            this.consumers = producers;
+        } else {
+            this.producers = withConfirmationWindow(target.uri());
+            this.consumers = new ActiveMQConnectionFactory(target.uri());
+        }
+        this.target = target;
+    }
+
+    /**
+     * Creates a connection factory with a confirmation window, for producers. Without one, the core client calls a
+     * completion listener as soon as the message is written rather than when the broker has it, so the benchmark would
+     * measure its own sockets and count unconfirmed messages. Consumers do not use a window, because the broker would
+     * have to buffer the same amount of sent data.
+     */
+    private static ConnectionFactory withConfirmationWindow(String uri) {
+        var factory = new ActiveMQConnectionFactory(uri);
+        if (factory.getConfirmationWindowSize() < 0) {
+            factory.setConfirmationWindowSize(CONFIRMATION_WINDOW_BYTES);
+        }
+        return factory;
+    }
+
+    Connection forProducer() throws JMSException {
+        return connected(producers);
+    }
+
+    Connection forConsumer() throws JMSException {
+        return connected(consumers);
+    }
+
+    @Override
+    public void close() {
+        for (var factory : List.of(producers, consumers)) {
+            if (factory instanceof ActiveMQConnectionFactory core) {
+                core.close();
+            }
+        }
+    }
+
+    private Connection connected(ConnectionFactory factory) throws JMSException {
+        var login = target.login();
+        var connection = login.isPresent()
+                ? factory.createConnection(login.get().secretId(), login.get().secretKey())
+                : factory.createConnection();
+        try {
+            connection.start();
+            return connection;
+        } catch (JMSException e) {
+            connection.close();
+            throw e;
+        }
+    }
+}

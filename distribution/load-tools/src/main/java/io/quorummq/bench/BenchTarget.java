@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 record BenchTarget(String name, Protocol protocol, String uri, Optional<Credential> login) {
     private static final Pattern NAMED = Pattern.compile("([A-Za-z0-9._-]+)=(.+)");
     private static final Pattern LOGIN_IN_URI = Pattern.compile("([a-z]+://)([^:@/?]+):([^@/?]*)@(.+)");
+    private static final Pattern PASSWORD_OPTION = Pattern.compile("(?i)(password=)[^&;,)]*");
 
     /**
      * Parses {@code NAME=URI}. A login in the URI ({@code scheme://user:password@host}) takes precedence over the given
@@ -32,6 +33,11 @@ record BenchTarget(String name, Protocol protocol, String uri, Optional<Credenti
             return new BenchTarget(name, protocol.orElseGet(() -> Protocol.ofUri(plain)), plain, Optional.of(own));
         }
         return new BenchTarget(name, protocol.orElseGet(() -> Protocol.ofUri(uri)), uri, login);
+    }
+
+    /** Returns the URI for reports and errors, without the passwords of key stores and trust stores. */
+    String maskedUri() {
+        return PASSWORD_OPTION.matcher(uri).replaceAll("$1***");
     }
 
     /** The protocols that the benchmark supports. */

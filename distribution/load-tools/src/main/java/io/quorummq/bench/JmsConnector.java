@@ -7,24 +7,47 @@ import jakarta.jms.JMSException;
 import java.util.List;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
+import org.apache.qpid.jms.policy.JmsDefaultPrefetchPolicy;
 
 /** Opens started JMS connections to a benchmark target, over the core protocol or AMQP. The caller closes them. */
 final class JmsConnector implements AutoCloseable {
     private static final int CONFIRMATION_WINDOW_BYTES = 10 << 20;
+    private static final int PREFETCH_BYTES_MAX = 32 << 20;
 
     private final ConnectionFactory producers;
     private final ConnectionFactory consumers;
     private final BenchTarget target;
 
-    JmsConnector(BenchTarget target) {
+    JmsConnector(BenchTarget target, int messageBytes) {
         if (target.protocol() == BenchTarget.Protocol.AMQP) {
-            this.producers = new JmsConnectionFactory(target.uri());
+            this.producers = amqp(target.uri(), messageBytes);
             this.consumers = producers;
         } else {
             this.producers = withConfirmationWindow(target.uri());
-            this.consumers = new ActiveMQConnectionFactory(target.uri());
+            this.consumers = core(target.uri());
         }
         this.target = target;
+    }
+
+    /** Qpid JMS limits its prefetch by count, so with large messages its default would exhaust the heap. */
+    static JmsConnectionFactory amqp(String uri, int messageBytes) {
+        var factory = new JmsConnectionFactory(uri);
+        if (!uri.contains("jms.prefetchPolicy.") && factory.getPrefetchPolicy() instanceof JmsDefaultPrefetchPolicy p) {
+            p.setAll(Math.min(p.getQueuePrefetch(), PREFETCH_BYTES_MAX / messageBytes));
+        }
+        return factory;
+    }
+
+    /**
+     * After its first connection, the core client prefers the connectors that a cluster announces to those in its URL.
+     * They need not use TLS, so a run with TLS ignores them.
+     */
+    static ActiveMQConnectionFactory core(String uri) {
+        var factory = new ActiveMQConnectionFactory(uri);
+        if (uri.contains("sslEnabled=true") && !uri.contains("useTopologyForLoadBalancing")) {
+            factory.setUseTopologyForLoadBalancing(false);
+        }
+        return factory;
     }
 
     /**
@@ -34,7 +57,7 @@ final class JmsConnector implements AutoCloseable {
      * have to buffer the same amount of sent data.
      */
     private static ConnectionFactory withConfirmationWindow(String uri) {
-        var factory = new ActiveMQConnectionFactory(uri);
+        var factory = core(uri);
         if (factory.getConfirmationWindowSize() < 0) {
             factory.setConfirmationWindowSize(CONFIRMATION_WINDOW_BYTES);
         }

@@ -12,7 +12,7 @@ final class JmsWorkerFactory implements BenchWorkerFactory {
     private final RoundContext load;
 
     JmsWorkerFactory(BenchTarget target, RoundContext load) {
-        this.connector = new JmsConnector(target);
+        this.connector = new JmsConnector(target, load.settings().messageBytes());
         this.load = load;
     }
 

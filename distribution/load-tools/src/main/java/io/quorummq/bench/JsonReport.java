@@ -51,7 +51,7 @@ final class JsonReport {
         json.writeStartObject();
         json.writeStringField("target", result.target().name());
         json.writeStringField("protocol", result.target().protocol().toString());
-        json.writeStringField("uri", result.target().uri());
+        json.writeStringField("uri", result.target().maskedUri());
         json.writeNumberField("round", result.round());
         json.writeBooleanField("clean", result.isClean());
         json.writeNumberField("confirmed", result.confirmed());

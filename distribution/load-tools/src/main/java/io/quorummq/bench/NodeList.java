@@ -12,6 +12,8 @@ import java.util.regex.Pattern;
 record NodeList(String prefix, List<String> nodes, String options) {
     private static final Pattern LIST = Pattern.compile("(failover:|)\\(([^()]+,[^()]+)\\)(.*)");
     private static final int PORT_MAX = 65_535;
+    private static final int AMQP_TLS_PORT = 5671;
+    private static final int CORE_TLS_PORT = 61_617;
 
     /** Parses the URL, or returns empty if it does not list several nodes. */
     static Optional<NodeList> of(String url) {
@@ -24,10 +26,21 @@ record NodeList(String prefix, List<String> nodes, String options) {
 
     /** Returns the admin endpoint of each node, assuming that all of its ports have the same offset. */
     List<String> usualAdminEndpoints() {
+        var shift = tlsPortShift();
         return nodes.stream()
                 .map(URI::create)
-                .map(node -> node.getHost() + ":" + (Port.ADMIN.defaultNumber() + offset(node.getPort())))
+                .map(node -> node.getHost() + ":" + (Port.ADMIN.defaultNumber() + offset(node.getPort() - shift)))
                 .toList();
+    }
+
+    /** Returns how far the usual TLS port is from the plain one, if the nodes' ports start at it, and otherwise 0. */
+    private int tlsPortShift() {
+        var lowest = nodes.stream().mapToInt(node -> URI.create(node).getPort()).min().orElseThrow();
+        if (lowest == AMQP_TLS_PORT && nodes.stream().allMatch(node -> node.startsWith("amqps:"))) {
+            return AMQP_TLS_PORT - Port.AMQP.defaultNumber();
+        }
+        var isCoreTls = (nodes.get(0) + options).contains("sslEnabled=true");
+        return lowest == CORE_TLS_PORT && isCoreTls ? CORE_TLS_PORT - Port.CORE.defaultNumber() : 0;
     }
 
     private static int offset(int port) {

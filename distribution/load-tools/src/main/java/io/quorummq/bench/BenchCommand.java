@@ -108,6 +108,7 @@ public final class BenchCommand implements Callable<Integer> {
             long seed = delays.seed(random.nextInt(SEEDS));
             for (var target : targets) {
                 var isDelayed = delays.delays(target, settings, seed).range().isPresent();
+                load.pattern().check(target, settings, isDelayed);
                 if (isDelayed && topics.subscriptions(target).isPresent()) {
                     throw new IllegalArgumentException(
                             "--delay is supported only for queues and cannot be combined with --subscriptions");
@@ -210,11 +211,24 @@ public final class BenchCommand implements Callable<Integer> {
 
     private RoundResult round(BenchTarget target, int number, BenchSettings settings, long seed) throws Exception {
         var measured = new RoundContext(
-                settings, delays.delays(target, settings, seed), NanoClock.SYSTEM, clock, random.nextInt());
-        var workers = target.protocol() == BenchTarget.Protocol.CMQ
-                ? new CmqWorkerFactory(target, measured, client -> outlet(client, target, settings), clock, random)
-                : new JmsWorkerFactory(target, measured);
-        return new BenchRound(target, number, measured, servers.probe(target), this::progress).run(workers);
+                settings,
+                load.pattern(),
+                delays.delays(target, settings, seed),
+                NanoClock.SYSTEM,
+                clock,
+                random.nextInt());
+        return new BenchRound(target, number, measured, servers.probe(target), this::progress)
+                .run(workers(target, measured));
+    }
+
+    private BenchWorkerFactory workers(BenchTarget target, RoundContext round) {
+        if (target.protocol() == BenchTarget.Protocol.CMQ) {
+            return new CmqWorkerFactory(
+                    target, round, client -> outlet(client, target, round.settings()), clock, random);
+        }
+        return round.pattern() == BenchPattern.QUEUE
+                ? new JmsWorkerFactory(target, round)
+                : new JmsPatternWorkerFactory(target, round, line -> progress(target(target) + ": " + line));
     }
 
     private CmqBenchDestination outlet(CmqClient client, BenchTarget target, BenchSettings settings) {
@@ -291,7 +305,7 @@ public final class BenchCommand implements Callable<Integer> {
     }
 
     private static String target(BenchTarget target) {
-        return "target " + target.name() + " (" + target.uri() + ")";
+        return "target " + target.name() + " (" + target.maskedUri() + ")";
     }
 
     private void progress(String line) {

@@ -14,6 +14,15 @@ import picocli.CommandLine.Option;
 final class BenchOptions {
     private static final String DEFAULT_QUEUE = "quorummq-bench";
 
+    @Option(
+            names = "--pattern",
+            paramLabel = "NAME",
+            defaultValue = "queue",
+            description = "Route of each message: queue or, for JMS only, transacted (each consumer receives and sends"
+                    + " in one transaction), request-reply, or topic (each consumer is a durable subscriber)"
+                    + " (default: queue)")
+    private String pattern = "queue";
+
     @Option(names = "--producers", paramLabel = "N", defaultValue = "1", description = "producers (default: 1)")
     private int producers;
 
@@ -142,6 +151,10 @@ final class BenchOptions {
                 Duration.ofSeconds(pollWaitSeconds),
                 Duration.ofSeconds(quietSeconds),
                 repeatsThrottled);
+    }
+
+    BenchPattern pattern() {
+        return BenchPattern.of(pattern);
     }
 
     /** Returns the queue for benchmarks that use only one. */

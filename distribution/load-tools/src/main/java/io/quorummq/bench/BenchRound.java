@@ -142,6 +142,7 @@ final class BenchRound {
         for (int i = 0; i < load.settings().consumers(); i++) {
             consumers.add(workers.consumer(i));
         }
+        consumers.addAll(workers.outputConsumers());
     }
 
     /**

@@ -8,6 +8,7 @@ import java.util.List;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.apache.qpid.jms.policy.JmsDefaultPrefetchPolicy;
+import org.jspecify.annotations.Nullable;
 
 /** Opens started JMS connections to a benchmark target, over the core protocol or AMQP. The caller closes them. */
 final class JmsConnector implements AutoCloseable {
@@ -65,11 +66,16 @@ final class JmsConnector implements AutoCloseable {
     }
 
     Connection forProducer() throws JMSException {
-        return connected(producers);
+        return connected(producers, null);
     }
 
     Connection forConsumer() throws JMSException {
-        return connected(consumers);
+        return connected(consumers, null);
+    }
+
+    /** Opens a connection with the client ID that identifies its durable subscriptions. */
+    Connection forSubscriber(String clientId) throws JMSException {
+        return connected(consumers, clientId);
     }
 
     @Override
@@ -81,12 +87,15 @@ final class JmsConnector implements AutoCloseable {
         }
     }
 
-    private Connection connected(ConnectionFactory factory) throws JMSException {
+    private Connection connected(ConnectionFactory factory, @Nullable String clientId) throws JMSException {
         var login = target.login();
         var connection = login.isPresent()
                 ? factory.createConnection(login.get().secretId(), login.get().secretKey())
                 : factory.createConnection();
         try {
+            if (clientId != null) {
+                connection.setClientID(clientId);
+            }
             connection.start();
             return connection;
         } catch (JMSException e) {

@@ -13,22 +13,39 @@ import jakarta.jms.TextMessage;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A JMS consumer of the benchmark that receives from one queue and acknowledges every message or every N messages. */
+/** A JMS consumer of the benchmark that receives from one source and acknowledges every message or every N messages. */
 final class JmsConsumer extends ThreadWorker {
-    private static final long RECEIVE_MILLIS = 100;
+    static final long RECEIVE_MILLIS = 100;
 
-    private final Connection connection;
+    private final AutoCloseable resource;
     private final MessageConsumer consumer;
     private final RoundContext load;
+    private final int copy;
 
+    /** Creates a consumer of the queue that is assigned to the index. It closes the connection at the end. */
     JmsConsumer(Connection connection, RoundContext load, int index) throws JMSException {
         super("consumer-" + index, load.meter());
-        this.connection = connection;
-        var session = connection.createSession(
-                load.settings().acknowledgeEvery() == 1 ? Session.AUTO_ACKNOWLEDGE : Session.CLIENT_ACKNOWLEDGE);
+        this.resource = connection;
+        var session = session(connection, load.settings());
         this.consumer =
                 session.createConsumer(session.createQueue(load.settings().queueOf(index)));
         this.load = load;
+        this.copy = 0;
+    }
+
+    /** Creates a worker that receives the given copy of each message. It closes only the consumer at the end. */
+    JmsConsumer(MessageConsumer consumer, RoundContext load, int copy) {
+        super("receiver-" + copy, load.meter());
+        this.resource = consumer;
+        this.consumer = consumer;
+        this.load = load;
+        this.copy = copy;
+    }
+
+    /** Creates a session with the acknowledgement mode that the settings require. */
+    static Session session(Connection connection, BenchSettings settings) throws JMSException {
+        return connection.createSession(
+                settings.acknowledgeEvery() == 1 ? Session.AUTO_ACKNOWLEDGE : Session.CLIENT_ACKNOWLEDGE);
     }
 
     @Override
@@ -39,7 +56,7 @@ final class JmsConsumer extends ThreadWorker {
         while (load.receiving()) {
             var message = consumer.receive(RECEIVE_MILLIS);
             if (message != null) {
-                load.received(stampOf(message));
+                load.received(stampOf(message), copy);
                 last = message;
                 waiting++;
             }
@@ -71,7 +88,7 @@ final class JmsConsumer extends ThreadWorker {
     }
 
     @Override
-    void release() throws JMSException {
-        connection.close();
+    void release() throws Exception {
+        resource.close();
     }
 }

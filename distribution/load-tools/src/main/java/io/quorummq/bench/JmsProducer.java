@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import jakarta.jms.CompletionListener;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
+import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageProducer;
@@ -14,10 +15,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A JMS producer of the benchmark that sends persistent messages to its queues round-robin, with a window of
- * unconfirmed sends.
+ * A JMS producer of the benchmark that sends persistent messages to its queues round-robin or to a topic, with a
+ * window of unconfirmed sends.
  */
 final class JmsProducer extends ThreadWorker {
     private static final long CONFIRM_SECONDS_MAX = 30;
@@ -29,6 +31,7 @@ final class JmsProducer extends ThreadWorker {
     private final int index;
     private final Semaphore window;
     private final boolean delayed;
+    private @Nullable Destination replyTo;
     private volatile boolean broken;
 
     JmsProducer(Connection connection, RoundContext load, int index) throws JMSException {
@@ -41,10 +44,19 @@ final class JmsProducer extends ThreadWorker {
         this.delayed = load.delays().range().isPresent();
         this.window = new Semaphore(load.settings().outstanding());
         for (var queue : load.settings().queuesOf(index, load.settings().producers())) {
-            var producer = session.createProducer(session.createQueue(queue));
+            var producer = session.createProducer(
+                    load.pattern() == BenchPattern.TOPIC
+                            ? session.createTopic(load.ownDestination())
+                            : session.createQueue(queue));
             producer.setDeliveryMode(DeliveryMode.PERSISTENT);
             producers.add(producer);
         }
+    }
+
+    /** Turns the messages into requests that name the given reply queue. Called before the producer starts. */
+    JmsProducer withReplyTo(Destination replies) {
+        replyTo = replies;
+        return this;
     }
 
     @Override
@@ -55,6 +67,7 @@ final class JmsProducer extends ThreadWorker {
             if (outstanding > 1) {
                 window.acquire();
             }
+            load.awaitRoom(index);
             long due = schedule.due(number, load.clock().now());
             if (load.grant(1, due) == 0) {
                 window.release(outstanding > 1 ? 1 : 0);
@@ -71,7 +84,10 @@ final class JmsProducer extends ThreadWorker {
     private void send(long number, long due, boolean async) throws JMSException {
         var producer = producers.get((int) (number % producers.size()));
         var timing = load.timing(index, number, 1, due);
-        var message = message(load.body(index, number, timing));
+        var message = message(session, load.settings(), load.body(index, number, timing));
+        if (replyTo != null) {
+            message.setJMSReplyTo(replyTo);
+        }
         if (delayed) {
             producer.setDeliveryDelay(timing.delay().toMillis());
         }
@@ -83,8 +99,8 @@ final class JmsProducer extends ThreadWorker {
         }
     }
 
-    private Message message(String body) throws JMSException {
-        if (load.settings().text()) {
+    static Message message(Session session, BenchSettings settings, String body) throws JMSException {
+        if (settings.text()) {
             return session.createTextMessage(body);
         }
         var message = session.createBytesMessage();

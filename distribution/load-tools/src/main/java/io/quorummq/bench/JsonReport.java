@@ -131,6 +131,9 @@ final class JsonReport {
 
     private static void figures(JsonGenerator json, PhaseMeasurements figures) throws IOException {
         json.writeStringField("phase", figures.phase());
+        if (figures.pattern() != BenchPattern.QUEUE) {
+            json.writeStringField("pattern", figures.pattern().toString());
+        }
         json.writeNumberField("seconds", figures.seconds());
         json.writeNumberField("sends", figures.counts().confirmed());
         json.writeNumberField("sendsPerSecond", figures.sendsPerSecond());

@@ -47,6 +47,7 @@ final class MeasurementWindow {
     PhaseMeasurements figures(BenchTarget target) {
         return new PhaseMeasurements(
                 target.name(),
+                load.pattern(),
                 phase,
                 seconds,
                 counts,

@@ -16,6 +16,7 @@ import org.HdrHistogram.Histogram;
  */
 record PhaseMeasurements(
         String target,
+        BenchPattern pattern,
         String phase,
         double seconds,
         RoundMetrics.Counts counts,
@@ -36,6 +37,7 @@ record PhaseMeasurements(
                 : OptionalDouble.empty();
         return new PhaseMeasurements(
                 target,
+                pattern,
                 phase,
                 seconds + other.seconds,
                 counts.plus(other.counts),

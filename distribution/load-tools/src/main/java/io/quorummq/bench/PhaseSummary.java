@@ -40,8 +40,8 @@ record PhaseSummary(PhaseMeasurements figures, PhaseMeasurements base) {
     }
 
     /**
-     * Returns the 99th percentile of the confirmation latency. For a drain phase, which has no confirmations, uses the
-     * end-to-end latency.
+     * Returns the 99th percentile of the confirmation latency. Uses the end-to-end latency for a drain phase, which has
+     * no confirmations, and for the patterns in which the confirmation is only the first step.
      */
     double p99Micros() {
         return p99(figures);
@@ -60,7 +60,9 @@ record PhaseSummary(PhaseMeasurements figures, PhaseMeasurements base) {
     }
 
     private static double p99(PhaseMeasurements figures) {
-        Histogram latency = figures.confirm().getTotalCount() > 0 ? figures.confirm() : figures.endToEnd();
+        var usesConfirm = figures.confirm().getTotalCount() > 0
+                && (figures.pattern() == BenchPattern.QUEUE || figures.endToEnd().getTotalCount() == 0);
+        Histogram latency = usesConfirm ? figures.confirm() : figures.endToEnd();
         return latency.getValueAtPercentile(99);
     }
 

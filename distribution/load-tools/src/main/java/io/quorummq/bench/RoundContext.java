@@ -3,6 +3,7 @@ package io.quorummq.bench;
 
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -21,6 +22,7 @@ final class RoundContext {
     private static final long EARLY_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final BenchSettings settings;
+    private final BenchPattern pattern;
     private final DelayGenerator delays;
     private final NanoClock clock;
     private final InstantSource wallClock;
@@ -29,6 +31,7 @@ final class RoundContext {
     private final AtomicLong left;
     private final RoundMetrics meter = new RoundMetrics();
     private final BenchMessageTracker ledger;
+    private final Optional<InFlightWindow> inFlight;
     private volatile long start;
     private volatile long sendUntil;
     private volatile boolean sendingStopped;
@@ -37,20 +40,35 @@ final class RoundContext {
     private volatile long lastConfirmed;
     private final AtomicLong lastDue = new AtomicLong();
 
+    /** Creates the state for a round with the pattern {@link BenchPattern#QUEUE}. */
+    RoundContext(BenchSettings settings, DelayGenerator delays, NanoClock clock, InstantSource wallClock, int run) {
+        this(settings, BenchPattern.QUEUE, delays, clock, wallClock, run);
+    }
+
     /**
      * Creates the state for a round.
      *
      * @param run an ID that distinguishes this round's messages from those already in the queues
      */
-    RoundContext(BenchSettings settings, DelayGenerator delays, NanoClock clock, InstantSource wallClock, int run) {
+    RoundContext(
+            BenchSettings settings,
+            BenchPattern pattern,
+            DelayGenerator delays,
+            NanoClock clock,
+            InstantSource wallClock,
+            int run) {
         this.settings = settings;
+        this.pattern = pattern;
         this.delays = delays;
         this.clock = clock;
         this.wallClock = wallClock;
         this.run = run;
         this.left = new AtomicLong(settings.messages().orElse(Long.MAX_VALUE));
         this.padding = BenchMessageStamp.padding(settings.messageBytes());
-        this.ledger = new BenchMessageTracker(settings.producers());
+        this.ledger = new BenchMessageTracker(settings.producers(), pattern.copies(settings));
+        this.inFlight = pattern != BenchPattern.QUEUE && settings.mode() == BenchSettings.Mode.LOAD
+                ? Optional.of(new InFlightWindow(settings, pattern.copies(settings)))
+                : Optional.empty();
     }
 
     /** Starts the round's clock. Called once, before any worker starts. */
@@ -67,6 +85,15 @@ final class RoundContext {
 
     BenchSettings settings() {
         return settings;
+    }
+
+    BenchPattern pattern() {
+        return pattern;
+    }
+
+    /** Returns the name of the pattern's topic or second queue, which only this round uses. */
+    String ownDestination() {
+        return settings.queueOf(0) + "-" + HexFormat.of().toHexDigits(run);
     }
 
     DelayGenerator delays() {
@@ -113,7 +140,15 @@ final class RoundContext {
     /** Returns whether every confirmed message has been received. */
     boolean allReceived() {
         var counts = meter.counts();
-        return counts.received() - meter.duplicateCount() >= counts.confirmed() && ledger.missing() == 0;
+        long expected = counts.confirmed() * pattern.copies(settings);
+        return counts.received() - meter.duplicateCount() >= expected && ledger.missing() == 0;
+    }
+
+    /** Waits until the producer may have another message in flight, if the pattern limits them. */
+    void awaitRoom(int producer) throws InterruptedException {
+        if (inFlight.isPresent()) {
+            inFlight.get().awaitRoom(producer);
+        }
     }
 
     SendSchedule schedule(int producer, int messagesPerSend) {
@@ -174,6 +209,11 @@ final class RoundContext {
         return new BenchMessageStamp(run, producer, number, timing.due(), timing.wallDue()).body(padding);
     }
 
+    /** Returns the body that carries the stamp, or empty if the stamp is from outside this round. */
+    Optional<String> ownBody(BenchMessageStamp stamp) {
+        return stamp.run() == run ? Optional.of(stamp.body(padding)) : Optional.empty();
+    }
+
     void confirmed(int producer, long number, long due) {
         ledger.confirmed(producer, number);
         long now = clock.now();
@@ -183,14 +223,23 @@ final class RoundContext {
 
     /** Records a received message. A message from outside this round is only counted as foreign. */
     void received(Optional<BenchMessageStamp> stamp) {
+        received(stamp, 0);
+    }
+
+    /** Records a received copy of a message. Each subscriber of a topic has its own copy number. */
+    void received(Optional<BenchMessageStamp> stamp, int copy) {
         if (stamp.isEmpty() || stamp.get().run() != run) {
             meter.foreign();
             return;
         }
         long now = clock.now();
         var own = stamp.get();
-        meter.received(now - own.due(), ledger.received(own.producer(), own.number()));
+        boolean isFirst = ledger.received(own.producer(), own.number(), copy);
+        meter.received(now - own.due(), isFirst);
         lastReceived = now;
+        if (isFirst && inFlight.isPresent()) {
+            inFlight.get().copyReceived(own.producer());
+        }
         if (own.isDelayed()) {
             recordLateness(now, own);
         }

@@ -33,8 +33,8 @@ final class TopicOptions {
                 continue;
             }
             if (target.protocol() != BenchTarget.Protocol.CMQ) {
-                throw new IllegalArgumentException(
-                        "--subscriptions requires CMQ, which target " + target.name() + " does not use");
+                throw new IllegalArgumentException("--subscriptions requires CMQ, which target " + target.name()
+                        + " does not use; for JMS, use --pattern=topic");
             }
             if (settings.mode() != BenchSettings.Mode.FILL) {
                 throw new IllegalArgumentException("--subscriptions requires --no-consume");

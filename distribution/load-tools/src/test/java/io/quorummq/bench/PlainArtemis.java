@@ -13,11 +13,16 @@ public final class PlainArtemis implements AutoCloseable {
     private final ActiveMQServer server;
 
     public PlainArtemis() throws Exception {
+        this("");
+    }
+
+    /** Starts a broker with further acceptor options, each preceded by a semicolon. */
+    PlainArtemis(String acceptorOptions) throws Exception {
         var configuration = new ConfigurationImpl()
                 .setPersistenceEnabled(false)
                 .setSecurityEnabled(false)
                 .setJMXManagementEnabled(false)
-                .addAcceptorConfiguration("all", "tcp://127.0.0.1:0?protocols=CORE,AMQP");
+                .addAcceptorConfiguration("all", "tcp://127.0.0.1:0?protocols=CORE,AMQP" + acceptorOptions);
         configuration.addAddressSetting(
                 "#",
                 new AddressSettings()
@@ -31,6 +36,10 @@ public final class PlainArtemis implements AutoCloseable {
 
     public int port() {
         return ((NettyAcceptor) server.getRemotingService().getAcceptor("all")).getActualPort();
+    }
+
+    ActiveMQServer server() {
+        return server;
     }
 
     /** Returns the number of connections accepted so far. */

@@ -260,6 +260,8 @@ final class ActionMatrix {
             Map.entry("bench scale", "has clusters of its own"),
             Map.entry("bench split", "has a cluster of its own"),
             Map.entry("bench queues", "has a cluster of its own"),
+            Map.entry("bench failover", "has clusters of its own"),
+            Map.entry("bench backlog", "has a node of its own"),
             Map.entry("restore", "makes new homes"),
             Map.entry("import", "begins a new cluster"),
             Map.entry("check", "reads a configuration"),

@@ -165,6 +165,36 @@ public final class BenchCommand implements Callable<Integer> {
         return 0;
     }
 
+    @Command(
+            name = "failover",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description = {
+                "Measure how the outage after a leader is killed depends on the stored data. Starts three nodes on this machine for each of three cases: no data, many idle queues, and a backlog.",
+                "Exits with code 1 if a queue is missing, or if a message of the backlog was lost or duplicated."
+            })
+    int failover(@Mixin FailoverOptions options) throws Exception {
+        var settings = settingsOf("failover", options::settings);
+        var report = new FailoverBenchmark(settings, clock, random, this::progress).run();
+        printReport(report, options.isJson());
+        return report.isClean() ? 0 : FAILED;
+    }
+
+    @Command(
+            name = "backlog",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description = {
+                "Measure how heap, send latency and restart time depend on the size of a backlog. Starts one node on this machine, fills one queue in steps, kills and restarts the node at each step, and drains the queue.",
+                "Exits with code 1 if the node counts the backlog wrongly, or if a message was lost or duplicated."
+            })
+    int backlog(@Mixin BacklogBenchOptions options) throws Exception {
+        var settings = settingsOf("backlog", options::settings);
+        var report = new BacklogBenchmark(settings, clock, random, this::progress).run();
+        printReport(report, options.isJson());
+        return report.isClean() ? 0 : FAILED;
+    }
+
     /** Returns the settings of a subcommand, and reports an invalid option as a usage error. */
     private <T> T settingsOf(String subcommand, Supplier<T> settings) {
         try {

@@ -35,6 +35,10 @@ final class LocalClusterOptions {
         this.heap = defaultHeap;
     }
 
+    long usableDiskBytes() {
+        return directory.toFile().getUsableSpace();
+    }
+
     /** Throws {@link IllegalArgumentException} if an option is invalid. */
     Template settings() {
         if (!heap.matches("[1-9][0-9]{0,6}[mg]")) {
@@ -49,6 +53,22 @@ final class LocalClusterOptions {
     /** The settings that all clusters of a run share. */
     record Template(String heap, Path parent) {
         private static final Duration START_MAX = Duration.ofMinutes(2);
+
+        /** An estimate of what headers and record framing add to a stored message. */
+        private static final int MESSAGE_OVERHEAD_BYTES = 400;
+
+        /** Room for the Raft log and the journals. */
+        private static final long NODE_OVERHEAD_BYTES = 1L << 30;
+
+        /** Throws {@link IllegalArgumentException} unless each node can store a copy of the messages. */
+        void requireDiskSpace(long usableBytes, int nodes, long messages, int messageBytes) {
+            var room = Math.max(0, usableBytes / nodes - NODE_OVERHEAD_BYTES) / (messageBytes + MESSAGE_OVERHEAD_BYTES);
+            if (messages > room) {
+                throw new IllegalArgumentException(
+                        "--messages=%d, allowed: at most %d, because the disk of %s has only %d MB free"
+                                .formatted(messages, room, parent, usableBytes >> 20));
+            }
+        }
 
         /** Starts a cluster whose shards and leaders stay as they are put, and returns when it is healthy. */
         LocalCluster start(int nodes, int shards, Map<String, String> properties)

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/** Creates and checks the queues of {@code bench queues} over the CMQ API, retrying while a shard has no leader. */
+/** Creates and checks the many queues of a benchmark over the CMQ API, retrying while a shard has no leader. */
 final class ManyQueues {
     /** Tells these queues from the dead-letter and expiry queues that every tenant has. */
     private static final String PREFIX = "queue-";

@@ -1,0 +1,153 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.bench;
+
+import io.quorummq.localcluster.LocalCluster;
+import io.quorummq.probe.JavaHeap;
+import io.quorummq.probe.SendProbe;
+import io.quorummq.replication.identity.RetrySleeper;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Measures the outage after the leader is killed: with no data, with idle queues, and with a backlog. Each case has a
+ * new cluster, so that it inherits neither the data nor the compiled code of the previous one.
+ */
+final class FailoverBenchmark {
+    static final int NODES = 3;
+
+    /** The broker's default, which leaves room for the queues of the backlog. */
+    private static final int QUEUE_LIMIT_MIN = 1000;
+
+    private static final Duration WAIT_MAX = Duration.ofMinutes(10);
+    private static final Duration POLL = Duration.ofMillis(200);
+
+    private final Settings settings;
+    private final InstantSource clock;
+    private final RandomGenerator random;
+    private final Consumer<String> progress;
+
+    FailoverBenchmark(Settings settings, InstantSource clock, RandomGenerator random, Consumer<String> progress) {
+        this.settings = settings;
+        this.clock = clock;
+        this.random = random;
+        this.progress = progress;
+    }
+
+    FailoverReport run() throws Exception {
+        var empty = withoutData();
+        return new FailoverReport(
+                empty,
+                settings.idleQueues() == 0 ? Optional.empty() : Optional.of(withIdleQueues()),
+                settings.messages() == 0 ? Optional.empty() : Optional.of(withBacklog()));
+    }
+
+    private FailoverReport.Failovers withoutData() throws Exception {
+        try (var cluster = start("empty")) {
+            return killLeaders(cluster, null);
+        }
+    }
+
+    private FailoverReport.IdleQueues withIdleQueues() throws Exception {
+        try (var cluster = start("idle queues")) {
+            var queues = new ManyQueues(settings.idleQueues());
+            try (var cmq = cluster.cmq(cluster.awaitLeader(WAIT_MAX))) {
+                queues.create(cmq, progress);
+            }
+            var failovers = killLeaders(cluster, null);
+            progress.accept("listing the queues");
+            try (var cmq = cluster.cmq(cluster.awaitLeader(WAIT_MAX))) {
+                queues.requireListed(cmq);
+            }
+            return new FailoverReport.IdleQueues(settings.idleQueues(), failovers);
+        }
+    }
+
+    private FailoverReport.Backlog withBacklog() throws Exception {
+        try (var cluster = start("backlog")) {
+            var login = cluster.access().credential();
+            var backlog = new BenchBacklog(
+                    cluster, login, settings.queues(), settings.messageBytes(), clock, random, progress);
+            backlog.fill(settings.messages());
+            var failovers = killLeaders(cluster, backlog);
+            return new FailoverReport.Backlog(failovers, backlog.drain());
+        }
+    }
+
+    private LocalCluster start(String name) throws IOException, InterruptedException {
+        progress.accept("starting a cluster for the case: " + name);
+        var properties =
+                Map.of("quorummq.raft.election.timeout.millis", Integer.toString(settings.electionTimeoutMillis()));
+        return settings.clusters().start(NODES, 1, properties, cluster -> {
+            cluster.disableAutomaticSplits();
+            cluster.setQueueLimit(Math.max(QUEUE_LIMIT_MIN, settings.idleQueues()));
+        });
+    }
+
+    /** Leaves the last leader dead, because the checks that follow need only two nodes. */
+    private FailoverReport.Failovers killLeaders(LocalCluster cluster, @Nullable BenchBacklog backlog)
+            throws Exception {
+        var heapBytes = new JavaHeap(cluster.awaitLeader(WAIT_MAX).pid()).liveBytes();
+        var outages = new ArrayList<Duration>();
+        var deliveries = new ArrayList<Duration>();
+        for (var kill = 1; kill <= settings.kills(); kill++) {
+            cluster.startAll();
+            cluster.awaitHealthy(WAIT_MAX);
+            var queue = backlog == null ? "" : backlog.fullestQueue();
+            settle(cluster);
+            var leader = cluster.awaitLeader(WAIT_MAX);
+            var survivors = new ArrayList<>(cluster.nodes());
+            survivors.remove(leader);
+            try (var probe = new SendProbe(cluster, survivors, cluster.access().credential())) {
+                probe.awaitService(WAIT_MAX);
+                if (!leader.isLeader()) {
+                    throw new IOException(leader + " stopped responding as the leader before it was killed;"
+                            + " use an idle machine or a longer --election-timeout");
+                }
+                probe.reset();
+                var killed = System.nanoTime();
+                leader.kill();
+                if (backlog != null) {
+                    deliveries.add(Duration.ofNanos(backlog.takeOne(survivors.get(0), queue) - killed));
+                }
+                probe.awaitService(WAIT_MAX);
+                var outage = probe.longestGap();
+                outages.add(outage);
+                progress.accept("kill %d of %d (%s): outage of %d ms"
+                        .formatted(kill, settings.kills(), leader, outage.toMillis()));
+            }
+        }
+        return new FailoverReport.Failovers(outages, deliveries, heapBytes);
+    }
+
+    /** A node that is still in its warm-up would take longer to become the leader, whatever it stores. */
+    private void settle(LocalCluster cluster) throws IOException, InterruptedException {
+        RetrySleeper.real().sleep(settings.settle());
+        var begun = System.nanoTime();
+        for (var node : cluster.nodes()) {
+            while (node.isWarmingUp()) {
+                if (System.nanoTime() - begun > WAIT_MAX.toNanos()) {
+                    throw new IOException(node + " is still warming up after " + WAIT_MAX.toSeconds() + " s");
+                }
+                RetrySleeper.real().sleep(POLL);
+            }
+        }
+    }
+
+    /** The data of the cases, of which 0 skips a case, and the settings of their clusters. */
+    record Settings(
+            int kills,
+            int idleQueues,
+            long messages,
+            int queues,
+            int messageBytes,
+            Duration settle,
+            int electionTimeoutMillis,
+            LocalClusterOptions.Template clusters) {}
+}

@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -107,6 +108,7 @@ public final class BenchCommand implements Callable<Integer> {
             long seed = delays.seed(random.nextInt(SEEDS));
             for (var target : targets) {
                 var isDelayed = delays.delays(target, settings, seed).range().isPresent();
+                load.pattern().check(target, settings, isDelayed);
                 if (isDelayed && topics.subscriptions(target).isPresent()) {
                     throw new IllegalArgumentException(
                             "--delay is supported only for queues and cannot be combined with --subscriptions");
@@ -127,19 +129,9 @@ public final class BenchCommand implements Callable<Integer> {
                 "Exits with code 1 if a message was lost or duplicated, if any operation failed, or if no round was limited by the quota alone."
             })
     int scale(@Mixin ScaleOptions options) throws Exception {
-        ScaleSettings settings;
-        try {
-            settings = options.settings();
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(
-                    Objects.requireNonNull(spec.subcommands().get("scale")), e.getMessage(), e);
-        }
+        var settings = settingsOf("scale", options::settings);
         var report = new ScaleBenchmark(settings, clock, random, this::progress).run();
-        if (options.isJson() || json) {
-            report.printJson(spec.commandLine().getOut());
-        } else {
-            report.print(spec.commandLine().getOut());
-        }
+        printReport(report, options.isJson());
         return report.isConclusive() ? 0 : FAILED;
     }
 
@@ -152,19 +144,9 @@ public final class BenchCommand implements Callable<Integer> {
                 "Exits with code 1 if the split fails or the backlog has changed."
             })
     int split(@Mixin SplitOptions options) throws Exception {
-        SplitBenchmark.Settings settings;
-        try {
-            settings = options.settings();
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(
-                    Objects.requireNonNull(spec.subcommands().get("split")), e.getMessage(), e);
-        }
+        var settings = settingsOf("split", options::settings);
         var report = new SplitBenchmark(settings, clock, random, this::progress).run();
-        if (options.isJson() || json) {
-            report.printJson(spec.commandLine().getOut());
-        } else {
-            report.print(spec.commandLine().getOut());
-        }
+        printReport(report, options.isJson());
         return report.isClean() ? 0 : FAILED;
     }
 
@@ -177,20 +159,58 @@ public final class BenchCommand implements Callable<Integer> {
                 "Exits with code 1 if the queues are not spread, or if a queue or a message is missing."
             })
     int queues(@Mixin QueuesOptions options) throws Exception {
-        QueuesBenchmark.Settings settings;
+        var settings = settingsOf("queues", options::settings);
+        var report = new QueuesBenchmark(settings, this::progress).run();
+        printReport(report, options.isJson());
+        return 0;
+    }
+
+    @Command(
+            name = "failover",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description = {
+                "Measure how the outage after a leader is killed depends on the stored data. Starts three nodes on this machine for each of three cases: no data, many idle queues, and a backlog.",
+                "Exits with code 1 if a queue is missing, or if a message of the backlog was lost or duplicated."
+            })
+    int failover(@Mixin FailoverOptions options) throws Exception {
+        var settings = settingsOf("failover", options::settings);
+        var report = new FailoverBenchmark(settings, clock, random, this::progress).run();
+        printReport(report, options.isJson());
+        return report.isClean() ? 0 : FAILED;
+    }
+
+    @Command(
+            name = "backlog",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description = {
+                "Measure how heap, send latency and restart time depend on the size of a backlog. Starts one node on this machine, fills one queue in steps, kills and restarts the node at each step, and drains the queue.",
+                "Exits with code 1 if the node counts the backlog wrongly, or if a message was lost or duplicated."
+            })
+    int backlog(@Mixin BacklogBenchOptions options) throws Exception {
+        var settings = settingsOf("backlog", options::settings);
+        var report = new BacklogBenchmark(settings, clock, random, this::progress).run();
+        printReport(report, options.isJson());
+        return report.isClean() ? 0 : FAILED;
+    }
+
+    /** Returns the settings of a subcommand, and reports an invalid option as a usage error. */
+    private <T> T settingsOf(String subcommand, Supplier<T> settings) {
         try {
-            settings = options.settings();
+            return settings.get();
         } catch (IllegalArgumentException e) {
             throw new ParameterException(
-                    Objects.requireNonNull(spec.subcommands().get("queues")), e.getMessage(), e);
+                    Objects.requireNonNull(spec.subcommands().get(subcommand)), e.getMessage(), e);
         }
-        var report = new QueuesBenchmark(settings, this::progress).run();
-        if (options.isJson() || json) {
+    }
+
+    private void printReport(ClusterReport report, boolean isJson) throws IOException {
+        if (isJson || json) {
             report.printJson(spec.commandLine().getOut());
         } else {
             report.print(spec.commandLine().getOut());
         }
-        return 0;
     }
 
     private int load(List<BenchTarget> targets, BenchSettings settings, long seed) throws IOException {
@@ -221,11 +241,24 @@ public final class BenchCommand implements Callable<Integer> {
 
     private RoundResult round(BenchTarget target, int number, BenchSettings settings, long seed) throws Exception {
         var measured = new RoundContext(
-                settings, delays.delays(target, settings, seed), NanoClock.SYSTEM, clock, random.nextInt());
-        var workers = target.protocol() == BenchTarget.Protocol.CMQ
-                ? new CmqWorkerFactory(target, measured, client -> outlet(client, target, settings), clock, random)
-                : new JmsWorkerFactory(target, measured);
-        return new BenchRound(target, number, measured, servers.probe(target), this::progress).run(workers);
+                settings,
+                load.pattern(),
+                delays.delays(target, settings, seed),
+                NanoClock.SYSTEM,
+                clock,
+                random.nextInt());
+        return new BenchRound(target, number, measured, servers.probe(target), this::progress)
+                .run(workers(target, measured));
+    }
+
+    private BenchWorkerFactory workers(BenchTarget target, RoundContext round) {
+        if (target.protocol() == BenchTarget.Protocol.CMQ) {
+            return new CmqWorkerFactory(
+                    target, round, client -> outlet(client, target, round.settings()), clock, random);
+        }
+        return round.pattern() == BenchPattern.QUEUE
+                ? new JmsWorkerFactory(target, round)
+                : new JmsPatternWorkerFactory(target, round, line -> progress(target(target) + ": " + line));
     }
 
     private CmqBenchDestination outlet(CmqClient client, BenchTarget target, BenchSettings settings) {
@@ -302,7 +335,7 @@ public final class BenchCommand implements Callable<Integer> {
     }
 
     private static String target(BenchTarget target) {
-        return "target " + target.name() + " (" + target.uri() + ")";
+        return "target " + target.name() + " (" + target.maskedUri() + ")";
     }
 
     private void progress(String line) {

@@ -51,7 +51,7 @@ final class JsonReport {
         json.writeStartObject();
         json.writeStringField("target", result.target().name());
         json.writeStringField("protocol", result.target().protocol().toString());
-        json.writeStringField("uri", result.target().uri());
+        json.writeStringField("uri", result.target().maskedUri());
         json.writeNumberField("round", result.round());
         json.writeBooleanField("clean", result.isClean());
         json.writeNumberField("confirmed", result.confirmed());
@@ -131,6 +131,9 @@ final class JsonReport {
 
     private static void figures(JsonGenerator json, PhaseMeasurements figures) throws IOException {
         json.writeStringField("phase", figures.phase());
+        if (figures.pattern() != BenchPattern.QUEUE) {
+            json.writeStringField("pattern", figures.pattern().toString());
+        }
         json.writeNumberField("seconds", figures.seconds());
         json.writeNumberField("sends", figures.counts().confirmed());
         json.writeNumberField("sendsPerSecond", figures.sendsPerSecond());

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * node is the leader and which nodes stop.
  */
 @Tag("fault")
+@OnlyWithAllFaults
 final class ClockSkewIT {
     private static final Duration HOUR = Duration.ofHours(1);
     private static final Duration PATIENCE = TestCluster.PATIENCE;

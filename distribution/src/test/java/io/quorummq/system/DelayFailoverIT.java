@@ -37,6 +37,7 @@ import org.slf4j.LoggerFactory;
  * docs/internals/load-generator.md has the command for a longer run.
  */
 @Tag("fault")
+@OnlyWithAllFaults
 final class DelayFailoverIT {
     private static final Logger LOG = LoggerFactory.getLogger(DelayFailoverIT.class);
 

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * resumes automatically when space is freed.
  */
 @Tag("fault")
+@OnlyWithAllFaults
 class DiskFullIT {
     private static final int DISK_MEGABYTES = 900;
     private static final long RESERVE_BYTES = 64L << 20;

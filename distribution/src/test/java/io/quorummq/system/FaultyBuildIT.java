@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * load.
  */
 @Tag("fault")
+@OnlyWithAllFaults
 class FaultyBuildIT {
     private static final long SEED = 20_261_129;
     private static final int SOUND_SENDS = 800;

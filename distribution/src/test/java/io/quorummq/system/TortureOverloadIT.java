@@ -11,7 +11,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * limits allow can raise the memory alarm on a busy machine.
  */
 @Tag("fault")
-@EnabledIfSystemProperty(named = TortureIT.ALL_FAULTS, matches = "true", disabledReason = "takes about ten minutes")
+@OnlyWithAllFaults
 final class TortureOverloadIT {
     static final List<String> FAULTS =
             List.of("leak-connections", "leak-queues", "leak-transactions", "many-queues", "poison-message");

@@ -37,13 +37,14 @@ class ServerProbeTest {
     void measuresLiveHeapAfterCollection() throws Exception {
         var probe = new ServerProbe(THIS_PROCESS, List.of(), true);
         long before = probe.sample().orElseThrow().heapBytes().orElseThrow();
-        var held = new byte[32 << 20];
+        // The array is much larger than what the threads of earlier tests may release in the meantime.
+        var held = new byte[256 << 20];
 
         var after = probe.sample().orElseThrow();
 
-        assertThat(after.heapBytes().orElseThrow() - before).isBetween(24L << 20, 40L << 20);
+        assertThat(after.heapBytes().orElseThrow() - before).isBetween(160L << 20, 288L << 20);
         assertThat(after.residentKilobytes()).isPositive();
-        assertThat(held).hasSize(32 << 20);
+        assertThat(held).hasSize(256 << 20);
     }
 
     @Test

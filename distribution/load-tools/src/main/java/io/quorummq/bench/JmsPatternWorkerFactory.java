@@ -70,7 +70,7 @@ final class JmsPatternWorkerFactory implements BenchWorkerFactory {
     }
 
     private Connection closedAfterRound(Connection connection) {
-        cleanups.push(new Cleanup("close a connection", connection::close));
+        cleanups.push(new Cleanup("close a connection", connection));
         return connection;
     }
 

@@ -35,7 +35,10 @@ record NodeList(String prefix, List<String> nodes, String options) {
 
     /** Returns how far the usual TLS port is from the plain one, if the nodes' ports start at it, and otherwise 0. */
     private int tlsPortShift() {
-        var lowest = nodes.stream().mapToInt(node -> URI.create(node).getPort()).min().orElseThrow();
+        var lowest = nodes.stream()
+                .mapToInt(node -> URI.create(node).getPort())
+                .min()
+                .orElseThrow();
         if (lowest == AMQP_TLS_PORT && nodes.stream().allMatch(node -> node.startsWith("amqps:"))) {
             return AMQP_TLS_PORT - Port.AMQP.defaultNumber();
         }

@@ -61,7 +61,8 @@ record PhaseSummary(PhaseMeasurements figures, PhaseMeasurements base) {
 
     private static double p99(PhaseMeasurements figures) {
         var usesConfirm = figures.confirm().getTotalCount() > 0
-                && (figures.pattern() == BenchPattern.QUEUE || figures.endToEnd().getTotalCount() == 0);
+                && (figures.pattern() == BenchPattern.QUEUE
+                        || figures.endToEnd().getTotalCount() == 0);
         Histogram latency = usesConfirm ? figures.confirm() : figures.endToEnd();
         return latency.getValueAtPercentile(99);
     }

@@ -131,8 +131,9 @@ class BenchPatternTest {
     @Test
     void largeMessagesPassOverTlsAndReportHidesPassword() throws Exception {
         var store = keyStore();
-        try (var broker =
-                new PlainArtemis(";sslEnabled=true;keyStorePath=" + store + ";keyStorePassword=" + PASSWORD)) {
+        // Without persistence, Artemis cannot deliver what it received as a large AMQP message.
+        var options = ";amqpMinLargeMessageSize=-1;sslEnabled=true;keyStorePath=" + store;
+        try (var broker = new PlainArtemis(options + ";keyStorePassword=" + PASSWORD)) {
             int code = run(
                     "--target=amqp=amqps://127.0.0.1:%d?transport.trustStoreLocation=%s&transport.trustStorePassword=%s"
                             .formatted(broker.port(), store, PASSWORD),

@@ -11,6 +11,7 @@ import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPConnectionContext;
+import org.apache.activemq.artemis.protocol.amqp.proton.AMQPLargeMessageReader;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPSessionContext;
 import org.apache.activemq.artemis.protocol.amqp.proton.MessageReader;
 import org.apache.activemq.artemis.protocol.amqp.proton.ProtonServerReceiverContext;
@@ -46,8 +47,9 @@ final class RateLimitedReceiver extends ProtonServerReceiverContext {
         if (input != null && delivery.isPartial()) {
             input.onPartial(delivery);
         }
-        return IncomingTransferValidator.reader(
+        var reader = IncomingTransferValidator.reader(
                 this, delivery, super.trySelectMessageReader(link, delivery), this::closeCurrentReader);
+        return reader instanceof AMQPLargeMessageReader ? new LargeTransferReader(this) : reader;
     }
 
     @Override

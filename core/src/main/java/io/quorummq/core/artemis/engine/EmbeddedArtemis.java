@@ -37,6 +37,7 @@ import io.quorummq.core.artemis.protocol.selector.SelectorDepthLimit;
 import io.quorummq.core.artemis.protocol.stomp.StompConnectionPlugin;
 import io.quorummq.core.artemis.queue.DelayTargets;
 import io.quorummq.core.artemis.queue.EngineContext;
+import io.quorummq.core.artemis.queue.ExpiryScanPlugin;
 import io.quorummq.core.artemis.queue.catalog.CaseConflicts;
 import io.quorummq.core.artemis.queue.catalog.DeletedTemporaryQueues;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
@@ -206,6 +207,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 server.abandonedAddresses(),
                 new DeletionRules(server),
                 new InternalQueueGuard(),
+                new ExpiryScanPlugin(),
                 server.unreadable(),
                 server.requestIds(),
                 new SharedAddressRouter(),

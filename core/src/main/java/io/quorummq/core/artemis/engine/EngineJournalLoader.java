@@ -135,6 +135,7 @@ final class EngineJournalLoader extends PostOfficeJournalLoader {
         isFinished = true;
         super.cleanUp();
         recount.start();
+        ((EngineServer) server).paging().onEngineLoaded();
     }
 
     @Override

@@ -18,6 +18,7 @@ import io.quorummq.core.artemis.queue.lease.LeaseManager;
 import io.quorummq.core.artemis.queue.lease.RollbackWrites;
 import io.quorummq.core.artemis.storage.commit.XaBranchTracker;
 import io.quorummq.core.artemis.storage.message.BodySizeLimit;
+import io.quorummq.core.artemis.storage.paging.ExpiryCandidates;
 import io.quorummq.core.artemis.storage.paging.ReadAheadOverhead;
 import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueRecord;
@@ -70,6 +71,7 @@ public final class GateQueue extends QueueImpl
     private final MessageTransit transit = new MessageTransit();
     private volatile boolean closed;
     private volatile boolean isPausedByOperator;
+    private boolean isExpiryScanStarting;
 
     GateQueue(
             QueueConfiguration configuration,
@@ -248,7 +250,17 @@ public final class GateQueue extends QueueImpl
 
     @Override
     public LinkedListIterator<MessageReference> iterator() {
-        return groups.isOn() ? groups.includingHeldBack(super::iterator) : super.iterator();
+        var all = groups.isOn() ? groups.includingHeldBack(super::iterator) : super.iterator();
+        if (Thread.holdsLock(this) && isExpiryScanStarting) {
+            isExpiryScanStarting = false;
+            return new ExpiryCandidates(all);
+        }
+        return all;
+    }
+
+    /** Called under the queue's monitor, which the scan holds until it has requested its iterator. */
+    void beforeExpiryScan() {
+        isExpiryScanStarting = true;
     }
 
     /** Removes a message that the delivery loop has delivered or expired. */

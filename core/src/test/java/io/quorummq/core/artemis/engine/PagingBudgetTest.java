@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.artemis.configuration.EngineSettings;
+import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.memory.MemoryBudget.Share;
 import jakarta.jms.Connection;
@@ -19,6 +20,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -295,6 +299,86 @@ final class PagingBudgetTest {
 
             await().atMost(Duration.ofSeconds(20)).until(() -> engine.gate().getMessageCount() == 0);
         }
+    }
+
+    @Test
+    void expiryScanReadsOnlyThoseEvictedMessagesThatHaveExpired() throws Exception {
+        try (var engine = engine(ALWAYS_PAGING);
+                var connection = engine.core()) {
+            fill(connection, "orders", 20, 10);
+            var session = connection.createSession();
+            var queue = engine.gate();
+            queue.forceDelivery();
+            await().until(() -> readAhead(queue) == 20);
+            fill(connection, "other", 300, 10_000);
+
+            assertThat(FileReads.count(".page", () -> scanForExpiry(queue))).isZero();
+
+            var producer = session.createProducer(session.createQueue("orders"));
+            producer.setTimeToLive(1000);
+            producer.send(session.createTextMessage("expiring"));
+            fill(connection, "other", 300, 10_000);
+            await().atMost(WAIT).until(() -> {
+                scanForExpiry(queue);
+                return queue.getMessagesExpired() == 1;
+            });
+            assertThat(engine.take("orders", 20)).isEqualTo(bodies("orders", 20, 10));
+        }
+    }
+
+    @Test
+    void messagesFarAheadOfEveryReaderAreNotCached() throws Exception {
+        try (var engine = TestEngine.with(home, ALWAYS_PAGING + "<max-read-page-messages>10</max-read-page-messages>");
+                var connection = engine.core()) {
+            var memory = engine.engine().server().paging();
+            fill(connection, "orders", 100, 10);
+            engine.gate().getPagingStore().forceAnotherPage();
+            fill(connection, "orders", 1100, 10);
+            var cached = memory.cachedBytes();
+
+            fill(connection, "orders", 1000, 10);
+
+            assertThat(memory.cachedBytes()).isEqualTo(cached);
+            var session = connection.createSession();
+            assertThat(receive(session.createConsumer(session.createQueue("orders")), 2200))
+                    .endsWith(bodies("orders", 1000, 10).toArray(String[]::new));
+        }
+    }
+
+    @Test
+    void backlogsWithoutConsumersAreReadOnlyAfterDelayAtStart() throws Exception {
+        var queues = List.of("first", "second", "third");
+        try (var engine = engine(ALWAYS_PAGING)) {
+            try (var connection = engine.core()) {
+                for (var queue : queues) {
+                    fill(connection, queue, 20, 10);
+                }
+            }
+            var stopped = new AtomicLong();
+
+            engine.restart(() -> stopped.set(System.nanoTime()));
+
+            assertThat(engine.take("first", 20)).isEqualTo(bodies("first", 20, 10));
+            await().atMost(WAIT).until(() -> readAhead(engine.gate("third")) == 20);
+            assertThat(Duration.ofNanos(System.nanoTime() - stopped.get())).isGreaterThan(Duration.ofSeconds(2));
+            await().atMost(WAIT).until(() -> readAhead(engine.gate("second")) == 20);
+        }
+    }
+
+    private static int readAhead(GateQueue queue) {
+        var count = 0;
+        try (var references = queue.iterator()) {
+            for (; references.hasNext(); references.next()) {
+                count++;
+            }
+        }
+        return count;
+    }
+
+    private static void scanForExpiry(GateQueue queue) throws InterruptedException {
+        var done = new CountDownLatch(1);
+        queue.expireReferences(done::countDown);
+        assertThat(done.await(30, TimeUnit.SECONDS)).isTrue();
     }
 
     private static void assertWithinBudget(TestEngine engine) {

@@ -31,6 +31,7 @@ final class EvictableMessage implements PagedMessage {
     private final long messageId;
     private final long[] queueIds;
     private final long persistentSize;
+    private final long expiration;
     private final int heapBytes;
     private volatile long transactionId;
     private volatile @Nullable PagedMessage content;
@@ -64,6 +65,7 @@ final class EvictableMessage implements PagedMessage {
         transactionId = content.getTransactionID();
         queueIds = content.getQueueIDs();
         persistentSize = content.getPersistentSize();
+        expiration = content.getMessage().getExpiration();
         heapBytes = content.getMessage().getMemoryEstimate() + OVERHEAD_BYTES;
     }
 
@@ -78,6 +80,10 @@ final class EvictableMessage implements PagedMessage {
 
     int heapBytes() {
         return heapBytes;
+    }
+
+    boolean isEvictedAndUnexpired(long nowMillis) {
+        return content == null && (expiration == 0 || expiration > nowMillis);
     }
 
     /** Returns whether the message was used since the previous call. */

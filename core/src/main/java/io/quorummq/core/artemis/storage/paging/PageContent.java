@@ -19,6 +19,12 @@ import org.jspecify.annotations.Nullable;
  * Reads hold this object's lock, so that nothing read before a {@link #rewrite} remains cached after it.
  */
 public final class PageContent {
+    /**
+     * The number of written messages that are cached before a reader reaches the page. Readers that are further behind
+     * would not get to the others before they are evicted, and the garbage collector would copy them until then.
+     */
+    private static final int CACHED_WITHOUT_READER = 1000;
+
     private final SimpleString address;
     private final long id;
     private final SequentialFile file;
@@ -31,6 +37,7 @@ public final class PageContent {
 
     private long validBytes;
     private volatile boolean deleted;
+    private volatile boolean hasReader;
 
     /**
      * The cached messages by message number, or null when empty. Guarded by the cache. Netty's int map is not used,
@@ -93,7 +100,9 @@ public final class PageContent {
      * thread.
      */
     public synchronized void written(PagedMessage message, int recordBytes) throws ActiveMQException {
-        cache(new EvictableMessage(this, count, validBytes, recordBytes, message));
+        if (count < CACHED_WITHOUT_READER || hasReader) {
+            cache(new EvictableMessage(this, count, validBytes, recordBytes, message));
+        }
         validBytes += recordBytes;
         count = count + 1;
     }
@@ -106,6 +115,7 @@ public final class PageContent {
      */
     @Nullable
     EvictableMessage message(int number, long offset) {
+        hasReader = true;
         var found = find(number);
         return found != null || deleted ? found : load(number, offset);
     }

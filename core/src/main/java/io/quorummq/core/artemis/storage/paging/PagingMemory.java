@@ -86,6 +86,11 @@ public final class PagingMemory {
         return new ReadAheadSubscription(pages, readAhead);
     }
 
+    /** Called when the stored queues have been loaded, just before the engine accepts clients. */
+    public void onEngineLoaded() {
+        readAhead.onEngineLoaded();
+    }
+
     /**
      * Lowers {@code global-max-size}, which defaults to half of the heap, to what the budget allows. It is the only
      * limit on the total for addresses that block, fail or drop instead of paging.

@@ -44,10 +44,13 @@ final class ReadAheadBudget {
      */
     private static final int MULTIPLE_OF_FREE = 4;
 
-    /** After a failover, idle backlogs read this far at first, and leave the processors to the reconnecting clients. */
-    private static final int STARTING_MESSAGES = 200;
+    /**
+     * The number of backlogs that read ahead as soon as the engine has loaded. If there are more, each waits for a
+     * consumer or for the delay below, and leaves the processors to the reconnecting clients.
+     */
+    private static final int BACKLOGS_READ_AT_START = 2;
 
-    private static final Duration STARTING_TIME = Duration.ofSeconds(3);
+    private static final Duration START_DELAY = Duration.ofSeconds(2);
 
     private static final int EXTENSION_MESSAGES = 1024;
     private static final long BATCH_BYTES_MAX = 256 << 10;
@@ -67,6 +70,10 @@ final class ReadAheadBudget {
     /** The windows with consumers that were denied a read, longest waiting first. */
     private final Set<ReadAheadWindow> blocked = new LinkedHashSet<>();
 
+    /** The windows that do not read yet unless they have consumers. */
+    private final Set<ReadAheadWindow> postponed = new HashSet<>();
+
+    private boolean isEngineLoaded;
     private long charged;
     private int active;
     private boolean isCheckScheduled;
@@ -104,37 +111,45 @@ final class ReadAheadBudget {
         return false;
     }
 
-    /** Limits how far a queue reads ahead during the next seconds, unless it has consumers. */
-    synchronized void startSlowly(ReadAheadWindow window) {
-        try {
-            BackgroundTasks.after(timer.get(), STARTING_TIME, () -> {
-                if (endStart(window)) {
-                    window.queue().forceDelivery();
-                }
-            });
-            window.isStarting = true;
-        } catch (RejectedExecutionException e) {
-            LOG.debug("Not limiting the read-ahead of a new queue, because the engine is stopping", e);
+    /** Called when a queue is created or loaded while its address has pages. */
+    synchronized void onBacklog(ReadAheadWindow window) {
+        if (!isEngineLoaded) {
+            postponed.add(window);
         }
     }
 
-    /** Returns whether the queue may have been held back. */
-    private synchronized boolean endStart(ReadAheadWindow window) {
-        window.isStarting = false;
-        return !window.isClosed && window.charged >= STARTING_MESSAGES;
+    synchronized void onEngineLoaded() {
+        isEngineLoaded = true;
+        if (!postponed.isEmpty()) {
+            try {
+                BackgroundTasks.after(
+                        timer.get(),
+                        postponed.size() > BACKLOGS_READ_AT_START ? START_DELAY : Duration.ZERO,
+                        () -> takePostponed().forEach(window -> window.queue().forceDelivery()));
+            } catch (RejectedExecutionException e) {
+                LOG.debug("Not reading the backlogs ahead, because the engine is stopping", e);
+            }
+        }
+    }
+
+    private synchronized List<ReadAheadWindow> takePostponed() {
+        var taken = List.copyOf(postponed);
+        postponed.clear();
+        return taken;
     }
 
     /** Releases the window's share. Must be called when the queue is deleted. */
     synchronized void close(ReadAheadWindow window) {
         window.isClosed = true;
         blocked.remove(window);
+        postponed.remove(window);
         account(window);
     }
 
     private boolean hasCapacity(ReadAheadWindow window) {
         var held = window.held();
         var hasConsumers = window.hasConsumers();
-        if (window.isStarting && !hasConsumers && held >= STARTING_MESSAGES) {
+        if (!hasConsumers && postponed.contains(window)) {
             return false;
         }
         var free = (hasConsumers ? references : references / 2) - charged;

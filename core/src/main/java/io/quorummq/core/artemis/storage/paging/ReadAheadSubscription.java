@@ -32,7 +32,7 @@ final class ReadAheadSubscription extends ForwardingPageSubscription {
         }
         window = new ReadAheadWindow(pages.getQueue());
         if (pages.isStorePaging()) {
-            budget.startSlowly(window);
+            budget.onBacklog(window);
         }
         return new LimitedIterator(SendOrderIterator.open(pages), window);
     }

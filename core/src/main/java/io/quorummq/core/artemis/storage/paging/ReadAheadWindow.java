@@ -38,9 +38,6 @@ final class ReadAheadWindow {
     /** The count of acknowledgements when the queue was last checked for progress. */
     long acknowledgedAtLastCheck;
 
-    /** Whether the queue had a backlog when it was loaded a moment ago, and so reads little until it has consumers. */
-    boolean isStarting;
-
     boolean isClosed;
 
     ReadAheadWindow(Queue queue) {

@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.queue;
+
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
+
+/** Tells a queue that its next iterator is for Artemis' expiry scan, which offers no other way to recognize it. */
+public final class ExpiryScanPlugin implements ActiveMQServerQueuePlugin {
+    @Override
+    public void beforeExpiryScan(Queue queue) {
+        if (queue instanceof GateQueue gate) {
+            gate.beforeExpiryScan();
+        }
+    }
+}

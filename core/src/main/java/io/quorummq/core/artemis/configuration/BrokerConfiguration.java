@@ -23,6 +23,8 @@ import org.apache.activemq.artemis.core.config.impl.FileConfiguration;
 import org.apache.activemq.artemis.core.config.impl.LegacyJMSConfiguration;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyAcceptorFactory;
 import org.apache.activemq.artemis.core.remoting.impl.netty.TransportConstants;
+import org.apache.activemq.artemis.core.settings.impl.AddressFullMessagePolicy;
+import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 
 /**
  * A parsed {@code broker.xml}. This is a standard Artemis file whose {@code <broker-plugin>} elements also carry
@@ -367,6 +369,14 @@ public final class BrokerConfiguration {
                         TransportConstants.PROTOCOLS_PROP_NAME,
                         "CORE,AMQP")),
                 SECLUDED));
+        return this;
+    }
+
+    /** Makes an address page all of its messages, and returns this configuration. */
+    public BrokerConfiguration alwaysPaging(String address) {
+        artemis.addAddressSetting(
+                address,
+                new AddressSettings().setMaxSizeBytes(0).setAddressFullMessagePolicy(AddressFullMessagePolicy.PAGE));
         return this;
     }
 

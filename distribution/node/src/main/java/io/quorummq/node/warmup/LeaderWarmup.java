@@ -156,7 +156,7 @@ public final class LeaderWarmup {
     private void serve(Storage storage, int time, BooleanSupplier wanted) throws Exception {
         var credential = Credential.generate(random);
         try (var broker = new ActiveBroker(
-                configuration.freshCopy().isolated(),
+                configuration.freshCopy().isolated().alwaysPaging(WarmupClients.PAGED_QUEUE),
                 MemoryBudget.ofThisProcess(),
                 MemoryAlarm.disabled(MemoryBudget.ofThisProcess()),
                 storage,

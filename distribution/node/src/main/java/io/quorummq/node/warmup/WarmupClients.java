@@ -47,6 +47,9 @@ import org.apache.qpid.jms.JmsConnectionFactory;
  * longer wanted.
  */
 final class WarmupClients {
+    /** Each round consumes half as many messages as it adds, so that the next round starts with a paged backlog. */
+    static final String PAGED_QUEUE = "rehearsal-paged";
+
     private static final int BODY_BYTES = 1024;
     private static final int WAIT_SECONDS_MAX = 30;
     private static final String PATH = "/v2/index.php";
@@ -77,6 +80,9 @@ final class WarmupClients {
         }
         if (wanted.getAsBoolean()) {
             sendOverAmqp(messages);
+        }
+        if (wanted.getAsBoolean()) {
+            sendPaged(messages / 2);
         }
         if (wanted.getAsBoolean()) {
             sendOverCore(queue, messages / 2);
@@ -141,10 +147,9 @@ final class WarmupClients {
 
     /** Simulates clients that all reconnect after a leader failure and send the messages that they have buffered. */
     private void sendOverAmqp(int messages) throws JMSException, InterruptedException {
-        var factory = new JmsConnectionFactory("amqp://" + address() + "?jms.forceAsyncSend=true");
         var body = new byte[BODY_BYTES];
         var arrived = new Semaphore(0);
-        try (var receiving = factory.createContext(credential.secretId(), credential.secretKey());
+        try (var receiving = amqp().createContext(credential.secretId(), credential.secretKey());
                 var sending = receiving.createContext(JMSContext.AUTO_ACKNOWLEDGE)) {
             var queue = receiving.createQueue("rehearsal-jms");
             var waiting = receiving.createQueue("rehearsal-backlog");
@@ -160,6 +165,27 @@ final class WarmupClients {
                         + WAIT_SECONDS_MAX + " s");
             }
         }
+    }
+
+    private void sendPaged(int messages) {
+        try (var context = amqp().createContext(credential.secretId(), credential.secretKey())) {
+            var queue = context.createQueue(PAGED_QUEUE);
+            var producer = context.createProducer();
+            for (var sent = 0; sent < messages && wanted.getAsBoolean(); sent++) {
+                producer.send(queue, new byte[BODY_BYTES]);
+            }
+            var consumer = context.createConsumer(queue);
+            for (var received = 0; received < messages / 2 && wanted.getAsBoolean(); received++) {
+                if (consumer.receive(WAIT_SECONDS_MAX * 1000L) == null) {
+                    throw new IllegalStateException("a paged message did not arrive at the JMS consumer of the leader"
+                            + " warm-up within " + WAIT_SECONDS_MAX + " s");
+                }
+            }
+        }
+    }
+
+    private JmsConnectionFactory amqp() {
+        return new JmsConnectionFactory("amqp://" + address() + "?jms.forceAsyncSend=true");
     }
 
     private void sendOverCore(QueueName queue, int messages) throws Exception {

@@ -42,6 +42,22 @@ final class EngineThreads {
         if (!hasUserCode(configuration)) {
             server.getServiceRegistry().setExecutorService(pool);
             limitNetworkThreads(configuration);
+            replacePagingPool(server);
+        }
+    }
+
+    /** Artemis shuts this pool down itself. It can report executor metrics only for its own kind of pool. */
+    private static void replacePagingPool(ActiveMQServer server) {
+        var configuration = server.getConfiguration();
+        var metrics = configuration.getMetricsConfiguration();
+        if (metrics == null || !metrics.isExecutorServices()) {
+            var most = configuration.getPageMaxConcurrentIO();
+            server.getServiceRegistry()
+                    .setPageExecutorService(new LazyWakeupThreadPool(
+                            LazyWakeupThreadPool.HALF_THE_PROCESSORS,
+                            most <= 0 ? Integer.MAX_VALUE : most,
+                            new ActiveMQThreadFactory(
+                                    "paging-" + configuration.getName(), true, EngineThreads.class.getClassLoader())));
         }
     }
 

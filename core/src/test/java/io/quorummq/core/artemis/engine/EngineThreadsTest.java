@@ -19,6 +19,8 @@ final class EngineThreadsTest {
     void engineUsesItsOwnThreadPoolByDefault() {
         try (var engine = TestEngine.inMemory(home)) {
             assertThat(engine.engine().server().getThreadPool()).isInstanceOf(LazyWakeupThreadPool.class);
+            assertThat(engine.engine().server().getServiceRegistry().getPageExecutorService())
+                    .isInstanceOf(LazyWakeupThreadPool.class);
         }
     }
 
@@ -31,5 +33,6 @@ final class EngineThreadsTest {
         new EngineThreads(server).close();
 
         assertThat(server.getServiceRegistry().getExecutorService()).isNull();
+        assertThat(server.getServiceRegistry().getPageExecutorService()).isNull();
     }
 }

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 final class LeaderDispatcher {
     private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
     private static final int PAUSE_DOUBLINGS_MAX = 4;
+    /** Up to this many waiting requests retry without backing off, because a new leader does not announce that it is ready. */
+    private static final int RETRIES_PER_PAUSE = 20;
+
     private static final int BRIEF_BYTES_MAX = 32 << 10;
     private static final Duration FORWARDED_MAX = Duration.ofSeconds(30);
 
@@ -182,6 +185,9 @@ final class LeaderDispatcher {
         private void end(byte @Nullable [] written, @Nullable Throwable failure, boolean isLate) {
             if (written != null) {
                 meters.countForwarded(Outcome.ANSWERED);
+                if (timesNotTaken > 0) {
+                    shard.waits().wakeAll();
+                }
                 answer.complete(new ApiResponse.Forwarded(peerAnswers.code(written), written));
             } else if (failure instanceof NotForwardedException) {
                 meters.countForwarded(Outcome.NOT_TAKEN);
@@ -197,10 +203,12 @@ final class LeaderDispatcher {
 
         /**
          * Backs off after the presumed leader did not accept the request. Retries after a short delay, or immediately
-         * when the leader changes.
+         * when the leader changes or answers another request that had backed off.
          */
         private void pause() {
-            var pause = FIRST_PAUSE.multipliedBy(1L << Math.min(timesNotTaken++, PAUSE_DOUBLINGS_MAX));
+            var backoff = 1L << Math.min(timesNotTaken++, PAUSE_DOUBLINGS_MAX);
+            var pause =
+                    FIRST_PAUSE.multipliedBy(Math.min(backoff, 1 + shard.waits().waiting() / RETRIES_PER_PAUSE));
             try {
                 tryAgainAfter(shard.waits().nextLeaderChange(), pause);
             } catch (CmqException refusal) {

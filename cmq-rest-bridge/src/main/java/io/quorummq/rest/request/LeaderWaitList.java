@@ -52,9 +52,20 @@ final class LeaderWaitList {
             // stay incomplete for a long time.
             change = leader.nextLeaderChange();
             CompletionStage<Void> changed = change;
-            changed.whenComplete((done, failure) -> alarms.forEach(Runnable::run));
+            changed.whenComplete((done, failure) -> wakeAll());
         }
         return change;
+    }
+
+    /** Ends all current waits, so that their requests are attempted again. */
+    void wakeAll() {
+        if (!alarms.isEmpty()) {
+            for (var alarm : alarms) {
+                if (alarms.remove(alarm)) {
+                    alarm.run();
+                }
+            }
+        }
     }
 
     /**

@@ -327,8 +327,8 @@ final class ForwardingTest {
     }
 
     @Test
-    void requestNotAcceptedByLeaderIsForwardedAgain() {
-        var refusals = new AtomicInteger(3);
+    void requestNotAcceptedByLeaderIsForwardedAgainWithoutBackingOff() {
+        var refusals = new AtomicInteger(20);
         nodes.setLink((request, to) -> refusals.getAndDecrement() > 0
                 ? CompletableFuture.failedFuture(new NotForwardedException("not yet"))
                 : to.requests.handleForwarded(0, request));
@@ -336,17 +336,21 @@ final class ForwardingTest {
         assertThat(follower.caller.call("SendMessage", "queueName", "orders", "msgBody", "x"))
                 .containsEntry("code", 0L);
         assertThat(active()).isEqualTo(1);
-        assertThat(follower.count("not-taken")).isEqualTo(3);
+        assertThat(follower.count("not-taken")).isEqualTo(20);
         assertThat(follower.count("answered")).isEqualTo(1);
     }
 
     @Test
-    void forwardingRetriesBackOffAndEventuallyStop() {
+    void retriesOfManyRequestsBackOffAndEventuallyStop() {
         try (var impatient = new TwoNodeFixture(Map.of("leader-wait-seconds", "2"))) {
             impatient.setLink((request, to) -> CompletableFuture.failedFuture(new NotForwardedException("no")));
 
-            assertThat(impatient.second.caller.call("ListQueue")).containsEntry("code", 6000L);
-            assertThat(impatient.forwarded.get()).isBetween(2, 8);
+            var calls = IntStream.range(0, 100)
+                    .mapToObj(i -> impatient.second.caller.callAsync("ListQueue"))
+                    .toList();
+
+            calls.forEach(call -> assertThat(code(call)).isEqualTo(6000L));
+            assertThat(impatient.forwarded.get()).isBetween(200, 2000);
         }
     }
 

@@ -60,10 +60,10 @@ final class LeaderWaitList {
     /** Ends all current waits, so that their requests are attempted again. */
     void wakeAll() {
         if (!alarms.isEmpty()) {
-            for (var alarm : alarms) {
-                if (alarms.remove(alarm)) {
-                    alarm.run();
-                }
+            for (var waiting = alarms.iterator(); waiting.hasNext(); ) {
+                var alarm = waiting.next();
+                waiting.remove();
+                alarm.run();
             }
         }
     }

@@ -207,7 +207,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 server.abandonedAddresses(),
                 new DeletionRules(server),
                 new InternalQueueGuard(),
-                new ExpiryScanPlugin(),
+                new ExpiryScanPlugin(InstantSource.system()),
                 server.unreadable(),
                 server.requestIds(),
                 new SharedAddressRouter(),

@@ -24,6 +24,7 @@ import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueRecord;
 import io.quorummq.core.visibility.Lease;
 import io.quorummq.core.visibility.VisibilityTable;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -71,7 +72,8 @@ public final class GateQueue extends QueueImpl
     private final MessageTransit transit = new MessageTransit();
     private volatile boolean closed;
     private volatile boolean isPausedByOperator;
-    private boolean isExpiryScanStarting;
+    /** The time of an expiry scan that is about to request its iterator. Guarded by the monitor. */
+    private @Nullable Instant startingExpiryScan;
 
     GateQueue(
             QueueConfiguration configuration,
@@ -251,16 +253,17 @@ public final class GateQueue extends QueueImpl
     @Override
     public LinkedListIterator<MessageReference> iterator() {
         var all = groups.isOn() ? groups.includingHeldBack(super::iterator) : super.iterator();
-        if (Thread.holdsLock(this) && isExpiryScanStarting) {
-            isExpiryScanStarting = false;
-            return new ExpiryCandidates(all);
+        var scanTime = Thread.holdsLock(this) ? startingExpiryScan : null;
+        if (scanTime == null) {
+            return all;
         }
-        return all;
+        startingExpiryScan = null;
+        return new ExpiryCandidates(all, scanTime);
     }
 
     /** Called under the queue's monitor, which the scan holds until it has requested its iterator. */
-    void beforeExpiryScan() {
-        isExpiryScanStarting = true;
+    void beforeExpiryScan(Instant now) {
+        startingExpiryScan = now;
     }
 
     /** Removes a message that the delivery loop has delivered or expired. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage.paging;
 
+import java.time.Instant;
 import java.util.NoSuchElementException;
 import org.apache.activemq.artemis.core.paging.cursor.PagedReference;
 import org.apache.activemq.artemis.core.server.MessageReference;
@@ -13,13 +14,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ExpiryCandidates implements LinkedListIterator<MessageReference> {
     private final LinkedListIterator<MessageReference> all;
-    /** The wall clock, which Artemis uses for expiry. */
-    private final long nowMillis = System.currentTimeMillis();
+    private final long nowMillis;
 
     private @Nullable MessageReference upcoming;
 
-    public ExpiryCandidates(LinkedListIterator<MessageReference> all) {
+    public ExpiryCandidates(LinkedListIterator<MessageReference> all, Instant now) {
         this.all = all;
+        this.nowMillis = now.toEpochMilli();
     }
 
     @Override

@@ -30,9 +30,15 @@ final class JmsConnector implements AutoCloseable {
         this.target = target;
     }
 
-    /** Qpid JMS limits its prefetch by count, so with large messages its default would exhaust the heap. */
+    /**
+     * Qpid JMS limits its prefetch by count, so with large messages its default would exhaust the heap. It also drains
+     * the link when a receive times out, and a consumer of plain Artemis can hang if that coincides with a delivery.
+     */
     static JmsConnectionFactory amqp(String uri, int messageBytes) {
         var factory = new JmsConnectionFactory(uri);
+        if (!uri.contains("jms.receiveLocalOnly")) {
+            factory.setReceiveLocalOnly(true);
+        }
         if (!uri.contains("jms.prefetchPolicy.") && factory.getPrefetchPolicy() instanceof JmsDefaultPrefetchPolicy p) {
             p.setAll(Math.min(p.getQueuePrefetch(), PREFETCH_BYTES_MAX / messageBytes));
         }

@@ -128,6 +128,13 @@ class BenchPatternTest {
         assertThat(tracker.missing()).isZero();
     }
 
+    @ParameterizedTest
+    @CsvSource({"'', true", "?jms.receiveLocalOnly=false, false"})
+    void amqpConsumersDrainOnlyIfTheUrlSaysSo(String options, boolean isLocalOnly) {
+        assertThat(JmsConnector.amqp("amqp://127.0.0.1" + options, 1024).isReceiveLocalOnly())
+                .isEqualTo(isLocalOnly);
+    }
+
     @Test
     void largeMessagesPassOverTlsAndReportHidesPassword() throws Exception {
         var store = keyStore();

@@ -22,9 +22,9 @@ final class StoredDataBenchIT {
 
     @Test
     void backlogIsCountedBrowsedAndDrainedAfterRestart() throws Exception {
-        assertThat(bench("backlog", "--messages=2000"))
+        assertThat(bench("backlog", "--messages=10000"))
                 .containsPattern("\"restartMillis\": ?[1-9]")
-                .containsPattern("\"received\": ?2000\\b")
+                .containsPattern("\"received\": ?10000\\b")
                 .containsPattern("\"exactlyOnce\": ?true");
     }
 
@@ -36,7 +36,7 @@ final class StoredDataBenchIT {
                 "--idle-queues=0",
                 "--messages=4000",
                 "--queues=4",
-                "--settle=0",
+                "--settle=3",
                 "--election-timeout=1500");
 
         assertThat(report)

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.engine;
 
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
@@ -10,8 +11,11 @@ import jdk.jfr.consumer.RecordingFile;
 final class FileReads {
     private FileReads() {}
 
-    /** Returns how often files with this name suffix were read while the action ran. */
-    static long count(String suffix, Action action) throws Exception {
+    /**
+     * Returns how often files with this name suffix were read while the action ran. Only files below the directory
+     * count, because other tests run concurrently in this process.
+     */
+    static long count(Path directory, String suffix, Action action) throws Exception {
         var events = Files.createTempFile("file-reads", ".jfr");
         try (var recording = new Recording()) {
             recording.enable("jdk.FileRead").withThreshold(Duration.ZERO).withoutStackTrace();
@@ -20,7 +24,8 @@ final class FileReads {
             recording.stop();
             recording.dump(events);
             return RecordingFile.readAllEvents(events).stream()
-                    .filter(event -> String.valueOf(event.getString("path")).endsWith(suffix))
+                    .map(event -> String.valueOf(event.getString("path")))
+                    .filter(path -> path.endsWith(suffix) && Path.of(path).startsWith(directory))
                     .count();
         } finally {
             Files.delete(events);

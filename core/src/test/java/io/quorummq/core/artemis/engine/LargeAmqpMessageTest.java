@@ -58,11 +58,12 @@ final class LargeAmqpMessageTest {
         var sender = connection.openSender("orders");
         var receiver = connection.openReceiver("orders", new ReceiverOptions().creditWindow(0));
 
-        var whileSending = FileReads.count(".msg", () -> {
+        var whileSending = FileReads.count(home, ".msg", () -> {
             var tracker = sender.send(Message.create(BODY).durable(true));
             assertThat(tracker.awaitAccepted(30, SECONDS).remoteSettled()).isTrue();
         });
         var whileDelivering = FileReads.count(
+                home,
                 ".msg",
                 () -> assertThat(receiver.addCredit(1)
                                 .receive(30, SECONDS)

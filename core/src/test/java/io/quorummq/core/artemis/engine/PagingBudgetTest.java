@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.activemq.artemis.core.server.MessageReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -311,8 +312,13 @@ final class PagingBudgetTest {
             queue.forceDelivery();
             await().until(() -> readAhead(queue) == 20);
             fill(connection, "other", 300, 10_000);
+            var pages = queue.getPagingStore().getFolder().toPath();
 
-            assertThat(FileReads.count(".page", () -> scanForExpiry(queue))).isZero();
+            var whileScanning = FileReads.count(pages, ".page", () -> scanForExpiry(queue));
+            var whileBrowsing = FileReads.count(pages, ".page", () -> readContents(queue));
+
+            assertThat(whileScanning).isZero();
+            assertThat(whileBrowsing).as("reads of the evicted messages").isPositive();
 
             var producer = session.createProducer(session.createQueue("orders"));
             producer.setTimeToLive(1000);
@@ -373,6 +379,12 @@ final class PagingBudgetTest {
             }
         }
         return count;
+    }
+
+    private static void readContents(GateQueue queue) {
+        try (var references = queue.iterator()) {
+            references.forEachRemaining(MessageReference::getMessage);
+        }
     }
 
     private static void scanForExpiry(GateQueue queue) throws InterruptedException {

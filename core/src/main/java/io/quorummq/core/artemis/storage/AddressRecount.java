@@ -20,7 +20,7 @@ import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract
 
 /**
  * Counts the paged messages that each queue of one address has yet to consume, as of the engine's start. It reads only
- * the pages that are partly consumed or have no {@link PageSummary}.
+ * the pages that are partly consumed, have no {@link PageSummary}, or hold messages that were not committed.
  */
 final class AddressRecount {
     private final EnginePagingStore store;
@@ -72,7 +72,9 @@ final class AddressRecount {
 
     private void count(long page) throws Exception {
         var stored = page < lastPage ? store.summaries().read(page) : Optional.<PageSummary>empty();
-        if (stored.isPresent() && queues.values().stream().noneMatch(queue -> queue.acknowledged.containsKey(page))) {
+        if (stored.isPresent()
+                && queues.values().stream().noneMatch(queue -> queue.acknowledged.containsKey(page))
+                && stored.get().transactions().stream().allMatch(this::keepIfCommitted)) {
             stored.get().queues().forEach((id, total) -> {
                 var queue = queues.get(id);
                 if (queue != null && !queue.consumedPages.contains(page)) {
@@ -92,6 +94,16 @@ final class AddressRecount {
         if (page < lastPage && stored.isEmpty()) {
             store.writeSummarySoon(page, summary);
         }
+    }
+
+    /** Marks a committed transaction as not orphaned. Returns false for one that is prepared or unknown. */
+    private boolean keepIfCommitted(long id) {
+        var transaction = transactions.get(id);
+        if (transaction == null || transaction.getPreparedTransaction() != null) {
+            return false;
+        }
+        transaction.setOrphaned(false);
+        return true;
     }
 
     private void count(long page, int number, PagedMessage message) throws ActiveMQException {

@@ -56,7 +56,7 @@ final class PageSummaryFiles {
         if (page < store.getCurrentWritingPage() && level.allows(FeatureLevel.PAGE_SUMMARIES)) {
             var summary = new PageSummary();
             try (var records = new PageRecordReader(pageFile(page), 0)) {
-                while (summary.isSelfContained() && records.next()) {
+                while (summary.isComplete() && records.next()) {
                     summary.add(records.decode(store.getStorageManager()));
                 }
             }
@@ -66,7 +66,7 @@ final class PageSummaryFiles {
 
     /** Stores the summary of a page that is no longer written, if that page still exists and needs one. */
     void write(long page, PageSummary summary) throws Exception {
-        if (!summary.isSelfContained() || !level.allows(FeatureLevel.PAGE_SUMMARIES) || store.isDeleted(page)) {
+        if (!summary.isComplete() || !level.allows(FeatureLevel.PAGE_SUMMARIES) || store.isDeleted(page)) {
             return;
         }
         var messages = pageFile(page);

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.message.NewMessage;
+import jakarta.jms.Session;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -16,6 +18,9 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
+import javax.transaction.xa.XAResource;
+import org.apache.activemq.artemis.core.transaction.impl.XidImpl;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -91,28 +96,108 @@ final class PageRecountTest {
     }
 
     @Test
-    void pageWithTransactionsHasNoSummary() throws Exception {
-        try (var engine = TestEngine.with(home, PAGES_OF_300_KB)) {
-            engine.create();
-            engine.gate().getPagingStore().startPaging();
-            for (var batch = 0; batch < MESSAGES / 2; batch++) {
-                TestEngine.now(engine.broker()
-                        .send(engine.orders(), Collections.nCopies(2, new NewMessage(BODY, Duration.ZERO))));
-            }
+    void pagesOfCommittedTransactionsAreCountedFromTheirSummaries() throws Exception {
+        try (var engine = emptyBacklog(FeatureLevel.PAGE_SUMMARIES)) {
+            commitInPairs(engine, MESSAGES);
+            var page = files(".page").get(1);
+            var intact = Files.readAllBytes(page);
 
-            engine.restart();
+            engine.restart(() -> overwrite(page, new byte[intact.length]));
 
             assertCount(engine, MESSAGES);
-            assertThat(files(".summary")).isEmpty();
+
+            // The messages are delivered only if the recount kept the records of their transactions.
+            engine.restart(() -> overwrite(page, intact));
+
+            assertCount(engine, MESSAGES);
             assertThat(engine.take("orders", MESSAGES)).hasSize(MESSAGES);
         }
     }
 
-    private TestEngine backlog(int level) throws Exception {
+    @Test
+    void rolledBackMessagesOnSummarizedPageAreNotCounted() throws Exception {
+        try (var engine = emptyBacklog(FeatureLevel.PAGE_SUMMARIES)) {
+            commitInPairs(engine, 40);
+            try (var connection = engine.core()) {
+                var session = connection.createSession(Session.SESSION_TRANSACTED);
+                session.createProducer(session.createQueue("orders")).send(session.createTextMessage("rolled back"));
+                session.rollback();
+            }
+            commitInPairs(engine, MESSAGES - 40);
+            assertThat(files(".summary")).hasSize(files(".page").size() - 1);
+
+            engine.restart();
+
+            assertCount(engine, MESSAGES);
+            assertThat(engine.take("orders", MESSAGES)).hasSize(MESSAGES).containsOnly(BODY);
+        }
+    }
+
+    @Test
+    void preparedMessagesOnSummarizedPageAreCountedWhenTheyAreCommitted() throws Exception {
+        var xid = new XidImpl("branch".getBytes(UTF_8), 1, "global".getBytes(UTF_8));
+        try (var engine = emptyBacklog(FeatureLevel.PAGE_SUMMARIES)) {
+            commitInPairs(engine, 40);
+            try (var connection = engine.xa()) {
+                var session = connection.createXASession();
+                var resource = session.getXAResource();
+                resource.start(xid, XAResource.TMNOFLAGS);
+                session.createProducer(session.createQueue("orders")).send(session.createTextMessage("prepared"));
+                resource.end(xid, XAResource.TMSUCCESS);
+                resource.prepare(xid);
+            }
+            commitInPairs(engine, MESSAGES - 40);
+            assertThat(files(".summary")).hasSize(files(".page").size() - 1);
+
+            engine.restart();
+
+            assertCount(engine, MESSAGES);
+            try (var connection = engine.xa()) {
+                connection.createXASession().getXAResource().commit(xid, false);
+            }
+            assertCount(engine, MESSAGES + 1);
+        }
+    }
+
+    @Test
+    void pageWithTooManyTransactionsHasNoSummary() throws Exception {
+        try (var engine = TestEngine.with(home, "<max-size-bytes>0</max-size-bytes>")) {
+            engine.create();
+            var pages = engine.gate().getPagingStore();
+            pages.startPaging();
+            for (var transactions : List.of(1000, 1001, 1)) {
+                var pair = Collections.nCopies(2, new NewMessage("x".repeat(100), Duration.ZERO));
+                IntStream.range(0, transactions)
+                        .mapToObj(n -> engine.broker().send(engine.orders(), pair))
+                        .toList()
+                        .forEach(TestEngine::now);
+                pages.forceAnotherPage();
+            }
+
+            engine.restart();
+
+            assertCount(engine, 2 * 2002);
+            assertThat(files(".summary")).extracting(Path::getFileName).containsExactly(Path.of("000000001.summary"));
+        }
+    }
+
+    private static void commitInPairs(TestEngine engine, int messages) {
+        var pair = Collections.nCopies(2, new NewMessage(BODY, Duration.ZERO));
+        for (var sent = 0; sent < messages; sent += pair.size()) {
+            TestEngine.now(engine.broker().send(engine.orders(), pair));
+        }
+    }
+
+    private TestEngine emptyBacklog(int level) throws Exception {
         var engine = TestEngine.with(home, PAGES_OF_300_KB);
         engine.featureLevel(level);
         engine.create();
         engine.gate().getPagingStore().startPaging();
+        return engine;
+    }
+
+    private TestEngine backlog(int level) throws Exception {
+        var engine = emptyBacklog(level);
         for (var i = 0; i < MESSAGES; i++) {
             engine.sendTo("orders", BODY, Duration.ZERO);
         }

@@ -54,7 +54,7 @@ final class BacklogBenchmark {
         var steps = new ArrayList<BacklogReport.Step>();
         var stored = 0L;
         for (long messages : settings.steps()) {
-            backlog.fill(messages - stored - TIMED_SENDS);
+            backlog.fillInTransactions(messages - stored - TIMED_SENDS);
             stored = messages;
             var step = measure(cluster, backlog, messages);
             steps.add(step);
@@ -62,7 +62,7 @@ final class BacklogBenchmark {
             progress.accept(step.row());
         }
         var begun = System.nanoTime();
-        var balance = backlog.drain();
+        var balance = backlog.drainInTransactions();
         return new BacklogReport(steps, since(begun), balance);
     }
 

@@ -61,11 +61,17 @@ final class BenchBacklog {
         this.receiver = new BacklogReceiver(tenant, ledger, progress);
     }
 
-    /** Adds messages as fast as possible. Fails unless all of them are confirmed. */
+    /** Adds messages to all queues with asynchronous sends. Fails unless all of them are confirmed. */
     void fill(long messages) throws Exception {
         for (var left = messages; left > 0; left -= ROUND_MESSAGES_MAX) {
             send(Math.min(left, ROUND_MESSAGES_MAX), Math.min(PRODUCERS, queues.size()), OUTSTANDING);
         }
+        cluster.awaitHealthy(WAIT_MAX);
+    }
+
+    /** Adds messages to the first queue, about twice as fast as {@link #fill}. */
+    void fillInTransactions(long messages) throws Exception {
+        transactions().fill(random.nextInt(), messages);
         cluster.awaitHealthy(WAIT_MAX);
     }
 
@@ -146,6 +152,19 @@ final class BenchBacklog {
     BacklogLedger.Balance drain() throws Exception {
         receiver.drain(cluster.awaitLeader(WAIT_MAX), queues, messageBytes, () -> count() == 0);
         return ledger.balance();
+    }
+
+    /** Like {@link #drain}, but first empties the first queue in transactions, which is faster. */
+    BacklogLedger.Balance drainInTransactions() throws Exception {
+        transactions().drain();
+        return drain();
+    }
+
+    private BacklogTransactions transactions() throws Exception {
+        var uri = "tcp://" + cluster.awaitLeader(WAIT_MAX).at(Port.CORE);
+        var target = new BenchTarget("backlog", BenchTarget.Protocol.CORE, uri, Optional.of(tenant));
+        return new BacklogTransactions(
+                target, tenant.tenant().addressOf(queues.get(0)), messageBytes, ledger, progress);
     }
 
     private Map<String, Long> countByQueue() throws Exception {

@@ -79,6 +79,11 @@ final class JmsConnector implements AutoCloseable {
         return connected(consumers, null);
     }
 
+    /** Opens a connection without a confirmation window, because a commit confirms the sends before it. */
+    Connection forTransactions() throws JMSException {
+        return connected(consumers, null);
+    }
+
     /** Opens a connection with the client ID that identifies its durable subscriptions. */
     Connection forSubscriber(String clientId) throws JMSException {
         return connected(consumers, clientId);

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumingThat;
 
 import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.artemis.queue.GateQueue;
@@ -312,13 +313,21 @@ final class PagingBudgetTest {
             queue.forceDelivery();
             await().until(() -> readAhead(queue) == 20);
             fill(connection, "other", 300, 10_000);
-            var pages = queue.getPagingStore().getFolder().toPath();
+            // Reading more than the cache holds evicts the first queue's messages.
+            var others = session.createBrowser(session.createQueue("other")).getEnumeration();
+            while (others.hasMoreElements()) {
+                others.nextElement();
+            }
 
-            var whileScanning = FileReads.count(pages, ".page", () -> scanForExpiry(queue));
-            var whileBrowsing = FileReads.count(pages, ".page", () -> readContents(queue));
+            // The replicated store keeps pages under other names, so their reads cannot be recognized there.
+            assumingThat(TestEngine.usesLocalStorage(), () -> {
+                var pages = queue.getPagingStore().getFolder().toPath();
+                var whileScanning = FileReads.count(pages, ".page", () -> scanForExpiry(queue));
+                var whileReading = FileReads.count(pages, ".page", () -> readContents(queue));
 
-            assertThat(whileScanning).isZero();
-            assertThat(whileBrowsing).as("reads of the evicted messages").isPositive();
+                assertThat(whileScanning).isZero();
+                assertThat(whileReading).as("reads of the evicted messages").isPositive();
+            });
 
             var producer = session.createProducer(session.createQueue("orders"));
             producer.setTimeToLive(1000);

@@ -173,6 +173,10 @@ public final class TestEngine implements AutoCloseable {
                 xml -> xml.replace("CORE,AMQP", "CORE,AMQP,STOMP,MQTT"));
     }
 
+    static boolean usesLocalStorage() {
+        return storage() instanceof LocalStorage;
+    }
+
     /** Returns local storage, unless the build selects another storage for the tests. */
     private static Storage storage() {
         var other = System.getProperty("quorummq.test.storage");

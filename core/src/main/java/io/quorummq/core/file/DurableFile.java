@@ -44,10 +44,13 @@ public record DurableFile(Path path) {
         return Files.exists(path);
     }
 
-    /** Replaces the file's text. The change is durable when this method returns. */
+    /**
+     * Replaces the file's text. The change is durable when this method returns. If a node and a command write at the
+     * same time, the last text wins.
+     */
     public void write(String text) {
         try {
-            SyncedFiles.replace(path, text.getBytes(UTF_8));
+            SyncedFiles.replaceShared(directory(), String.valueOf(path.getFileName()), text.getBytes(UTF_8));
             SyncedFiles.syncDirectory(directory());
         } catch (IOException e) {
             throw new ConfigurationException("cannot write " + path + ": " + e, e);

@@ -50,7 +50,8 @@ public final class SyncedFiles {
         var file = directory.resolve(name);
         var temporary = Files.createTempFile(directory, name + ".", TEMPORARY_SUFFIX, OwnerOnlyFiles.file(file));
         try {
-            deleteAbandoned(directory, name, Files.getLastModifiedTime(temporary).toInstant());
+            deleteAbandoned(
+                    directory, name, Files.getLastModifiedTime(temporary).toInstant());
             try (var channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
                 writeAndSync(channel, bytes);
             }

@@ -178,6 +178,13 @@ final class ClusterUnderTest implements FaultContext {
     }
 
     @Override
+    public List<String> lastClosedConnections() {
+        return workloads.loads().stream()
+                .flatMap(load -> load.lastClosedConnection().stream())
+                .toList();
+    }
+
+    @Override
     public Duration longestWait() {
         return workloads.sending().stream()
                 .map(workload -> workload.load().outages().longestWait())

@@ -146,6 +146,11 @@ record ConcurrentFaults(Fault first, Fault second) implements Fault {
         }
 
         @Override
+        public List<String> lastClosedConnections() {
+            return ground.lastClosedConnections();
+        }
+
+        @Override
         public Duration longestWait() {
             return ground.longestWait();
         }

@@ -83,6 +83,9 @@ public interface FaultContext {
     /** Returns how often a JMS client found its connection closed instead of failed over to the new leader. */
     long closedConnections();
 
+    /** Describes the client and the error that {@link #closedConnections} counted last, for each tenant. */
+    List<String> lastClosedConnections();
+
     /** Returns the longest time that a client has waited for an acknowledgment since the last {@link #markDisruption}. */
     Duration longestWait();
 

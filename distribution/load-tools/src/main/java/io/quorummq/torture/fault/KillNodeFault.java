@@ -44,8 +44,8 @@ final class KillNodeFault implements Fault {
         ground.awaitHealthy();
         ground.awaitService();
         if (ground.closedConnections() != closed) {
-            throw new FaultFailure(
-                    "a JMS connection was closed instead of failing over when " + node.label() + " was killed");
+            throw new FaultFailure("a JMS connection was closed instead of failing over when %s was killed: %s"
+                    .formatted(node.label(), String.join("; ", ground.lastClosedConnections())));
         }
     }
 }

@@ -5,6 +5,8 @@ import jakarta.jms.IllegalStateException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The most recent errors and interruptions that the clients of the fault-injection test ({@code quorummq torture})
@@ -16,11 +18,16 @@ final class RecentClientFailures {
     private final Deque<String> failures = new ArrayDeque<>();
     private long count;
     private long closed;
+    private @Nullable String lastClosed;
 
     synchronized void add(String client, Exception failure) {
         count++;
-        closed += failure instanceof IllegalStateException ? 1 : 0;
-        failures.add(client + ": " + text(failure));
+        var description = client + ": " + text(failure);
+        if (failure instanceof IllegalStateException) {
+            closed++;
+            lastClosed = description;
+        }
+        failures.add(description);
         if (failures.size() > KEPT_MAX) {
             failures.remove();
         }
@@ -38,6 +45,10 @@ final class RecentClientFailures {
     /** Returns the number of failures that reported a closed JMS object. */
     synchronized long closed() {
         return closed;
+    }
+
+    synchronized Optional<String> lastClosed() {
+        return Optional.ofNullable(lastClosed);
     }
 
     /** Returns the total number of failures. */

@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -273,6 +274,11 @@ public final class TortureLoad implements AutoCloseable {
      */
     public long closedConnections() {
         return failures.closed();
+    }
+
+    /** Describes the client and the error that {@link #closedConnections} counted last. */
+    public Optional<String> lastClosedConnection() {
+        return failures.lastClosed();
     }
 
     /** Returns the total number of errors and interruptions that clients encountered. */

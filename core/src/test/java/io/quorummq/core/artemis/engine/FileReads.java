@@ -9,6 +9,8 @@ import jdk.jfr.consumer.RecordingFile;
 
 /** Counts the reads of files in this process, with the JDK's flight recorder. */
 final class FileReads {
+    private static final String FILE_READ = "jdk.FileRead";
+
     private FileReads() {}
 
     /**
@@ -18,12 +20,14 @@ final class FileReads {
     static long count(Path directory, String suffix, Action action) throws Exception {
         var events = Files.createTempFile("file-reads", ".jfr");
         try (var recording = new Recording()) {
-            recording.enable("jdk.FileRead").withThreshold(Duration.ZERO).withoutStackTrace();
+            recording.enable(FILE_READ).withThreshold(Duration.ZERO).withoutStackTrace();
             recording.start();
             action.run();
             recording.stop();
             recording.dump(events);
+            // The recording also contains the events that are enabled by default, such as JUnit's.
             return RecordingFile.readAllEvents(events).stream()
+                    .filter(event -> event.getEventType().getName().equals(FILE_READ))
                     .map(event -> String.valueOf(event.getString("path")))
                     .filter(path -> path.endsWith(suffix) && Path.of(path).startsWith(directory))
                     .count();

@@ -143,7 +143,10 @@ class RewindModelTest {
                 held.keySet().stream().filter(number -> random.nextInt(3) > 0).toList();
         steps.add("delete " + some);
         for (var number : some) {
-            engine.delete("orders", Objects.requireNonNull(held.remove(number)));
+            var handle = Objects.requireNonNull(held.remove(number)).handle();
+            assertThat(now(engine.broker().deleteLeased(engine.orders(), List.of(handle))))
+                    .describedAs("rejected handles when deleting message %d %s", number, this)
+                    .isEmpty();
         }
     }
 

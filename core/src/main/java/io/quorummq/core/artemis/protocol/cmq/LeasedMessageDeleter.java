@@ -37,11 +37,11 @@ final class LeasedMessageDeleter {
         var unread = new LinkedHashMap<ReceiptHandle, Lease>();
         var leased = new ArrayList<MessageReference>();
         for (var handle : handles) {
-            leases.take(handle.value())
+            // Claim first: an unread message can be read at any moment, but a message in memory stays there.
+            leases.claimUnread(handle.value())
                     .ifPresentOrElse(
-                            leased::add,
-                            () -> leases.claimUnread(handle.value())
-                                    .ifPresentOrElse(lease -> unread.put(handle, lease), () -> invalid.add(handle)));
+                            lease -> unread.put(handle, lease),
+                            () -> leases.take(handle.value()).ifPresentOrElse(leased::add, () -> invalid.add(handle)));
         }
         var result = leased.isEmpty() ? whenEarlierOnesAreDurable(invalid) : deleteTaken(queue, leased, invalid);
         for (var entry : unread.entrySet()) {

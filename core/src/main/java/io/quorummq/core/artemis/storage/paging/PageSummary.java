@@ -99,7 +99,7 @@ public final class PageSummary {
         return buffer.putInt(checksum(buffer, buffer.position())).flip();
     }
 
-    /** Returns empty if the bytes are incomplete, have another version, or describe a page of another length. */
+    /** Returns empty if the bytes are damaged, have another version, or describe a page of another length. */
     public static Optional<PageSummary> decode(ByteBuffer stored, long pageBytes) {
         var end = stored.limit() - Integer.BYTES;
         if (end < HEADER_BYTES
@@ -110,7 +110,12 @@ public final class PageSummary {
         }
         var summary = new PageSummary();
         summary.messages = stored.getInt();
-        for (var left = stored.getInt(); left > 0; left--) {
+        var transactionCount = stored.getInt();
+        var queueBytes = end - HEADER_BYTES - (long) transactionCount * Long.BYTES;
+        if (transactionCount < 0 || queueBytes < 0 || queueBytes % QUEUE_BYTES != 0) {
+            return Optional.empty();
+        }
+        for (var left = transactionCount; left > 0; left--) {
             summary.transactions.add(stored.getLong());
         }
         while (stored.position() < end) {

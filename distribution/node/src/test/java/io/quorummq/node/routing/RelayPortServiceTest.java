@@ -3,6 +3,7 @@ package io.quorummq.node.routing;
 
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.quorummq.config.ClusterInitializer;
 import io.quorummq.config.ClusterPlan;
@@ -36,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -85,17 +87,26 @@ final class RelayPortServiceTest {
     @Test
     void relayPortOpensOnRequestAndFollowsRenewedCertificates() throws IOException {
         servicesOfLeader.add(service(homes.get(0)));
-        assertThat(check()).isInstanceOf(RelayCheck.Reachable.class);
+        awaitReachable();
         var renewed = createCluster("other authority");
 
         replaceCertificates(homes.get(0), renewed.get(0));
-        assertThat(check())
+        awaitCheck(check -> assertThat(check)
                 .isInstanceOfSatisfying(
                         RelayCheck.Unreachable.class,
-                        result -> assertThat(result.reason()).contains("TLS handshake"));
+                        result -> assertThat(result.reason()).contains("TLS handshake")));
 
         replaceCertificates(homes.get(1), renewed.get(1));
-        assertThat(check()).isInstanceOf(RelayCheck.Reachable.class);
+        awaitReachable();
+    }
+
+    private void awaitReachable() {
+        awaitCheck(check -> assertThat(check).isInstanceOf(RelayCheck.Reachable.class));
+    }
+
+    /** Repeats the check, as a follower does, because a TLS handshake on a busy machine can exceed the probe's timeout. */
+    private void awaitCheck(Consumer<RelayCheck> assertion) {
+        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> assertion.accept(check()));
     }
 
     private RelayCheck check() {

@@ -80,7 +80,7 @@ final class BacklogTransactions {
         var reporter = report(received, balance.sent(), "received");
         try (reporter;
                 var connector = new JmsConnector(target, messageBytes);
-                var connection = connector.forTransactions()) {
+                var connection = connector.withoutConfirmationWindow()) {
             var session = connection.createSession(Session.SESSION_TRANSACTED);
             var consumer = session.createConsumer(session.createQueue(queue));
             while (received.get() < balance.sent()) {
@@ -103,7 +103,7 @@ final class BacklogTransactions {
             throws JMSException {
         var transactionMessages = fitting(SENDS_PER_COMMIT_MAX);
         var padding = BenchMessageStamp.padding(messageBytes);
-        try (var connection = connector.forTransactions()) {
+        try (var connection = connector.withoutConfirmationWindow()) {
             var session = connection.createSession(Session.SESSION_TRANSACTED);
             var producer = session.createProducer(session.createQueue(queue));
             for (var first = 0L; first < messages; first += transactionMessages) {

@@ -75,12 +75,8 @@ final class JmsConnector implements AutoCloseable {
         return connected(producers, null);
     }
 
-    Connection forConsumer() throws JMSException {
-        return connected(consumers, null);
-    }
-
-    /** Opens a connection without a confirmation window, because a commit confirms the sends before it. */
-    Connection forTransactions() throws JMSException {
+    /** Opens a connection for consumers, or for transacted producers, whose commit confirms the sends before it. */
+    Connection withoutConfirmationWindow() throws JMSException {
         return connected(consumers, null);
     }
 

@@ -41,7 +41,7 @@ final class JmsPatternWorkerFactory implements BenchWorkerFactory {
 
     @Override
     public void prepare() throws JMSException {
-        var connection = closedAfterRound(connector.forConsumer());
+        var connection = closedAfterRound(connector.withoutConfirmationWindow());
         var name = load.ownDestination();
         if (load.pattern() != BenchPattern.REQUEST_REPLY) {
             cleanups.push(new Cleanup("delete " + name, () -> new ArtemisAddressRemover(connection).delete(name)));
@@ -86,7 +86,7 @@ final class JmsPatternWorkerFactory implements BenchWorkerFactory {
     public BenchWorker consumer(int index) throws JMSException {
         return load.pattern() == BenchPattern.TOPIC
                 ? new JmsConsumer(durableConsumer(subscribers.get(index)), load, index)
-                : new JmsForwarder(closedAfterRound(connector.forConsumer()), load, index);
+                : new JmsForwarder(closedAfterRound(connector.withoutConfirmationWindow()), load, index);
     }
 
     @Override

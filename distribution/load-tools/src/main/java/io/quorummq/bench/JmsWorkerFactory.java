@@ -30,8 +30,8 @@ final class JmsWorkerFactory implements BenchWorkerFactory {
     public BenchWorker consumer(int index) throws JMSException {
         var queues = load.settings().queuesOf(index, load.settings().consumers());
         return queues.size() == 1
-                ? new JmsConsumer(connector.forConsumer(), load, index)
-                : new JmsMultiQueueConsumer(connector.forConsumer(), load, index, queues);
+                ? new JmsConsumer(connector.withoutConfirmationWindow(), load, index)
+                : new JmsMultiQueueConsumer(connector.withoutConfirmationWindow(), load, index, queues);
     }
 
     @Override

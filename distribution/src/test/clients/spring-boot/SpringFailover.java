@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package failover;
 
+import jakarta.jms.ExceptionListener;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Primary;
 import org.springframework.jms.annotation.JmsListener;
 import org.springframework.jms.core.JmsTemplate;
 
@@ -35,6 +38,13 @@ public class SpringFailover {
 
     private static Throwable rootCause(Throwable error) {
         return error.getCause() == null ? error : rootCause(error.getCause());
+    }
+
+    /** Keeps a failed listener from closing the senders' connection, as docs/clients/spring-boot.md recommends. */
+    @Bean
+    @Primary
+    ExceptionListener jmsExceptionListener() {
+        return error -> System.out.println("JMS connection failed: " + error);
     }
 
     @JmsListener(destination = "spring")

@@ -35,7 +35,7 @@ final class Jdk25IT {
         try (var node = RunningNode.start(launcher, directory)) {
             assertThat(Files.readString(Path.of("/proc/" + node.pid() + "/maps")))
                     .contains(cache.out().strip());
-            assertThat(node.err() + node.out()).doesNotContain("WARNING", "[error]");
+            assertThat(node.err() + node.out()).doesNotContain("WARNING", "VM warning", "[error]");
         }
 
         var torture = launcher.run(

@@ -2,6 +2,7 @@
 package io.quorummq.replication.store;
 
 import java.nio.ByteBuffer;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 
 /**
@@ -17,6 +18,9 @@ final class BlockChecksums {
     private static final int POLYNOMIAL = 0x82F63B78;
     private static final int X_TO_0 = 1 << 31;
     private static final int X_TO_8 = 1 << 23;
+    /** At index n, the product of x^8 and the polynomial whose eight highest powers are n. */
+    private static final int[] CARRY =
+            IntStream.range(0, 256).map(n -> product(n, X_TO_8)).toArray();
 
     private final int blockBytes;
     /** At index n, the factor by which a remainder is multiplied when n zero bytes follow. */
@@ -31,9 +35,13 @@ final class BlockChecksums {
         shift[0] = X_TO_0;
         start[0] = -1;
         for (int n = 1; n <= blockBytes; n++) {
-            shift[n] = product(shift[n - 1], X_TO_8);
-            start[n] = product(-1, shift[n]);
+            shift[n] = afterZeroByte(shift[n - 1]);
+            start[n] = afterZeroByte(start[n - 1]);
         }
+    }
+
+    private static int afterZeroByte(int remainder) {
+        return (remainder >>> Byte.SIZE) ^ CARRY[remainder & 0xff];
     }
 
     int blockBytes() {

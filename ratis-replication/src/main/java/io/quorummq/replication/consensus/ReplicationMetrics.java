@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
@@ -126,6 +127,9 @@ final class ReplicationMetrics {
     /**
      * Returns the lag of each follower. Ratis returns match indexes and follower names in two separate calls, both in
      * the order of its log appenders. A change between the calls shows up as a size mismatch.
+     *
+     * <p>A follower's commit index counts too. After a snapshot transfer, its match index may stay behind until the next
+     * entry, because heartbeats do not raise it.
      */
     List<ReplicaLag> lags(RaftServer.Division division) {
         var matches = division.getInfo().getFollowerMatchIndices();
@@ -134,17 +138,21 @@ final class ReplicationMetrics {
             return List.of();
         }
         var last = division.getRaftLog().getNextIndex() - 1;
+        var commits = new HashMap<RaftPeerId, Long>();
+        division.getCommitInfos()
+                .forEach(info -> commits.put(RaftPeerId.valueOf(info.getServer().getId()), info.getCommitIndex()));
         var lags = new ArrayList<ReplicaLag>();
         for (var i = 0; i < matches.length; i++) {
             var peer = division.getRaftConf()
                     .getPeer(RaftPeerId.valueOf(followers.get(i).getId().getId()));
             if (peer != null) {
                 var member = RaftPeerConverter.member(peer);
+                long reached = Math.max(matches[i], commits.getOrDefault(peer.getId(), matches[i]));
                 lags.add(new ReplicaLag(
                         member.id(),
                         member.label(),
-                        Math.max(0, last - matches[i]),
-                        matches[i] >= last ? 0 : logged.bytesAfter(matches[i]),
+                        Math.max(0, last - reached),
+                        reached >= last ? 0 : logged.bytesAfter(reached),
                         followers.get(i).getLastRpcElapsedTimeMs()));
             }
         }

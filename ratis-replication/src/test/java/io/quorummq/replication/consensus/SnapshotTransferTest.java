@@ -4,6 +4,7 @@ package io.quorummq.replication.consensus;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.replication.leadership.ReplicaLag;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -24,9 +26,9 @@ import org.junit.jupiter.api.io.TempDir;
  * despite faults during the transfer.
  */
 @Tag("slow")
-@Tag("fault")
 final class SnapshotTransferTest {
     private static final Duration PATIENCE = FileBackedCluster.PATIENCE;
+    private static final String SNAPSHOT_NOTICE = "RaftServerImpl.installSnapshot";
 
     @TempDir
     Path directory;
@@ -59,6 +61,28 @@ final class SnapshotTransferTest {
         replicas.assertReplicasIdentical();
         assertThat(replicas.acks.failed).isEmpty();
         assertThat(cluster.nodes).allSatisfy(node -> assertThat(node.halts).isEmpty());
+    }
+
+    /** Only heartbeats tell the leader the follower's position, because no entry follows the snapshot. */
+    @Test
+    void idleLeaderLearnsThatFollowerHasCaughtUpThroughSnapshot() throws Exception {
+        var away = replicas.createLaggingFollower();
+        var leader = cluster.leader();
+        var transfer = replicas.openWithPausedTransfer(away);
+        CodeInjectionForTesting.put(SNAPSHOT_NOTICE, (local, remote, arguments) -> {
+            throw new IllegalStateException("the snapshot notice is lost");
+        });
+        try {
+            transfer.resume();
+
+            replicas.assertReplicasIdentical();
+            await().atMost(Duration.ofSeconds(20))
+                    .untilAsserted(() -> assertThat(leader.raft.figures().lags())
+                            .extracting(ReplicaLag::entries)
+                            .containsExactly(0L, 0L));
+        } finally {
+            CodeInjectionForTesting.remove(SNAPSHOT_NOTICE);
+        }
     }
 
     /** The node has stored a configuration from a snapshot notice, and a data entry was committed at its index. */

@@ -35,6 +35,7 @@ import org.apache.ratis.util.TimeDuration;
  * @param checkpointInterval the time after which any new entry triggers a checkpoint
  * @param followerLag how long entries may be batched for one follower while the others form the majority; zero
  *     disables this
+ * @param newMemberSilenceMin how long a joining node may be unresponsive, unless three election timeouts are longer
  */
 public record RaftSettings(
         Duration electionTimeoutMin,
@@ -47,7 +48,8 @@ public record RaftSettings(
         long checkpointLogBytes,
         Duration checkpointInterval,
         LogWriterLimits writing,
-        Duration followerLag) {
+        Duration followerLag,
+        Duration newMemberSilenceMin) {
 
     /** The largest entry that Ratis accepts, including its own envelope. */
     static final int LOG_ENTRY_BYTES_MAX = 4 << 20;
@@ -84,32 +86,6 @@ public record RaftSettings(
         }
     }
 
-    /** Creates settings with the default follower lag. */
-    public RaftSettings(
-            Duration electionTimeoutMin,
-            Duration electionTimeoutMax,
-            Duration requestTimeout,
-            Duration stepDownWait,
-            long segmentBytes,
-            long preallocatedBytes,
-            int keptCheckpoints,
-            long checkpointLogBytes,
-            Duration checkpointInterval,
-            LogWriterLimits writing) {
-        this(
-                electionTimeoutMin,
-                electionTimeoutMax,
-                requestTimeout,
-                stepDownWait,
-                segmentBytes,
-                preallocatedBytes,
-                keptCheckpoints,
-                checkpointLogBytes,
-                checkpointInterval,
-                writing,
-                FOLLOWER_LAG);
-    }
-
     /** Returns the defaults, which suit a healthy machine on a local network. */
     public static RaftSettings defaults() {
         return new RaftSettings(
@@ -122,7 +98,9 @@ public record RaftSettings(
                 1,
                 64L << 20,
                 Duration.ofMinutes(1),
-                LogWriterLimits.DEFAULT);
+                LogWriterLimits.DEFAULT,
+                FOLLOWER_LAG,
+                NEW_MEMBER_SILENCE_MIN);
     }
 
     /**
@@ -142,7 +120,8 @@ public record RaftSettings(
                 checkpointLogBytes,
                 checkpointInterval,
                 writing,
-                followerLag);
+                followerLag,
+                newMemberSilenceMin);
     }
 
     /** Returns a copy with the given log sizes. */
@@ -158,7 +137,8 @@ public record RaftSettings(
                 checkpointBytes,
                 checkpointInterval,
                 writing,
-                followerLag);
+                followerLag,
+                newMemberSilenceMin);
     }
 
     /** Returns a copy with the given checkpoint interval. */
@@ -174,7 +154,8 @@ public record RaftSettings(
                 checkpointLogBytes,
                 interval,
                 writing,
-                followerLag);
+                followerLag,
+                newMemberSilenceMin);
     }
 
     /** Returns a copy with the given limits for the log writer. */
@@ -190,7 +171,8 @@ public record RaftSettings(
                 checkpointLogBytes,
                 checkpointInterval,
                 limits,
-                followerLag);
+                followerLag,
+                newMemberSilenceMin);
     }
 
     /** Returns a copy with the given follower lag. */
@@ -206,7 +188,25 @@ public record RaftSettings(
                 checkpointLogBytes,
                 checkpointInterval,
                 writing,
-                lag);
+                lag,
+                newMemberSilenceMin);
+    }
+
+    /** Returns a copy with the given time for which a joining node may be unresponsive. */
+    RaftSettings withNewMemberSilence(Duration silence) {
+        return new RaftSettings(
+                electionTimeoutMin,
+                electionTimeoutMax,
+                requestTimeout,
+                stepDownWait,
+                segmentBytes,
+                preallocatedBytes,
+                keptCheckpoints,
+                checkpointLogBytes,
+                checkpointInterval,
+                writing,
+                followerLag,
+                silence);
     }
 
     /**
@@ -269,7 +269,7 @@ public record RaftSettings(
      */
     private Duration newMemberTimeout() {
         var elections = electionTimeoutMax.multipliedBy(3);
-        return elections.compareTo(NEW_MEMBER_SILENCE_MIN) > 0 ? elections : NEW_MEMBER_SILENCE_MIN;
+        return elections.compareTo(newMemberSilenceMin) > 0 ? elections : newMemberSilenceMin;
     }
 
     /** Rejects properties with which an acknowledged entry could be lost. The exception names each unsafe property. */

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests adding, replacing and removing nodes while the Raft group is running. */
 @Tag("slow")
-@Tag("fault")
 final class MembershipTest {
     @TempDir
     Path directory;
@@ -302,7 +301,9 @@ final class MembershipTest {
     @Test
     void abandonsAdmissionOfUnresponsiveMemberWhileEntriesAreCommitted() throws Exception {
         // Ratis notices the silence by itself only after an election timeout without a commit.
-        var settings = TestCluster.settings().withElectionTimeouts(Duration.ofSeconds(1), Duration.ofSeconds(2));
+        var settings = TestCluster.settings()
+                .withElectionTimeouts(Duration.ofSeconds(1), Duration.ofSeconds(2))
+                .withNewMemberSilence(Duration.ZERO);
         try (var cluster = new TestCluster(directory, 1, settings).form()) {
             var leader = cluster.leader();
             var silent = cluster.joining("n2", null);

@@ -22,9 +22,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests moving a replica to another node, in a group whose log no longer reaches back to its first entry. */
 @Tag("slow")
-@Tag("fault")
 final class ReplicaMoveTest {
     private static final Duration PATIENCE = TestCluster.PATIENCE;
+
+    private static final Duration STAGING_TIMEOUT = Duration.ofSeconds(12);
 
     @TempDir
     Path directory;
@@ -35,7 +36,7 @@ final class ReplicaMoveTest {
 
     @BeforeEach
     void formGroupWithPurgedLog() throws Exception {
-        replicas = new FileBackedCluster(directory, 3, TestCluster.settings());
+        replicas = new FileBackedCluster(directory, 3, TestCluster.settings().withNewMemberSilence(STAGING_TIMEOUT));
         cluster = replicas.cluster().form();
         replicas.fill(cluster.leader(), 300);
         replicas.assertReplicasIdentical();
@@ -90,7 +91,7 @@ final class ReplicaMoveTest {
         replicas.fill(leader, 600);
         replicas.assertIdentical(cluster.othersThan(target));
         FileBackedCluster.checkpoint(cluster.othersThan(target));
-        await().during(Duration.ofSeconds(35)).atMost(PATIENCE).until(() -> !change.isDone());
+        await().during(STAGING_TIMEOUT.plusSeconds(3)).atMost(PATIENCE).until(() -> !change.isDone());
         assertThat(target.raft.snapshotBytesReceived()).isEqualTo(received);
         var load = replicas.load(leader.leadership().orElseThrow().log());
         target.raft.limitJoinRate(0);

@@ -27,6 +27,7 @@ final class ClusterUnderTest implements FaultContext {
     private final LocalCluster cluster;
     private final Workloads workloads;
     private final RandomGenerator random;
+    private final boolean allowsLongOutages;
     private final Consumer<String> notes;
     private final LongSupplier nanoTime;
     private final RetrySleeper pause = RetrySleeper.real();
@@ -36,10 +37,15 @@ final class ClusterUnderTest implements FaultContext {
     private volatile boolean hasMissed;
 
     ClusterUnderTest(
-            LocalCluster cluster, Workloads workloads, long seed, Consumer<String> notes, LongSupplier nanoTime) {
+            LocalCluster cluster,
+            Workloads workloads,
+            TortureSettings settings,
+            Consumer<String> notes,
+            LongSupplier nanoTime) {
         this.cluster = cluster;
         this.workloads = workloads;
-        this.random = new Random(seed);
+        this.random = new Random(settings.seed());
+        this.allowsLongOutages = settings.allowsLongOutages();
         this.brokenAt = nanoTime.getAsLong();
         this.notes = notes;
         this.nanoTime = nanoTime;
@@ -140,26 +146,28 @@ final class ClusterUnderTest implements FaultContext {
 
     @Override
     public void awaitService(Duration max) throws InterruptedException {
-        var end = nanoTime.getAsLong() + max.toNanos();
-        for (var workload : workloads.sending()) {
-            awaitService(workload, end, max);
-        }
+        awaitRecovery(max, this::outageAfter);
         workloads.loads().forEach(TortureLoad::served);
     }
 
-    private void awaitService(TenantWorkload workload, long end, Duration max) throws InterruptedException {
-        var load = workload.load();
-        while (!load.everyProtocolServedSince(brokenAt)) {
-            if (nanoTime.getAsLong() - end > 0) {
-                var where = cluster.shardCount() == 1
-                        ? ""
-                        : " of tenant " + workload.login().tenant() + " on shard " + workload.shard();
-                throw new FaultFailure(
-                        "the cluster did not recover from the fault: no service for " + load.notServedSince(brokenAt)
-                                + where + " within " + max.toSeconds() + " s; last failures: " + load.lastFailures());
+    /** Waits until all tenants are served, and describes the outage if that takes longer than the given time. */
+    private Optional<String> outageAfter(Duration max) throws InterruptedException {
+        var end = nanoTime.getAsLong() + max.toNanos();
+        for (var workload : workloads.sending()) {
+            var load = workload.load();
+            while (!load.everyProtocolServedSince(brokenAt)) {
+                if (nanoTime.getAsLong() - end > 0) {
+                    var where = cluster.shardCount() == 1
+                            ? ""
+                            : " of tenant " + workload.login().tenant() + " on shard " + workload.shard();
+                    return Optional.of("the cluster did not recover from the fault: no service for "
+                            + load.notServedSince(brokenAt) + where + " within " + max.toSeconds()
+                            + " s; last failures: " + load.lastFailures());
+                }
+                pause(POLL);
             }
-            pause(POLL);
         }
+        return Optional.empty();
     }
 
     @Override
@@ -241,11 +249,23 @@ final class ClusterUnderTest implements FaultContext {
 
     @Override
     public void reportLimitViolation(String limit) {
-        hasMissed = true;
-        notes.accept("FAILED: " + fault + ": " + limit);
+        if (allowsLongOutages) {
+            notes.accept("SLOW: " + fault + ": " + limit);
+        } else {
+            hasMissed = true;
+            notes.accept("FAILED: " + fault + ": " + limit);
+        }
     }
 
-    /** Returns whether any fault has reported a limit violation. */
+    @Override
+    public void reportLongOutage(String outage) {
+        if (!allowsLongOutages) {
+            throw new FaultFailure(outage);
+        }
+        reportLimitViolation(outage);
+    }
+
+    /** Returns whether any fault has reported a limit violation that fails the run. */
     boolean hasLimitViolation() {
         return hasMissed;
     }

@@ -204,5 +204,10 @@ record ConcurrentFaults(Fault first, Fault second) implements Fault {
         public void reportLimitViolation(String limit) {
             ground.reportLimitViolation(limit);
         }
+
+        @Override
+        public void reportLongOutage(String outage) {
+            ground.reportLongOutage(outage);
+        }
     }
 }

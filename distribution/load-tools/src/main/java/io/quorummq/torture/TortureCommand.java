@@ -116,6 +116,12 @@ public final class TortureCommand implements Callable<Integer> {
     private boolean pairs;
 
     @Option(
+            names = "--allow-long-outages",
+            description = "Report an outage or slowdown that exceeds its limit without failing the run, as on a"
+                    + " busy machine. The cluster must still recover within five more minutes")
+    private boolean allowsLongOutages;
+
+    @Option(
             names = "--rate",
             paramLabel = "N",
             defaultValue = "400",
@@ -225,6 +231,7 @@ public final class TortureCommand implements Callable<Integer> {
                 minutes == null ? Duration.ZERO : Duration.ofMinutes(minutes),
                 rounds,
                 pairs,
+                allowsLongOutages,
                 rate,
                 outlets,
                 messageSize,

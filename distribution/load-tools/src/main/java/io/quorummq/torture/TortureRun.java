@@ -171,7 +171,7 @@ public final class TortureRun {
 
     private boolean torture(LocalCluster cluster) throws Exception {
         var workloads = new Workloads(cluster, settings, nanoTime, clock, this::print);
-        var ground = new ClusterUnderTest(cluster, workloads, settings.seed(), this::print, nanoTime);
+        var ground = new ClusterUnderTest(cluster, workloads, settings, this::print, nanoTime);
         ResourceBaseline baseline;
         boolean isWhole;
         try (workloads) {

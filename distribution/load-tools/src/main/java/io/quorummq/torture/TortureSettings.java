@@ -19,6 +19,7 @@ import java.util.List;
  * @param time no fault is started after this time; zero to run the given number of rounds instead
  * @param rounds how often each fault is injected, if no time is given
  * @param pairs whether every third injection combines two faults
+ * @param allowsLongOutages whether an outage or slowdown beyond its limit is only reported
  * @param messagesPerSecond the total send rate across all protocols
  * @param outlets the kinds of destinations to send to
  * @param bodyLength the size of each message, in bytes
@@ -36,6 +37,7 @@ record TortureSettings(
         Duration time,
         int rounds,
         boolean pairs,
+        boolean allowsLongOutages,
         int messagesPerSecond,
         LoadDestinationKind outlets,
         int bodyLength,

@@ -36,7 +36,7 @@ final class TortureCommandTest {
         --spread --nodes=5          | 2 | [kill-shard-leader, heal, drain]
         """)
     void faultsFitTheSizeOfTheCluster(String options, int shards, String faults) throws IOException {
-        var settings = settings(options);
+        var settings = settings(directory, options);
 
         assertThat(settings.shards()).isEqualTo(shards);
         assertThat(settings.faults().stream()
@@ -61,10 +61,10 @@ final class TortureCommandTest {
         --shards=4 --faults=elastic --minutes=5 | --faults=elastic, allowed: elastic only as the single fault
         """)
     void invalidOptionIsNamed(String options, String error) {
-        assertThatThrownBy(() -> settings(options)).hasMessageStartingWith(error);
+        assertThatThrownBy(() -> settings(directory, options)).hasMessageStartingWith(error);
     }
 
-    private TortureSettings settings(String options) throws IOException {
+    static TortureSettings settings(Path directory, String options) throws IOException {
         var command = new TortureCommand(new SecureRandom(), InstantSource.system(), Map.of(), System::nanoTime);
         new CommandLine(command)
                 .setCaseInsensitiveEnumValuesAllowed(true)

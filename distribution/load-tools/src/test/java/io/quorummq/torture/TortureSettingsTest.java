@@ -54,6 +54,7 @@ final class TortureSettingsTest {
                 time,
                 rounds,
                 false,
+                false,
                 rate,
                 LoadDestinationKind.ALL,
                 BODY_BYTES,

@@ -52,11 +52,11 @@ final class FailoverClientCheck implements AutoCloseable {
     }
 
     /** Fails unless each client resumes within the given time. */
-    void requireFailover(Duration max) throws JMSException {
+    void requireFailover(FaultContext ground, Duration max) throws JMSException {
         for (var client : clients) {
-            client.requireMessage(max);
+            client.requireMessage(ground, max);
             client.sendAgain();
-            client.requireMessage(max);
+            client.requireMessage(ground, max);
         }
     }
 
@@ -64,13 +64,13 @@ final class FailoverClientCheck implements AutoCloseable {
      * Checks that an initial connection skips the unreachable host with which the given endpoints begin, and fails if
      * connecting takes longer than the given time.
      */
-    static void requireConnections(ClusterEndpoints access, Duration max) throws JMSException {
+    static void requireConnections(FaultContext ground, ClusterEndpoints access, Duration max) throws JMSException {
         for (var library : libraries(access).entrySet()) {
             var begun = System.nanoTime();
             connected(library.getValue(), access).close();
             var took = Duration.ofNanos(System.nanoTime() - begun);
             if (took.compareTo(max) > 0) {
-                throw new FaultFailure("an initial " + library.getKey() + " connection took " + took.toMillis()
+                ground.reportLongOutage("an initial " + library.getKey() + " connection took " + took.toMillis()
                         + " ms to skip an unreachable host");
             }
         }
@@ -106,11 +106,13 @@ final class FailoverClientCheck implements AutoCloseable {
             }
         }
 
-        void requireMessage(Duration max) throws JMSException {
-            if (consumer.receive(max.toMillis()) == null) {
-                throw new FaultFailure("a client of queue " + queue + " received no message within " + max.toSeconds()
-                        + " s after its node became unreachable");
-            }
+        void requireMessage(FaultContext ground, Duration max) throws JMSException {
+            FaultWaits.awaitMessage(
+                    ground,
+                    consumer,
+                    max,
+                    "a client of queue " + queue + " received no message within " + max.toSeconds()
+                            + " s after its node became unreachable");
         }
     }
 }

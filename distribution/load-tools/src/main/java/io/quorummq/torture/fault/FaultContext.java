@@ -12,6 +12,9 @@ import java.util.random.RandomGenerator;
 
 /** The context in which a fault runs: a healthy cluster under load, and the components that monitor it. */
 public interface FaultContext {
+    /** The additional time within which the cluster must recover after a {@linkplain #reportLongOutage long outage}. */
+    Duration RECOVERY_MAX = Duration.ofMinutes(5);
+
     /** Returns the cluster, which is healthy when a fault begins. */
     LocalCluster cluster();
 
@@ -125,10 +128,32 @@ public interface FaultContext {
     void note(String text);
 
     /**
-     * Reports that the cluster exceeded a limit on time or on the number of elections. The run has failed but
-     * continues, because it is still useful to know whether messages are lost.
+     * Reports that the cluster exceeded a limit on time or on the number of elections. Unless it allows long outages,
+     * the run has failed. It continues, because it is still useful to know whether messages are lost.
      */
     void reportLimitViolation(String limit);
+
+    /**
+     * Reports an outage or slowdown beyond its limit.
+     *
+     * @throws FaultFailure unless the run allows long outages
+     */
+    void reportLongOutage(String outage);
+
+    /**
+     * Waits for the end of an outage. One that exceeds the limit is {@linkplain #reportLongOutage reported}, and fails
+     * any run if it then lasts for another {@link #RECOVERY_MAX}.
+     */
+    default <E extends Exception> void awaitRecovery(Duration limit, Recovery<E> recovery) throws E {
+        var outage = recovery.await(limit);
+        if (outage.isPresent()) {
+            reportLongOutage(outage.get());
+            if (recovery.await(RECOVERY_MAX).isPresent()) {
+                throw new FaultFailure(
+                        "no recovery within another %d s: %s".formatted(RECOVERY_MAX.toSeconds(), outage.get()));
+            }
+        }
+    }
 
     /** Returns a random duration between the given bounds, inclusive. */
     default Duration randomDuration(Duration min, Duration max) {
@@ -142,5 +167,11 @@ public interface FaultContext {
     default void awaitHealthy() throws InterruptedException {
         cluster().placement().awaitSettledIfPartial();
         cluster().awaitHealthy(Duration.ofMinutes(4));
+    }
+
+    /** The end of an outage, for which a fault waits. */
+    interface Recovery<E extends Exception> {
+        /** Waits up to the given time, and describes the outage if it has not ended. */
+        Optional<String> await(Duration max) throws E;
     }
 }

@@ -2,7 +2,11 @@
 package io.quorummq.torture.fault;
 
 import io.quorummq.localcluster.LocalNode;
+import jakarta.jms.JMSException;
+import jakarta.jms.MessageConsumer;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Helpers with which faults wait for conditions. A timeout counts as a violated guarantee. */
 final class FaultWaits {
@@ -13,11 +17,23 @@ final class FaultWaits {
 
     private FaultWaits() {}
 
-    /** Waits until the condition holds, and fails with the given description after the timeout. */
+    /** Waits until the condition holds. After the timeout, the given description is reported as a long outage. */
     static void until(FaultContext ground, Duration max, String what, Condition condition) throws Exception {
-        if (!holdsWithin(ground, max, condition)) {
-            throw new FaultFailure("after %d s %s".formatted(max.toSeconds(), what));
-        }
+        until(ground, max, () -> "after %d s %s".formatted(max.toSeconds(), what), condition);
+    }
+
+    /** Like the other {@code until}, with a complete description that is created after the timeout. */
+    static void until(FaultContext ground, Duration max, Supplier<String> outage, Condition condition)
+            throws Exception {
+        ground.awaitRecovery(
+                max, time -> holdsWithin(ground, time, condition) ? Optional.empty() : Optional.of(outage.get()));
+    }
+
+    /** Waits for a consumer's next message. After the timeout, the given description is reported as a long outage. */
+    static void awaitMessage(FaultContext ground, MessageConsumer consumer, Duration max, String outage)
+            throws JMSException {
+        ground.awaitRecovery(
+                max, time -> consumer.receive(time.toMillis()) == null ? Optional.of(outage) : Optional.empty());
     }
 
     /** Returns whether the condition became true within the given time. */

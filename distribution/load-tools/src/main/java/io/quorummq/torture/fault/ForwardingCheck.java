@@ -43,13 +43,12 @@ public final class ForwardingCheck implements AutoCloseable {
     /** Waits until the producer has had another transaction confirmed, unless it has been stopped. */
     void awaitService(FaultContext ground) throws Exception {
         var before = producer.confirmed().length();
-        if (!FaultWaits.holdsWithin(
+        FaultWaits.until(
                 ground,
                 FaultWaits.WHOLE_MAX,
-                () -> producer.isClosed() || producer.confirmed().length() > before)) {
-            throw new FaultFailure("a producer on the home shard of tenant %s could not send for %d s; last failure: %s"
-                    .formatted(login.tenant(), FaultWaits.WHOLE_MAX.toSeconds(), producer.lastFailure()));
-        }
+                () -> "a producer on the home shard of tenant %s could not send for %d s; last failure: %s"
+                        .formatted(login.tenant(), FaultWaits.WHOLE_MAX.toSeconds(), producer.lastFailure()),
+                () -> producer.isClosed() || producer.confirmed().length() > before);
     }
 
     /** Fails unless all messages confirmed so far arrive once and in order. The cluster must be healthy. */

@@ -29,10 +29,11 @@ record GatewayCheck(FaultContext ground) {
         for (var node : ground.cluster().nodes()) {
             for (var protocol : JmsProtocol.values()) {
                 var failure = new AtomicReference<JMSException>();
-                if (!FaultWaits.holdsWithin(ground, FaultWaits.WHOLE_MAX, () -> logsIn(protocol, node, failure))) {
-                    throw new FaultFailure(
-                            "%s does not serve %s clients: %s".formatted(node.label(), protocol, failure.get()));
-                }
+                FaultWaits.until(
+                        ground,
+                        FaultWaits.WHOLE_MAX,
+                        () -> "%s does not serve %s clients: %s".formatted(node.label(), protocol, failure.get()),
+                        () -> logsIn(protocol, node, failure));
             }
         }
     }

@@ -59,13 +59,13 @@ final class KillShardLeaderFault implements Fault {
             for (var shard : shardsLedElsewhere(ground, victim)) {
                 probes.put(shard, new SendProbe(ground.cluster(), survivors, ground.loginOn(shard)));
             }
-            awaitService(probes.values());
+            awaitService(ground, probes.values());
             probes.values().forEach(SendProbe::reset);
             ground.note(victim.label());
             ground.markDisruption();
             victim.kill();
             ground.awaitService();
-            awaitService(probes.values());
+            awaitService(ground, probes.values());
             probes.forEach((shard, probe) -> record(ground, shard, probe));
         } finally {
             probes.values().forEach(SendProbe::close);
@@ -100,13 +100,16 @@ final class KillShardLeaderFault implements Fault {
         return List.of(moved);
     }
 
-    private static void awaitService(Collection<SendProbe> probes) throws InterruptedException {
-        try {
-            for (var probe : probes) {
-                probe.awaitService(FaultWaits.WHOLE_MAX);
-            }
-        } catch (TimeoutException e) {
-            throw new FaultFailure(String.valueOf(e.getMessage()));
+    private static void awaitService(FaultContext ground, Collection<SendProbe> probes) throws InterruptedException {
+        for (var probe : probes) {
+            ground.awaitRecovery(FaultWaits.WHOLE_MAX, max -> {
+                try {
+                    probe.awaitService(max);
+                    return Optional.empty();
+                } catch (TimeoutException e) {
+                    return Optional.of(String.valueOf(e.getMessage()));
+                }
+            });
         }
     }
 

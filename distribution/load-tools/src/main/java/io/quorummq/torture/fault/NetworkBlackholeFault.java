@@ -40,7 +40,7 @@ final class NetworkBlackholeFault implements Fault {
         var viaLeader = nodes.preferring(ground.cluster().nodes().indexOf(leader));
         var viaFollower = nodes.preferring(ground.cluster().nodes().indexOf(follower));
         var isCoreRelayed = ground.random().nextBoolean();
-        new UnreachableConsumerCheck(nodes.next())
+        new UnreachableConsumerCheck(ground, nodes.next())
                 .run(isCoreRelayed ? follower : leader, isCoreRelayed ? leader : follower);
 
         try (var direct = new FailoverClientCheck(viaLeader.next(), "stranded-");
@@ -48,9 +48,9 @@ final class NetworkBlackholeFault implements Fault {
             ground.markDisruption();
             leader.network().dropAllTraffic();
             ground.awaitService(SERVICE_MAX);
-            direct.requireFailover(SERVICE_MAX);
-            relayed.requireFailover(SERVICE_MAX);
-            FailoverClientCheck.requireConnections(viaLeader.next(), SERVICE_MAX);
+            direct.requireFailover(ground, SERVICE_MAX);
+            relayed.requireFailover(ground, SERVICE_MAX);
+            FailoverClientCheck.requireConnections(ground, viaLeader.next(), SERVICE_MAX);
         }
         ground.markDisruption();
         leader.network().heal();

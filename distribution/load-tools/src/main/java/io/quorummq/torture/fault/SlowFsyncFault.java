@@ -57,8 +57,9 @@ final class SlowFsyncFault implements Fault {
                 return;
             }
             if (measurement == MEASUREMENTS_MAX) {
-                throw new FaultFailure("a slow follower reduced the confirmation rate in %d measurements: %s"
+                ground.reportLongOutage("a slow follower reduced the confirmation rate in %d measurements: %s"
                         .formatted(measurement, rates));
+                return;
             }
         }
     }

@@ -7,6 +7,7 @@ import io.quorummq.localcluster.LocalNode;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSException;
+import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -24,9 +25,11 @@ final class UnreachableConsumerCheck {
     private static final String CORE = "vanished-core";
     private static final String AMQP = "vanished-amqp";
 
+    private final FaultContext ground;
     private final ClusterEndpoints access;
 
-    UnreachableConsumerCheck(ClusterEndpoints access) {
+    UnreachableConsumerCheck(FaultContext ground, ClusterEndpoints access) {
+        this.ground = ground;
         this.access = access;
     }
 
@@ -71,25 +74,26 @@ final class UnreachableConsumerCheck {
     }
 
     /** Receives the first message without acknowledging it, so that the others are prefetched. */
-    private static void prefetch(Connection connection, String queue) throws JMSException {
+    private void prefetch(Connection connection, String queue) throws JMSException {
         var session = connection.createSession(Session.CLIENT_ACKNOWLEDGE);
-        require(session.createConsumer(session.createQueue(queue)).receive(COMES_AGAIN_MAX.toMillis()) != null, queue);
+        requireMessage(session.createConsumer(session.createQueue(queue)), queue);
     }
 
-    private static void takeAll(Connection connection, String queue) throws JMSException {
+    private void takeAll(Connection connection, String queue) throws JMSException {
         try (var session = connection.createSession();
                 var consumer = session.createConsumer(session.createQueue(queue))) {
             for (int i = 0; i < MESSAGES; i++) {
-                require(consumer.receive(COMES_AGAIN_MAX.toMillis()) != null, queue);
+                requireMessage(consumer, queue);
             }
         }
     }
 
-    private static void require(boolean hasCome, String queue) {
-        if (!hasCome) {
-            throw new FaultFailure(
-                    "no message was received from queue " + queue + " within " + COMES_AGAIN_MAX.toSeconds() + " s");
-        }
+    private void requireMessage(MessageConsumer consumer, String queue) throws JMSException {
+        FaultWaits.awaitMessage(
+                ground,
+                consumer,
+                COMES_AGAIN_MAX,
+                "no message was received from queue " + queue + " within " + COMES_AGAIN_MAX.toSeconds() + " s");
     }
 
     private static int freePort() throws IOException {

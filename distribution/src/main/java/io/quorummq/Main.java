@@ -62,12 +62,17 @@ public final class Main {
     static int execute(String... words) {
         // The default writer of picocli does not detect a broken pipe.
         var out = new PrintWriter(System.out, true, Charset.defaultCharset());
-        return RootCommand.commandLine(List.of(words), commands()).setOut(out).execute(words);
+        return commandLineFor(words).setOut(out).execute(words);
     }
 
     /** Returns a parser with all commands registered. */
     public static CommandLine commandLine() {
         return RootCommand.commandLine(List.of(), commands());
+    }
+
+    /** Returns a parser for the given arguments. It has only the command that they name, and so is quick to create. */
+    public static CommandLine commandLineFor(String... words) {
+        return RootCommand.commandLine(List.of(words), commands());
     }
 
     private static Map<String, Supplier<Object>> commands() {

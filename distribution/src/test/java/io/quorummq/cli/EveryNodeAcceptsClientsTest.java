@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.Main;
 import io.quorummq.config.ClusterInitializer;
 import io.quorummq.config.ClusterPlan;
 import io.quorummq.config.InitialCredentialProvider;
@@ -22,8 +21,6 @@ import io.quorummq.system.ReservedPorts;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -232,13 +229,6 @@ final class EveryNodeAcceptsClientsTest {
     }
 
     private String command(Node node, String... words) {
-        var arguments = new ArrayList<>(List.of(words));
-        arguments.add("--home=" + homes.get(indexOf(node)).directory());
-        var out = new StringWriter();
-        Main.commandLine()
-                .setOut(new PrintWriter(out, true))
-                .setErr(new PrintWriter(out, true))
-                .execute(arguments.toArray(String[]::new));
-        return out.toString();
+        return InProcessCommand.run(homes.get(indexOf(node)), words).output();
     }
 }

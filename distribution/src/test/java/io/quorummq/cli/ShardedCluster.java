@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.Main;
 import io.quorummq.cluster.ClusterStatus;
 import io.quorummq.cluster.PlacementStatus;
 import io.quorummq.config.ClusterInitializer;
@@ -24,13 +23,10 @@ import io.quorummq.system.ReservedPorts;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -53,9 +49,6 @@ public final class ShardedCluster implements AutoCloseable {
     private final Path directory;
     private final int offset;
     private final Map<String, Node> running = new ConcurrentSkipListMap<>();
-
-    /** The exit code of a command, and everything that it printed. */
-    public record Result(int exitCode, String output) {}
 
     /** Creates the instance directories, with ports for one more node, but starts no node. */
     public ShardedCluster(Path directory, int nodes, int shards) throws IOException {
@@ -155,15 +148,8 @@ public final class ShardedCluster implements AutoCloseable {
         return result.output();
     }
 
-    public Result commandOn(String label, String... words) {
-        var arguments = new ArrayList<>(List.of(words));
-        arguments.add("--home=" + home(label).directory());
-        var out = new StringWriter();
-        var exitCode = Main.commandLine()
-                .setOut(new PrintWriter(out, true))
-                .setErr(new PrintWriter(out, true))
-                .execute(arguments.toArray(String[]::new));
-        return new Result(exitCode, out.toString());
+    public InProcessCommand commandOn(String label, String... words) {
+        return InProcessCommand.run(home(label), words);
     }
 
     public ClusterStatus status() {

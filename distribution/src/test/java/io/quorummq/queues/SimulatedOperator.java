@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
@@ -50,31 +51,39 @@ final class SimulatedOperator {
     private final CmqClient cmq;
     private final SecureRandom random = new SecureRandom();
     private final StringWriter err = new StringWriter();
-    /** Reused, because creating a command line takes longer than most commands. */
-    private final CommandLine line;
+    /** The parsers by command and subcommand, because creating one takes longer than most commands. */
+    private final Map<List<String>, CommandLine> parsers = new HashMap<>();
     /** The receipt handles of the last receive, keyed by parameter name. */
     private Map<String, String> handles = Map.of();
 
     SimulatedOperator(TestNode node, CmqClient cmq) {
         this.node = node;
         this.cmq = cmq;
-        this.line = RootCommand.commandLine(
-                        new QueueCommand(commands()),
-                        new SendCommand(commands(), InputStream.nullInputStream()),
-                        new ReceiveCommand(commands(), new PrintStream(OutputStream.nullOutputStream())),
-                        new MessageCommand(commands()),
-                        new TopicCommand(commands()),
-                        new TraceCommand(commands()),
-                        new TenantCommand(commands()),
-                        new ShardCommand(new PeerConnector(), RetrySleeper.real()),
-                        new ConnectionsCommand(commands()),
-                        new DefinitionsCommand(commands(), new PeerConnector(), InputStream.nullInputStream(), random),
-                        new SubscriptionCommand(commands()),
-                        new PublishCommand(commands(), InputStream.nullInputStream()),
-                        new CredentialCommand(new PeerConnector(), random),
-                        new ClusterCommand(new PeerConnector(), node, random, RetrySleeper.real(), System::nanoTime),
-                        new ConfigCommand(new PeerConnector(), question -> Optional.empty()),
-                        new BackupCommand(new PeerConnector()))
+    }
+
+    private CommandLine parser(List<String> words) {
+        var all = new HashMap<String, Supplier<Object>>();
+        all.put("queue", () -> new QueueCommand(commands()));
+        all.put("send", () -> new SendCommand(commands(), InputStream.nullInputStream()));
+        all.put("receive", () -> new ReceiveCommand(commands(), new PrintStream(OutputStream.nullOutputStream())));
+        all.put("message", () -> new MessageCommand(commands()));
+        all.put("topic", () -> new TopicCommand(commands()));
+        all.put("trace", () -> new TraceCommand(commands()));
+        all.put("tenant", () -> new TenantCommand(commands()));
+        all.put("shard", () -> new ShardCommand(new PeerConnector(), RetrySleeper.real()));
+        all.put("connections", () -> new ConnectionsCommand(commands()));
+        all.put(
+                "definitions",
+                () -> new DefinitionsCommand(commands(), new PeerConnector(), InputStream.nullInputStream(), random));
+        all.put("subscription", () -> new SubscriptionCommand(commands()));
+        all.put("publish", () -> new PublishCommand(commands(), InputStream.nullInputStream()));
+        all.put("credential", () -> new CredentialCommand(new PeerConnector(), random));
+        all.put(
+                "cluster",
+                () -> new ClusterCommand(new PeerConnector(), node, random, RetrySleeper.real(), System::nanoTime));
+        all.put("config", () -> new ConfigCommand(new PeerConnector(), question -> Optional.empty()));
+        all.put("backup", () -> new BackupCommand(new PeerConnector()));
+        return RootCommand.commandLine(words, all)
                 .setOut(new PrintWriter(new StringWriter()))
                 .setErr(new PrintWriter(err, true));
     }
@@ -109,6 +118,7 @@ final class SimulatedOperator {
     /** Runs a command and returns its exit code and stderr, or an empty string on success. */
     String runCommand(List<String> words) {
         err.getBuffer().setLength(0);
+        var line = parsers.computeIfAbsent(words.stream().limit(2).toList(), this::parser);
         var code = line.execute(Stream.concat(
                         words.stream(),
                         Stream.of("--home", node.home().directory().toString()))

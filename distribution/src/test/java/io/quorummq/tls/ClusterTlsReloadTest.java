@@ -4,7 +4,7 @@ package io.quorummq.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.Main;
+import io.quorummq.cli.InProcessCommand;
 import io.quorummq.config.ClusterInitializer;
 import io.quorummq.config.ClusterPlan;
 import io.quorummq.config.InitialCredentialProvider;
@@ -17,8 +17,6 @@ import io.quorummq.queues.TestNode;
 import io.quorummq.system.ReservedPorts;
 import io.quorummq.tls.TestAuthority.Identity;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Files;
@@ -167,17 +165,9 @@ final class ClusterTlsReloadTest {
     }
 
     private void awaitStatus(Consumer<String> condition) {
-        await().atMost(PATIENCE).pollInterval(Duration.ofMillis(300)).untilAsserted(() -> {
-            var out = new StringWriter();
-            Main.commandLine()
-                    .setOut(new PrintWriter(out, true))
-                    .setErr(new PrintWriter(out, true))
-                    .execute(
-                            "cluster",
-                            "status",
-                            "--home",
-                            homes.get(0).directory().toString());
-            condition.accept(out.toString());
-        });
+        await().atMost(PATIENCE)
+                .pollInterval(Duration.ofMillis(300))
+                .untilAsserted(() -> condition.accept(
+                        InProcessCommand.run(homes.get(0), "cluster", "status").output()));
     }
 }

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.Main;
+import io.quorummq.cli.InProcessCommand;
 import io.quorummq.config.Port;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.queues.TestNode;
@@ -17,8 +17,6 @@ import jakarta.jms.JMSContext;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
@@ -145,13 +143,9 @@ final class NodeTlsReloadTest {
     }
 
     private static String status(TestNode node) {
-        var out = new StringWriter();
-        Main.commandLine()
-                .setOut(new PrintWriter(out, true))
-                .setErr(new PrintWriter(out, true))
-                .execute("cluster", "status", "--home", node.home().directory().toString());
-        assertThat(out.toString()).contains(" leader ");
-        return out.toString();
+        var status = InProcessCommand.run(node.home(), "cluster", "status").output();
+        assertThat(status).contains(" leader ");
+        return status;
     }
 
     private static String metrics(TestNode node) throws IOException {

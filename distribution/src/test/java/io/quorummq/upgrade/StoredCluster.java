@@ -4,7 +4,7 @@ package io.quorummq.upgrade;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.Main;
+import io.quorummq.cli.InProcessCommand;
 import io.quorummq.cluster.ClusterStatus;
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqClientSettings;
@@ -17,8 +17,6 @@ import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSException;
 import jakarta.jms.XAConnection;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.net.URI;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -32,7 +30,6 @@ import java.util.List;
 import java.util.Properties;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.activemq.artemis.jms.client.ActiveMQXAConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
@@ -205,27 +202,19 @@ final class StoredCluster implements AutoCloseable, InstantSource {
                 LOGIN.secretKey());
     }
 
-    /** Returns the cluster status as the first node reports it to an operator. */
     /** Returns the data directory of the first node. */
     Path data() {
         return homes.get(0).data();
     }
 
+    /** Returns the cluster status as the first node reports it to an operator. */
     ClusterStatus status() {
         return ClusterStatus.parse(command("cluster", "status", "--json").getBytes(UTF_8));
     }
 
     /** Runs a command on the first node, and returns everything that it printed. */
     String command(String... words) {
-        var out = new StringWriter();
-        Main.commandLine()
-                .setOut(new PrintWriter(out, true))
-                .setErr(new PrintWriter(out, true))
-                .execute(Stream.concat(
-                                Stream.of(words),
-                                Stream.of("--home=" + homes.get(0).directory()))
-                        .toArray(String[]::new));
-        return out.toString();
+        return InProcessCommand.run(homes.get(0), words).output();
     }
 
     /** Returns the names of the nodes. */

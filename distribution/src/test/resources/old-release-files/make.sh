@@ -1,6 +1,6 @@
 #!/bin/sh
-# Records a release in the directory named after its commit: its stored instance directories, interface.txt, properties.txt, and
-# the results in session.txt. The requests in session.txt, keys.txt and command-lines.txt are written by hand.
+# Records a release in the directory named after its commit: its own jars, its stored instance directories, interface.txt,
+# properties.txt, and the results in session.txt. The requests in session.txt, keys.txt and command-lines.txt are written by hand.
 # Usage: make.sh COMMIT INSTALLATION
 set -eu
 
@@ -16,7 +16,8 @@ export QUORUMMQ_SECRET_ID=AKIDstored QUORUMMQ_SECRET_KEY=secretKeyOfTheStored
 # Each release has ports of its own, so that their tests can run at the same time.
 case $1 in
     1841587) level=1 offset=3900 raft_port=16411 ;;
-    1c7f8178) level=3 offset=3910 raft_port=16421 ;;
+    1c7f8178) level=3 offset=3910 raft_port=16421 push_port=16430 ;;
+    15378a13) level=4 offset=3890 raft_port=16441 push_port=16450 ;;
 esac
 mqtt_client=$HOME/.m2/repository/org/eclipse/paho/org.eclipse.paho.client.mqttv3/1.2.5/org.eclipse.paho.client.mqttv3-1.2.5.jar
 
@@ -82,13 +83,38 @@ fill_level_3() {
     "$1/bin/quorummq" credential add AKIDwriter --secret-key=keyOfTheWriter --role writer
     : >filled
     # ActiveMQ Classic's client would put the host name into message ids.
-    java -Dactivemq.idgenerator.hostname=localhost -cp "classes:$installation/lib/*:$mqtt_client" \
-        "$release/FillLevel3.java" "$offset" $# "$directory/facts.properties" >filled &
+    java -Dactivemq.idgenerator.hostname=localhost "-Dpush.port=$push_port" -cp "classes:$installation/lib/*:$mqtt_client" \
+        "$here/FillLevel3.java" "$offset" $# "$directory/facts.properties" >filled &
     filler=$!
     until grep -q '^filled' filled; do
         kill -0 $filler
         sleep 0.2
     done
+}
+
+# The applied configuration differs from broker.xml, so that a test can tell which of them is in effect.
+fill_level_4() {
+    sed -e '/<addresses>/a\
+      <address name="applied"><anycast><queue name="applied"/></anycast></address>' -e '/<address-settings>/a\
+      <address-setting match="spread.far-full">\
+        <max-size-messages>2</max-size-messages>\
+        <address-full-policy>FAIL</address-full-policy>\
+      </address-setting>' "$1/etc/broker.xml" >applied.xml
+    "$1/bin/quorummq" config apply applied.xml
+    "$1/bin/quorummq" tenant create spread --shard 1
+    "$1/bin/quorummq" tenant set spread spread=1
+    "$1/bin/quorummq" credential add AKIDspread --secret-key=keyOfTheSpread --tenant spread --role quorummq-admin
+    "$1/bin/quorummq" credential add AKIDfar --secret-key=keyOfTheFar --tenant spread --role quorummq-admin --near far-full
+    "$1/bin/quorummq" shard split --tenant spread --prefix far --yes
+    java -cp "$installation/lib/*" "$here/FillLevel4.java" "$offset" $# "$directory/facts.properties"
+    "$1/bin/quorummq" shard outboxes | grep far-full
+}
+
+# Copies what a rolling upgrade needs. The libraries are those of the current build.
+copy_installation() {
+    mkdir -p "$release/installation/lib"
+    cp -R "$installation/bin" "$installation/etc" "$release/installation"
+    cp "$installation"/lib/*-SNAPSHOT.jar "$release/installation/lib"
 }
 
 # Fills the cluster of these homes and packs what an operator would take along.
@@ -102,28 +128,34 @@ store() {
     "$1/bin/quorummq" credential remove AKIDremoved
     java -cp "$installation/lib/*" "$here/Fill.java" "$offset" $# "$directory/facts.properties"
     [ "$level" = 1 ] || fill_level_3 "$@"
+    [ "$level" -lt 4 ] || fill_level_4 "$@"
     stop
     for home in "$@"; do sed -i "s|^installed=.*|installed='/opt/quorummq'|" "$home/bin/quorummq"; done
     tar -C "$directory" --sort=name --owner=0 --group=0 --exclude=log --exclude=reserve --exclude=said \
         --exclude=in_use.lock -czf "$release/$(basename "$directory").tar.gz" .
 }
 
+copy_installation
 cd "$scratch"
 programs=$here/../../java/io/quorummq/upgrade
 javac -d classes -cp "$installation/lib/*" "$programs/PublicInterface.java" "$programs/Session.java"
 [ "$level" = 1 ] || javac -d classes -cp "$installation/lib/*" "$programs/Mqtt5Connection.java"
 
-"$installation/bin/quorummq" create one-node/n1 --port-offset "$offset"
+# The shards' ports follow from the Raft port, and with the default they would be those of other releases.
+set --
+[ "$level" -lt 4 ] || set -- --shards 2 --raft-port "$raft_port"
+"$installation/bin/quorummq" create one-node/n1 --port-offset "$offset" "$@"
 store one-node one-node/n1
 
 "$installation/bin/quorummq" create empty --port-offset "$offset"
 configure empty
 start empty
-java -cp "classes:$installation/lib/*" io.quorummq.upgrade.Session "$release/session.txt" empty \
+java -cp "classes:$installation/lib/*:$installation/lib/tools/*" io.quorummq.upgrade.Session "$release/session.txt" empty \
     $((8080 + offset)) $((9090 + offset)) $QUORUMMQ_SECRET_ID $QUORUMMQ_SECRET_KEY
 stop
 java -cp "classes:$installation/lib/*:$installation/lib/tools/*" io.quorummq.upgrade.PublicInterface >"$release/interface.txt"
 grep -o '[$]{quorummq[^}]*}' "$installation/etc/broker.xml" | sort -u >"$release/properties.txt"
 
-"$installation/bin/quorummq" create three-nodes --nodes 3 --port-offset "$offset" --raft-port "$raft_port"
+[ "$level" -ge 4 ] || set -- --raft-port "$raft_port"
+"$installation/bin/quorummq" create three-nodes --nodes 3 --port-offset "$offset" "$@"
 store three-nodes three-nodes/n1 three-nodes/n2 three-nodes/n3

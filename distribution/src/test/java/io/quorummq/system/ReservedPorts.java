@@ -22,7 +22,7 @@ public final class ReservedPorts {
     private static final Queue<PortReservation> LATEST = new ArrayDeque<>();
 
     /** The offsets of the instance directories that earlier releases wrote, whose ports cannot be changed. */
-    private static final List<Integer> RELEASE_OFFSETS = List.of(3900, 3901, 3902, 3910, 3911, 3912);
+    private static final List<Integer> RELEASE_OFFSETS = List.of(3890, 3891, 3892, 3900, 3901, 3902, 3910, 3911, 3912);
 
     private static final Map<Integer, DatagramSocket> RELEASE_PORTS = new HashMap<>();
 

@@ -14,7 +14,7 @@ final class ShellScriptsIT {
     void shellcheckReportsNoFindings(@TempDir Path scratch) throws Exception {
         TestPrerequisites.programs("shellcheck");
         var search = new ProcessBuilder(
-                "grep", "-rlI", "^#!.*sh$", "../quorummq", "../.ci", "src", "node/src", "--exclude-dir=old-release");
+                "grep", "-rlI", "^#!.*sh$", "../quorummq", "../.ci", "src", "node/src", "--exclude-dir=installation");
         var scripts = DistributionLauncher.run(search, scratch, TestCluster.PATIENCE)
                 .out()
                 .lines()

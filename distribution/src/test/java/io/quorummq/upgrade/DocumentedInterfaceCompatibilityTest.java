@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.quorummq.Main;
 import io.quorummq.admin.AdminSettings;
+import io.quorummq.core.artemis.LoginPlugin;
 import io.quorummq.core.artemis.configuration.EngineSettings;
+import io.quorummq.core.login.LoginSettings;
 import io.quorummq.core.memory.MemoryBudget;
+import io.quorummq.node.backup.BackupSettings;
 import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.rest.transport.RestSettings;
 import java.io.IOException;
@@ -49,10 +52,10 @@ final class DocumentedInterfaceCompatibilityTest {
 
     @Test
     void allDocumentedCommandLinesStillParse() throws IOException {
-        assertThat(lines("command-lines.txt"))
-                .allSatisfy(line -> assertThatCode(() -> Main.commandLine()
-                                .parseArgs(line.replaceFirst("quorummq ", "").split(" ")))
-                        .doesNotThrowAnyException());
+        assertThat(lines("command-lines.txt")).allSatisfy(line -> {
+            var words = line.replaceFirst("quorummq ", "").split(" ");
+            assertThatCode(() -> Main.commandLineFor(words).parseArgs(words)).doesNotThrowAnyException();
+        });
     }
 
     @Test
@@ -115,6 +118,8 @@ final class DocumentedInterfaceCompatibilityTest {
             case "QueuePlugin" -> EngineSettings.of(properties);
             case "ReplicationPlugin" -> ReplicationSettings.of(properties, HEAP_BYTES);
             case "AdminPlugin" -> AdminSettings.of(withHttps(properties));
+            case "LoginPlugin" -> LoginSettings.of(LoginPlugin.class, properties);
+            case "BackupPlugin" -> BackupSettings.of(properties);
             default -> RestSettings.of(withHttps(properties), new MemoryBudget(2 * HEAP_BYTES));
         };
     }

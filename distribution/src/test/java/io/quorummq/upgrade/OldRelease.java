@@ -4,7 +4,6 @@ package io.quorummq.upgrade;
 import io.quorummq.config.InstallationDirectory;
 import java.io.File;
 import java.io.IOException;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,8 +11,9 @@ import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 
 /**
- * An installation of the first release (commit 1841587). Its own JAR files, launcher and templates are test data. Its
- * libraries come from the current distribution, plus the servlet and Ratis metrics libraries that only the tests have.
+ * An installation of an earlier release. Its own JAR files, launcher and templates are test data. Its
+ * libraries come from the current distribution, plus the servlet and Ratis metrics libraries that only the tests
+ * and the first release have.
  */
 public final class OldRelease {
     private static final String OWN_CLASSES = "io/quorummq/";
@@ -23,8 +23,8 @@ public final class OldRelease {
     private OldRelease() {}
 
     /** Assembles the installation in the given directory, which is created. */
-    public static InstallationDirectory assemble(Path directory) throws IOException {
-        var files = files();
+    public static InstallationDirectory assemble(ReleaseFixtures release, Path directory) throws IOException {
+        var files = files(release);
         try (var tree = Files.walk(files)) {
             for (var file : tree.toList()) {
                 Files.copy(file, directory.resolve(files.relativize(file).toString()));
@@ -45,7 +45,8 @@ public final class OldRelease {
         }
         for (var entry : List.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))) {
             var jar = Path.of(entry);
-            if (ONLY_IN_TESTS.matcher(jar.getFileName().toString()).matches()) {
+            if (release == ReleaseFixtures.LEVEL_1
+                    && ONLY_IN_TESTS.matcher(jar.getFileName().toString()).matches()) {
                 Files.createSymbolicLink(lib.resolve(jar.getFileName()), jar);
             }
         }
@@ -59,12 +60,8 @@ public final class OldRelease {
     }
 
     /** Returns the directory with the old release's own files. */
-    static Path files() {
-        try {
-            return Path.of(OldRelease.class.getResource("/old-release").toURI());
-        } catch (URISyntaxException e) {
-            throw new IllegalStateException(e);
-        }
+    static Path files(ReleaseFixtures release) {
+        return release.file("installation");
     }
 
     private static boolean isOurs(Path jar) throws IOException {

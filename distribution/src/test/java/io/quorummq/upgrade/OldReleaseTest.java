@@ -10,15 +10,17 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.spi.ToolProvider;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests that the old release can still run with the current libraries. */
+/** Tests that each earlier release can still run with the current libraries. */
 final class OldReleaseTest {
-    @Test
-    void currentLibrariesProvideAllClassesUsedByOldRelease() throws IOException {
+    @ParameterizedTest
+    @EnumSource
+    void currentLibrariesProvideAllClassesUsedByOldRelease(ReleaseFixtures release) throws IOException {
         var words = new ArrayList<>(List.of(
                 "--multi-release", "17", "--missing-deps", "--class-path", System.getProperty("java.class.path")));
-        try (var jars = Files.newDirectoryStream(OldRelease.files().resolve("lib"))) {
+        try (var jars = Files.newDirectoryStream(OldRelease.files(release).resolve("lib"))) {
             jars.forEach(jar -> words.add(jar.toString()));
         }
         var said = new StringWriter();

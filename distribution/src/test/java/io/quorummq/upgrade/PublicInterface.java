@@ -19,6 +19,8 @@ final class PublicInterface {
     /** The classes that configuration files or user programs refer to by name. */
     private static final List<String> CLASSES = List.of(
             "io.quorummq.core.artemis.QueuePlugin",
+            "io.quorummq.core.artemis.LoginPlugin",
+            "io.quorummq.node.backup.BackupPlugin",
             "io.quorummq.replication.ReplicationPlugin",
             "io.quorummq.rest.CmqBridge",
             "io.quorummq.admin.AdminPlugin",
@@ -37,8 +39,10 @@ final class PublicInterface {
     static List<String> lines() throws ReflectiveOperationException {
         var lines = new ArrayList<>(options("quorummq", commandLine()).toList());
         for (var name : CLASSES) {
-            lines.add("class " + name);
-            methods(Class.forName(name)).forEach(lines::add);
+            if (PublicInterface.class.getResource("/" + name.replace('.', '/') + ".class") != null) {
+                lines.add("class " + name);
+                methods(Class.forName(name)).forEach(lines::add);
+            }
         }
         return lines;
     }

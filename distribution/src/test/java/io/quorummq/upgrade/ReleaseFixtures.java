@@ -5,21 +5,33 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * The fixtures that make.sh recorded for each earlier release: the instance directories that the release wrote, and its
- * commands, actions and configuration keys.
+ * The fixtures that make.sh recorded for each earlier release: its own jars, the instance directories that it wrote, and
+ * its commands, actions and configuration keys.
  */
 public enum ReleaseFixtures {
-    LEVEL_1("1841587", 0),
-    LEVEL_3("1c7f8178", 16_430);
+    LEVEL_1("1841587", 1, 0),
+    LEVEL_3("1c7f8178", 3, 16_430),
+    LEVEL_4("15378a13", 4, 16_450);
 
     private static final Path DIRECTORY = Path.of("src/test/resources/old-release-files");
 
     private final String commit;
+    private final int level;
     private final int pushPort;
 
-    ReleaseFixtures(String commit, int pushPort) {
+    ReleaseFixtures(String commit, int level, int pushPort) {
         this.commit = commit;
+        this.level = level;
         this.pushPort = pushPort;
+    }
+
+    static ReleaseFixtures newest() {
+        return values()[values().length - 1];
+    }
+
+    /** Returns the highest feature level that the release supports. */
+    int level() {
+        return level;
     }
 
     /** Returns the loopback port that the stored push subscription calls, or 0 if there is none. */

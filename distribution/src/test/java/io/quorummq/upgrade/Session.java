@@ -45,7 +45,7 @@ final class Session {
     /** Garbage collection metrics are excluded, because they appear only after the first collection. */
     private static final Pattern METRIC = Pattern.compile("(quorummq|process|system|jvm_memory)_\\S*");
 
-    private static final Pattern HANDLE = Pattern.compile("\"receiptHandle\":\"(\\w+)\"");
+    private static final Pattern HANDLE = Pattern.compile("\"receiptHandle\" *: *\"(\\w+)\"");
     private static final Pattern CODE = Pattern.compile("\"code\":(\\d+),\"message\":\"(\\(\\d+\\))?");
     private static final Pattern API3_ERROR = Pattern.compile("\"Code\":\"([\\w.]+)\"");
 
@@ -63,7 +63,9 @@ final class Session {
             "trace",
             "tenant",
             "connections",
-            "definitions");
+            "definitions",
+            "message",
+            "config");
 
     private final String home;
     private final int cmqPort;
@@ -115,6 +117,7 @@ final class Session {
         var words = List.of(request.replace("RECEIPT_HANDLE", receiptHandle).split(" "));
         return switch (words.get(0)) {
             case "quorummq" -> command(words.subList(1, words.size()));
+            case "REST" -> rest(words.get(1), words.get(2), words.size() > 3 ? words.get(3) : "");
             case "TC3" -> api3(words.get(1), words.get(2), words.get(3));
             default -> words.get(1).matches("/(health|metrics).*") ? admin(words.get(1)) : cmq(words);
         };
@@ -129,6 +132,7 @@ final class Session {
         var code = quorummq.setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(new StringWriter()))
                 .execute(all.toArray(String[]::new));
+        noteReceiptHandle(out.toString());
         return code + members(out.toString());
     }
 
@@ -163,10 +167,29 @@ final class Session {
                 ? HttpRequest.newBuilder(URI.create(url + "?" + encoded))
                 : HttpRequest.newBuilder(URI.create(url)).POST(BodyPublishers.ofString(encoded));
         var answer = http.send(request.build(), BodyHandlers.ofString()).body();
-        var handle = HANDLE.matcher(answer);
-        receiptHandle = handle.find() ? handle.group(1) : receiptHandle;
+        noteReceiptHandle(answer);
         var code = CODE.matcher(answer);
         return (code.find() ? code.group(1) + (code.group(2) == null ? "" : code.group(2)) : answer) + members(answer);
+    }
+
+    private void noteReceiptHandle(String json) {
+        var handle = HANDLE.matcher(json);
+        receiptHandle = handle.find() ? handle.group(1) : receiptHandle;
+    }
+
+    /** Calls the REST API. NOW in the path stands for the current second. */
+    private String rest(String method, String path, String body) throws IOException, InterruptedException {
+        var url =
+                "http://127.0.0.1:" + cmqPort + "/api/v1" + path.replace("NOW", "" + System.currentTimeMillis() / 1000);
+        var request = HttpRequest.newBuilder(URI.create(url))
+                .header(
+                        "Authorization",
+                        "Basic " + Base64.getEncoder().encodeToString((secretId + ":" + secretKey).getBytes(UTF_8)))
+                .method(method, BodyPublishers.ofString(body));
+        var response = http.send(request.build(), BodyHandlers.ofString());
+        noteReceiptHandle(response.body());
+        // The members of the OpenAPI document describe the API, and are not part of it.
+        return response.statusCode() + (path.equals("/openapi.json") ? "" : members(response.body()));
     }
 
     /** A call of API 3.0, whose outcome is its error code or OK. NOW in the body stands for the current second. */

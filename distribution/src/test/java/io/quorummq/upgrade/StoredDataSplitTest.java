@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that a cluster of the last release opens with one shard, and that its stored tenant can then be split off. */
+/** Tests that a cluster of the last release without shards opens with one shard, and that its stored tenant can then be split off. */
 @Tag("slow")
 final class StoredDataSplitTest {
     private static final Duration WAIT = Duration.ofSeconds(20);

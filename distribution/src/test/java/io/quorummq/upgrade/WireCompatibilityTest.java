@@ -44,7 +44,7 @@ final class WireCompatibilityTest {
 
     @BeforeAll
     static void load() throws IOException {
-        try (var own = Files.list(OldRelease.files().resolve("lib"))) {
+        try (var own = Files.list(OldRelease.files(ReleaseFixtures.LEVEL_1).resolve("lib"))) {
             var libraries = Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
                     .map(Path::of);
             var all = Stream.concat(own, libraries)

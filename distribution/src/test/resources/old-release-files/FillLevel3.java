@@ -26,14 +26,14 @@ import org.eclipse.paho.client.mqttv3.MqttClient;
 import org.eclipse.paho.client.mqttv3.MqttConnectOptions;
 
 /**
- * Runs after Fill.java and uses the features that the first release did not have, for StoredLevel3DataTest to find. make.sh has
+ * Runs after Fill.java and uses the features that the first release did not have, for StoredLevel3DataContract to find. make.sh has
  * created the tenant and the credentials.
  */
 final class FillLevel3 {
     private static final String USER = System.getenv("QUORUMMQ_SECRET_ID");
     private static final String KEY = System.getenv("QUORUMMQ_SECRET_KEY");
     private static final Duration WAIT = Duration.ofSeconds(30);
-    private static final int ENDPOINT_PORT = 16430;
+    private static final int ENDPOINT_PORT = Integer.getInteger("push.port");
 
     private final Properties facts = new Properties();
     private final CmqClient cmq;
@@ -222,7 +222,7 @@ final class FillLevel3 {
                 "SUBSCRIBE\nid:1\ndestination:news-stomp\nsubscription-type:MULTICAST\n"
                         + "durable-subscription-name:news\nreceipt:2\n\n",
                 "UNSUBSCRIBE\nid:1\nreceipt:3\n\n",
-                // This release creates the subscription as an anycast queue, which gets only what is addressed to it.
+                // Level 3 creates the subscription as an anycast queue, which gets only what is addressed to it.
                 "SEND\ndestination:news-stomp\\c\\cstomp-client.news\npersistent:true\nreceipt:4\n\nold"
             }) {
                 out.write((frame + "\0").getBytes(UTF_8));

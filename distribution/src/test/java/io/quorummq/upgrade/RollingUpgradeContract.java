@@ -1,0 +1,321 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.upgrade;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.quorummq.cluster.ClusterFeatureLevels;
+import io.quorummq.cluster.ClusterStatus;
+import io.quorummq.config.InstallationDirectory;
+import io.quorummq.config.Port;
+import io.quorummq.localcluster.ClusterSettings;
+import io.quorummq.localcluster.LocalCluster;
+import io.quorummq.localcluster.LocalNode;
+import io.quorummq.localcluster.NodeCommandResult;
+import io.quorummq.testing.TestSeed;
+import io.quorummq.torture.history.ClientHistory;
+import io.quorummq.torture.load.LoadProtocol;
+import io.quorummq.torture.load.LoadSettings;
+import io.quorummq.torture.load.TortureLoad;
+import jakarta.jms.JMSException;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.apache.qpid.jms.JmsConnectionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tests a rolling upgrade with nodes of an earlier release and the current version side by side, following
+ * docs/operations/upgrades.md.
+ */
+abstract class RollingUpgradeContract {
+    private static final Logger LOG = LoggerFactory.getLogger(RollingUpgradeContract.class);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    /** The feature level of the first release whose leader has a relay port. */
+    private static final int RELAY_LEVEL = 4;
+
+    private static final int BODY_LENGTH = 200;
+    private static final int MESSAGES_PER_SECOND = 30;
+    /**
+     * Long enough for a delay to span a leader change, but short because the end of the test waits for all delayed
+     * messages.
+     */
+    private static final int DELAY_SECONDS_MAX = 8;
+
+    /**
+     * Matches the client errors that must not occur. A stopped node or a missing leader must never cause a permanent
+     * rejection: clients retry and are then served.
+     */
+    private static final Pattern REFUSAL = Pattern.compile("rejected: code (?!6000.*leader)"
+            + "|JMSSecurityException|InvalidDestinationException|ResourceAllocationException"
+            + "|amqp:(unauthorized-access|not-allowed|not-found|not-implemented|decode-error|resource-limit-exceeded)");
+
+    @TempDir
+    private Path directory;
+
+    private final ReleaseFixtures release;
+    private final Set<String> upgraded = new HashSet<>();
+    private InstallationDirectory old;
+    private InstallationDirectory today;
+    private LocalCluster cluster;
+    private ClientHistory history;
+    private TortureLoad load;
+    private LocalNode n1;
+    private LocalNode n2;
+    private LocalNode n3;
+
+    RollingUpgradeContract(ReleaseFixtures release) {
+        this.release = release;
+    }
+
+    @BeforeEach
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    void startOldNodesAndLoad() throws Exception {
+        old = OldRelease.assemble(release, directory.resolve("old"));
+        today = OldRelease.currentInstallation();
+        var settings = ClusterSettings.plain(old, directory.resolve("nodes"))
+                // Leave the archive path empty, because each old node would otherwise write a class archive when it
+                // exits.
+                .withJavaOptions(
+                        "-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote"
+                                + " -Xmx256m -XX:ArchiveClassesAtExit=")
+                // Use a longer election timeout, because a build machine stalls for longer than a production machine.
+                .withProperties(Map.of("quorummq.raft.election.timeout.millis", "1500"));
+        cluster = LocalCluster.create(settings, new SecureRandom(), System::nanoTime);
+        n1 = cluster.nodes().get(0);
+        n2 = cluster.nodes().get(1);
+        n3 = cluster.nodes().get(2);
+        for (var node : cluster.nodes()) {
+            skipWarmUp(node, old);
+        }
+        cluster.startAll();
+        cluster.awaitStarted(PATIENCE);
+        history = new ClientHistory(System::nanoTime);
+        load = new TortureLoad(
+                cluster.access(),
+                history,
+                LoadSettings.of(BODY_LENGTH, MESSAGES_PER_SECOND).withDelaysTo(DELAY_SECONDS_MAX),
+                System::nanoTime,
+                InstantSource.system(),
+                new SplittableRandom(TestSeed.get()));
+        load.start();
+    }
+
+    @AfterEach
+    void end() throws Exception {
+        load.close();
+        cluster.close();
+    }
+
+    @Test
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    void rollingUpgradeUnderLoadWorksWithOldAndNewLeaders() throws Exception {
+        install(n1, today);
+        var able = levels().nodes().getOrDefault("n1", ClusterFeatureLevels.UNKNOWN);
+        var former = release.level();
+        assertThat(levels())
+                .isEqualTo(new ClusterFeatureLevels(former, Map.of("n1", able, "n2", former, "n3", former)));
+        transferLeadershipTo(n1);
+        install(n2, today);
+        assertUpgradedFollowerRelaysToUpgradedLeader();
+        // Until the last node is upgraded, every node can still be downgraded.
+        if (former < able) {
+            assertThat(status())
+                    .contains(
+                            "held back by n3 (" + former + ")",
+                            "going back: still possible to a version of level " + former);
+        }
+        install(n2, old);
+        install(n1, old);
+        transferLeadershipTo(n1);
+
+        install(n1, today);
+        install(n2, today);
+        transferLeadershipTo(n3);
+        assertThat(levels().inForce()).isEqualTo(former);
+        if (release == ReleaseFixtures.LEVEL_1) {
+            assertRejectsRequestsUnsupportedByOldLeader();
+        }
+        if (former < RELAY_LEVEL) {
+            assertUpgradedFollowerRefusesClientsOfOldLeader();
+        } else {
+            awaitAcceptsClients(n1);
+        }
+
+        install(n3, today);
+        await().atMost(PATIENCE)
+                .until(() ->
+                        levels().equals(new ClusterFeatureLevels(able, Map.of("n1", able, "n2", able, "n3", able))));
+        assertThat(status()).contains("going back: not possible to a version below level " + able);
+        cluster.nodes().forEach(this::awaitAcceptsClients);
+
+        if (former < able) {
+            install(n3, old);
+            assertThat(levels())
+                    .isEqualTo(new ClusterFeatureLevels(able, Map.of("n1", able, "n2", able, "n3", former)));
+            assertThat(transfer(n3).err()).contains("too old");
+            install(cluster.awaitLeader(PATIENCE), today);
+            assertThat(cluster.awaitLeader(PATIENCE)).isNotEqualTo(n3);
+        }
+
+        load.stopSending();
+        load.drain(PATIENCE);
+        history.check().requireValid();
+        assertThat(cluster.command(n1, "cluster", "verify").exitCode()).isZero();
+    }
+
+    private void assertUpgradedFollowerRelaysToUpgradedLeader() throws Exception {
+        if (n3.isLeader()) {
+            transferLeadershipTo(n1);
+        }
+        awaitAcceptsClients(n1);
+        awaitAcceptsClients(n2);
+    }
+
+    /** A client that lists all nodes must be refused, as by an old follower, so that it moves on to the leader. */
+    private void assertUpgradedFollowerRefusesClientsOfOldLeader() {
+        await().atMost(PATIENCE).untilAsserted(() -> {
+            assertThat(status())
+                    .containsPattern("warning: n1: refuses .* leader n3 runs a version without a relay port");
+            assertThatThrownBy(() -> connectTo(n1)).hasRootCauseInstanceOf(ConnectException.class);
+            assertThat(n1.isReady()).isTrue();
+        });
+    }
+
+    private void awaitAcceptsClients(LocalNode node) {
+        await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> connectTo(node));
+    }
+
+    private void connectTo(LocalNode node) throws JMSException {
+        var login = cluster.access().credential();
+        try (var connection = new JmsConnectionFactory("amqp://" + node.at(Port.AMQP))
+                .createConnection(login.secretId(), login.secretKey())) {
+            connection.createSession().close();
+        }
+    }
+
+    /**
+     * The old leader supports neither parameter and would deliver both messages immediately to the default tenant's
+     * queue.
+     */
+    private void assertRejectsRequestsUnsupportedByOldLeader() throws Exception {
+        try (var cmq = cluster.cmq(n1)) {
+            cmq.createQueue("misread", Map.of()).join();
+            var sends = Map.of("transaction", "1", "tenant", "acme").entrySet().stream()
+                    .map(known -> cmq.call(
+                            "SendMessage",
+                            Map.of("queueName", "misread", "msgBody", "x", known.getKey(), known.getValue())))
+                    .toList();
+
+            assertThat(sends)
+                    .allSatisfy(send -> assertThatThrownBy(send::join).hasMessageContaining("nothing was done"));
+            assertThat(cmq.callAndWait("GetQueueAttributes", Map.of("queueName", "misread"))
+                            .number("activeMsgNum"))
+                    .isZero();
+        }
+    }
+
+    /** Stops the node, switches it to another version, and starts it again. */
+    private void install(LocalNode node, InstallationDirectory version) throws Exception {
+        LOG.info("{} becomes {}", node, version.equals(old) ? "old" : "new");
+        disturb("install", () -> {
+            node.terminate();
+            assertThat(node.awaitExit(PATIENCE)).as(node::recentOutput).isZero();
+            name(version, node.home().resolve("bin/quorummq"));
+            skipWarmUp(node, version);
+            node.start();
+        });
+        if (version.equals(today)) {
+            upgraded.add(node.label());
+        } else {
+            upgraded.remove(node.label());
+        }
+    }
+
+    /**
+     * Disables the warm-up, which takes seconds of CPU time at each start. The first release has no warm-up and rejects
+     * the key.
+     */
+    private void skipWarmUp(LocalNode node, InstallationDirectory version) throws IOException {
+        var knowsKey = version.equals(today) || release != ReleaseFixtures.LEVEL_1;
+        var file = node.home().resolve("etc/broker.xml");
+        var plugin = "ReplicationPlugin\">";
+        var configured = plugin + "<property key=\"rehearsals\" value=\"0\"/>";
+        Files.writeString(
+                file,
+                Files.readString(file).replace(configured, plugin).replace(plugin, knowsKey ? configured : plugin));
+    }
+
+    /** Points the launcher script of an instance at the given installation. */
+    private static void name(InstallationDirectory version, Path launcher) throws IOException {
+        var text = Files.readString(launcher).replaceFirst("installed='.*'", "installed='" + version.directory() + "'");
+        Files.writeString(launcher, text);
+    }
+
+    private void transferLeadershipTo(LocalNode node) throws Exception {
+        LOG.info("{} is to lead", node);
+        disturb("transfer", () -> {
+            // A transfer is an election, which another node can win if the chosen one stalls.
+            await().atMost(PATIENCE).untilAsserted(() -> {
+                var outcome = transfer(node);
+                assertThat(outcome.exitCode()).as(outcome.out() + outcome.err()).isZero();
+            });
+            await().atMost(PATIENCE).until(node::isLeader);
+        });
+    }
+
+    private NodeCommandResult transfer(LocalNode node) throws Exception {
+        return cluster.command(cluster.awaitLeader(PATIENCE), "cluster", "transfer", node.label());
+    }
+
+    /** Applies a disruption and returns once the cluster is healthy again and serves every protocol. */
+    private void disturb(String what, Disturbance disturbance) throws Exception {
+        load.faultStarted(what);
+        // A leader of the first release can confirm an OpenWire commit that it has rolled back while stopping its
+        // engine.
+        var isLeaderOld = release == ReleaseFixtures.LEVEL_1
+                && !upgraded.contains(cluster.awaitLeader(PATIENCE).label());
+        history.distrustDeletesOf(client -> isLeaderOld && client.startsWith(LoadProtocol.OPENWIRE.label()));
+        disturbance.apply();
+        cluster.awaitHealthy(PATIENCE);
+        history.distrustDeletesOf(client -> false);
+        var whole = System.nanoTime();
+        await().atMost(PATIENCE).until(() -> load.everyProtocolServedSince(whole));
+        load.faultEnded();
+        LOG.info("{} failures so far, the last: {}", load.failures(), load.lastFailures());
+        assertThat(load.lastFailures())
+                .noneMatch(failure -> REFUSAL.matcher(failure).find());
+    }
+
+    /** Returns the feature levels as reported by n1, which runs the current version whenever this is called. */
+    private ClusterFeatureLevels levels() throws Exception {
+        var outcome = cluster.command(n1, "cluster", "status", "--json");
+        return ClusterStatus.parse(outcome.out().getBytes(UTF_8)).levels();
+    }
+
+    private String status() throws Exception {
+        return cluster.command(n1, "cluster", "status").out();
+    }
+
+    private interface Disturbance {
+        void apply() throws Exception;
+    }
+}

@@ -30,7 +30,7 @@
   </modules>
 
   <properties>
-    <revision>0.3.0-SNAPSHOT</revision>
+    <revision>0.4.0-SNAPSHOT</revision>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-24T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
@@ -65,13 +65,20 @@
     <!-- RerunGuard in test-support, on which every module depends, limits reruns to failures caused by the environment. -->
     <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
     <failsafe.rerunFailingTestsCount>1</failsafe.rerunFailingTestsCount>
+    <!-- Only one of the modules has a test that is named on the command line. -->
+    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+    <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
     <!-- Failsafe does not read skipTests. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
     <!-- Test processes are short-lived and load thousands of library classes. The nodes that torture starts still verify ours. -->
-    <test.jvm.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=192m -XX:+UseSerialGC -XX:+UseTransparentHugePages -Xmx1g -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.options>
-    <!-- The profile "faults" includes these tests. -->
-    <slow.tests.excluded>fault</slow.tests.excluded>
+    <test.jvm.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=192m -XX:+UseSerialGC -XX:+UseTransparentHugePages -Xmx${test.heap.max} -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.options>
+    <!-- The tags that select the tests. The profile "faults" runs all tests, and so does naming one. -->
+    <unit.tests.excluded>slow</unit.tests.excluded>
+    <system.tests.included>smoke</system.tests.included>
+    <system.tests.excluded></system.tests.excluded>
+    <system.tests.rotate>false</system.tests.rotate>
+    <test.heap.max>1g</test.heap.max>
     <!-- The profile "coverage" sets this to its Java agent. -->
     <argLine></argLine>
   </properties>
@@ -411,6 +418,7 @@
           <configuration>
             <!-- The optimizing JIT compiler would cost more time than it saves. Some tests block in the common pool. -->
             <argLine>@{argLine} ${test.jvm.options} --add-opens=java.base/java.util=ALL-UNNAMED -Djava.util.concurrent.ForkJoinPool.common.parallelism=64</argLine>
+            <excludedGroups>${unit.tests.excluded}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <additionalClasspathDependencies>
               <additionalClasspathDependency>
@@ -429,6 +437,7 @@
                 junit.jupiter.execution.parallel.config.executor-service = worker_thread_pool
                 junit.jupiter.execution.parallel.config.strategy = fixed
                 junit.jupiter.execution.parallel.config.fixed.parallelism = 6
+                junit.jupiter.testclass.order.default = io.quorummq.testing.SlowClassesFirst
               </configurationParameters>
             </properties>
           </configuration>
@@ -440,6 +449,9 @@
           <configuration>
             <argLine>@{argLine} ${test.jvm.options}</argLine>
             <forkCount>2</forkCount>
+            <systemPropertyVariables>
+              <quorummq.test.rotation>${system.tests.rotate}</quorummq.test.rotation>
+            </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
             <additionalClasspathDependencies>
               <additionalClasspathDependency>
@@ -452,6 +464,53 @@
               <!-- A test that hangs fails instead of holding up the build. -->
               <configurationParameters>junit.jupiter.execution.timeout.default = 10 m</configurationParameters>
             </properties>
+          </configuration>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-compiler-plugin</artifactId>
+          <version>3.16.0</version>
+          <configuration>
+            <showWarnings>true</showWarnings>
+            <compilerArgs>
+              <arg>-Xlint:all,-processing,-classfile,-options,-serial</arg>
+              <!-- Otherwise each string concatenation generates classes on first use, which slows down startup and failover. -->
+              <arg>-XDstringConcat=inline</arg>
+            </compilerArgs>
+          </configuration>
+        </plugin>
+        <plugin>
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <version>3.11.0</version>
+          <configuration>
+            <java>
+              <palantirJavaFormat>
+                <version>2.103.0</version>
+              </palantirJavaFormat>
+              <removeUnusedImports></removeUnusedImports>
+              <licenseHeader>
+                <content>/* SPDX-License-Identifier: Apache-2.0 */</content>
+              </licenseHeader>
+            </java>
+          </configuration>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-checkstyle-plugin</artifactId>
+          <version>3.6.0</version>
+          <dependencies>
+            <dependency>
+              <groupId>com.puppycrawl.tools</groupId>
+              <artifactId>checkstyle</artifactId>
+              <version>12.3.1</version>
+            </dependency>
+          </dependencies>
+          <configuration>
+            <configLocation>${maven.multiModuleProjectDirectory}/.mvn/checkstyle.xml</configLocation>
+            <includeTestSourceDirectory>true</includeTestSourceDirectory>
+            <consoleOutput>true</consoleOutput>
+            <violationSeverity>warning</violationSeverity>
           </configuration>
         </plugin>
       </plugins>
@@ -508,124 +567,23 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.16.0</version>
-        <configuration>
-          <showWarnings>true</showWarnings>
-          <compilerArgs>
-            <arg>-Xlint:all,-processing,-classfile,-options,-serial</arg>
-            <arg>-Werror</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <!-- Otherwise each string concatenation generates classes on first use, which slows down startup and failover. -->
-            <arg>-XDstringConcat=inline</arg>
-            <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.*</arg>
-          </compilerArgs>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${errorprone.version}</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>${nullaway.version}</version>
-            </path>
-          </annotationProcessorPaths>
-        </configuration>
+        <artifactId>maven-failsafe-plugin</artifactId>
         <executions>
           <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <!-- For tests, check only for definite errors. The other checks would take longer than the compilation itself. -->
-              <compilerArgs combine.self="override">
-                <arg>-Xlint:all,-processing,-classfile,-options,-serial</arg>
-                <arg>-Werror</arg>
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:NullAway:OFF</arg>
-              </compilerArgs>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
-        <configuration>
-          <java>
-            <palantirJavaFormat>
-              <version>2.103.0</version>
-            </palantirJavaFormat>
-            <removeUnusedImports></removeUnusedImports>
-            <licenseHeader>
-              <content>/* SPDX-License-Identifier: Apache-2.0 */</content>
-            </licenseHeader>
-          </java>
-        </configuration>
-        <executions>
-          <execution>
-            <id>formatted</id>
+            <id>system-tests</id>
             <goals>
-              <goal>check</goal>
+              <goal>integration-test</goal>
             </goals>
-            <phase>verify</phase>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-checkstyle-plugin</artifactId>
-        <version>3.6.0</version>
-        <dependencies>
-          <dependency>
-            <groupId>com.puppycrawl.tools</groupId>
-            <artifactId>checkstyle</artifactId>
-            <version>12.3.1</version>
-          </dependency>
-        </dependencies>
-        <configuration>
-          <configLocation>${maven.multiModuleProjectDirectory}/.mvn/checkstyle.xml</configLocation>
-          <includeTestSourceDirectory>true</includeTestSourceDirectory>
-          <consoleOutput>true</consoleOutput>
-          <violationSeverity>warning</violationSeverity>
-        </configuration>
-        <executions>
-          <execution>
-            <id>sizes-and-habits</id>
-            <goals>
-              <goal>check</goal>
-            </goals>
-            <phase>verify</phase>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-test</id>
             <configuration>
-              <excludedGroups>slow</excludedGroups>
+              <groups>${system.tests.included}</groups>
+              <excludedGroups>${system.tests.excluded}</excludedGroups>
             </configuration>
           </execution>
           <execution>
-            <!-- Valuable tests that are too slow to run after every change. -->
-            <id>slow-tests</id>
+            <id>verdict</id>
             <goals>
-              <goal>test</goal>
+              <goal>verify</goal>
             </goals>
-            <phase>integration-test</phase>
-            <configuration>
-              <groups>slow</groups>
-              <excludedGroups>${slow.tests.excluded}</excludedGroups>
-              <reportsDirectory>${project.build.directory}/surefire-reports-slow</reportsDirectory>
-            </configuration>
           </execution>
         </executions>
       </plugin>
@@ -634,14 +592,116 @@
 
   <profiles>
     <profile>
+      <id>named-unit-test</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <unit.tests.excluded></unit.tests.excluded>
+        <skipITs>true</skipITs>
+      </properties>
+    </profile>
+    <profile>
+      <id>named-system-test</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <system.tests.included></system.tests.included>
+        <skipTests>true</skipTests>
+        <skipITs>false</skipITs>
+      </properties>
+    </profile>
+    <profile>
+      <!-- What CI runs: also the static checks and the fault tests. -->
       <id>faults</id>
       <modules>
         <!-- Only in this profile, because Maven downloads Spring Boot's parent POMs as soon as it reads the module. -->
         <module>distribution/src/test/clients/spring-boot-test</module>
       </modules>
       <properties>
-        <slow.tests.excluded></slow.tests.excluded>
+        <unit.tests.excluded></unit.tests.excluded>
+        <system.tests.included></system.tests.included>
+        <system.tests.excluded>torture</system.tests.excluded>
+        <system.tests.rotate>true</system.tests.rotate>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>-Werror</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.*</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <!-- For tests, check only for definite errors. The other checks would take longer than the compilation itself. -->
+                  <compilerArgs combine.children="append">
+                    <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:NullAway:OFF</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>formatted</id>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <phase>validate</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-checkstyle-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>sizes-and-habits</id>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <phase>validate</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- Measures unit test coverage. Reports are in target/site/jacoco of each module. -->

@@ -9,7 +9,8 @@
   <artifactId>distribution</artifactId>
   <name>QuorumMQ distribution</name>
   <properties>
-    <system.tests.excluded>fault,torture</system.tests.excluded>
+    <!-- Several clusters run in the test process at the same time. -->
+    <test.heap.max>2g</test.heap.max>
   </properties>
   <dependencies>
     <dependency>
@@ -284,27 +285,9 @@
             <quorummq.distribution>${project.build.directory}/quorummq</quorummq.distribution>
             <quorummq.packages>${project.build.directory}/quorummq-${project.version}</quorummq.packages>
           </systemPropertyVariables>
+          <!-- With the current class names, this order keeps the slowest tests from running last. -->
+          <runOrder>reversealphabetical</runOrder>
         </configuration>
-        <executions>
-          <execution>
-            <id>system-tests</id>
-            <goals>
-              <goal>integration-test</goal>
-            </goals>
-            <configuration>
-              <excludedGroups>${system.tests.excluded}</excludedGroups>
-              <forkCount>2</forkCount>
-              <!-- With the current class names, this order keeps the slowest tests from running last. -->
-              <runOrder>reversealphabetical</runOrder>
-            </configuration>
-          </execution>
-          <execution>
-            <id>verdict</id>
-            <goals>
-              <goal>verify</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
@@ -461,9 +444,6 @@
     <profile>
       <!-- Runs the fault-injection tests against complete clusters. -->
       <id>faults</id>
-      <properties>
-        <system.tests.excluded>torture</system.tests.excluded>
-      </properties>
       <build>
         <plugins>
           <plugin>
@@ -471,7 +451,7 @@
             <artifactId>maven-failsafe-plugin</artifactId>
             <executions>
               <execution>
-                <!-- Runs on its own, because it takes measurements and requires recovery within a time limit. -->
+                <!-- Runs on its own, because its clusters need both processors. -->
                 <id>torture</id>
                 <goals>
                   <goal>integration-test</goal>

@@ -11,6 +11,7 @@
 
   <properties>
     <engine.tests.skip>true</engine.tests.skip>
+    <forks>2</forks>
   </properties>
 
   <dependencies>
@@ -86,16 +87,19 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- Elections depend on timing, so each running test class gets its own JVM and cannot delay the nodes of another. -->
-          <forkCount>6</forkCount>
-          <!-- With the current class names, this order keeps the slowest tests from running last. -->
-          <runOrder>alphabetical</runOrder>
-          <properties>
-            <configurationParameters>junit.jupiter.execution.timeout.default = 4 m</configurationParameters>
-          </properties>
-        </configuration>
         <executions>
+          <execution>
+            <id>default-test</id>
+            <configuration>
+              <!-- Elections depend on timing, so each running test class gets its own JVM and cannot delay the nodes of another. -->
+              <forkCount>${forks}</forkCount>
+              <!-- With the current class names, this order keeps the slowest tests from running last. -->
+              <runOrder>alphabetical</runOrder>
+              <properties>
+                <configurationParameters>junit.jupiter.execution.timeout.default = 4 m</configurationParameters>
+              </properties>
+            </configuration>
+          </execution>
           <execution>
             <!-- Runs the engine's contract tests again on replicated files. -->
             <id>engine-over-replicated-files</id>
@@ -139,6 +143,8 @@
       <id>faults</id>
       <properties>
         <engine.tests.skip>false</engine.tests.skip>
+        <!-- The slow tests mostly wait for elections. -->
+        <forks>6</forks>
       </properties>
     </profile>
   </profiles>

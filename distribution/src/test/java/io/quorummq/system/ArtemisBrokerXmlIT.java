@@ -15,12 +15,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the unchanged {@code broker.xml} of an Artemis instance on nodes that each have their own network. */
-@Tag("fault")
 class ArtemisBrokerXmlIT {
     private static final Path FILE =
             Path.of("..", "core", "src", "test", "resources", "artemis-instance", "broker.xml");

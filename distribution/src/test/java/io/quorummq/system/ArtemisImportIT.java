@@ -20,13 +20,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that messages imported from an Artemis broker have the same guarantees as the cluster's own messages. */
-@Tag("fault")
 final class ArtemisImportIT {
     private static final long RECEIVE_MILLIS = 60_000;
     /** The metric for delayed messages stored on disk. The old broker kept these messages in memory. */

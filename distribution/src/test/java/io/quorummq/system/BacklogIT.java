@@ -11,7 +11,6 @@ import io.quorummq.torture.ResourceBaseline;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,7 +21,6 @@ import org.slf4j.LoggerFactory;
  * Tests that a backlog larger than the heap uses disk rather than memory, and that all nodes release both when it is
  * drained.
  */
-@Tag("fault")
 final class BacklogIT {
     private static final Logger LOG = LoggerFactory.getLogger(BacklogIT.class);
     private static final String HEAP = "-Xmx128m";

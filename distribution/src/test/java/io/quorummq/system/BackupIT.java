@@ -15,13 +15,11 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a backup taken under load can be restored as a complete cluster on new nodes. */
-@Tag("fault")
 final class BackupIT {
     private static final int ACKNOWLEDGEMENTS = 300;
     private static final LoadSettings SETTINGS = LoadSettings.of(500, 200).withDelaysTo(10);

@@ -23,7 +23,6 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,8 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that messages are neither early nor an hour late when one node's clock is off by an hour, regardless of which
  * node is the leader and which nodes stop.
  */
-@Tag("fault")
-@OnlyWithAllFaults
 final class ClockSkewIT {
     private static final Duration HOUR = Duration.ofHours(1);
     private static final Duration PATIENCE = TestCluster.PATIENCE;

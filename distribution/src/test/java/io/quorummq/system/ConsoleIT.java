@@ -36,7 +36,6 @@ import org.openqa.selenium.Keys;
  * Tests an operator's typical console tasks in a browser, on a follower of a three-node cluster. All tests share the
  * cluster, and the last ones disrupt it.
  */
-@Tag("fault")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("timing")
 final class ConsoleIT {

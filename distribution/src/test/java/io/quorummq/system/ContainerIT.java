@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,7 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests the Dockerfile and the Kubernetes manifests of the tarball, as far as that is possible without Docker and
  * Kubernetes.
  */
-@Tag("fault")
 final class ContainerIT {
     private static final String READY = "readinessProbe";
 

@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests {@code kill -9} of a single node under load over all protocols, while one queue is almost entirely paged and
  * others are not paged at all.
  */
-@Tag("fault")
 final class CrashIT {
     private static final int BACKLOG = 2000;
     private static final int DELETES = 200;

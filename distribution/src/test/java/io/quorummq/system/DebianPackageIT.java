@@ -4,12 +4,10 @@ package io.quorummq.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the life cycle of the Debian package with the real dpkg. A script substitutes for the running systemd. */
-@Tag("fault")
 final class DebianPackageIT {
     private static final int CHANGED_ADMIN_PORT = 9191;
 

@@ -24,7 +24,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,8 +35,6 @@ import org.slf4j.LoggerFactory;
  * early. Leaders and the whole cluster are killed while the messages are sent and while they become due.
  * docs/internals/load-generator.md has the command for a longer run.
  */
-@Tag("fault")
-@OnlyWithAllFaults
 final class DelayFailoverIT {
     private static final Logger LOG = LoggerFactory.getLogger(DelayFailoverIT.class);
 

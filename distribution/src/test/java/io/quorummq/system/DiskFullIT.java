@@ -24,7 +24,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,8 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
  * are rejected and consumers continue. When the disk is completely full, the node stops participating. Everything
  * resumes automatically when space is freed.
  */
-@Tag("fault")
-@OnlyWithAllFaults
 class DiskFullIT {
     private static final int DISK_MEGABYTES = 900;
     private static final long RESERVE_BYTES = 64L << 20;

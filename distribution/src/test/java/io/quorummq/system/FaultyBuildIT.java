@@ -26,7 +26,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,8 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
  * thousands and identify that message. It must report nothing when the same broker behaves correctly under the same
  * load.
  */
-@Tag("fault")
-@OnlyWithAllFaults
 class FaultyBuildIT {
     private static final long SEED = 20_261_129;
     private static final int SOUND_SENDS = 800;

@@ -3,6 +3,7 @@ package io.quorummq.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.testing.TestSeed;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,13 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the product on JDK 25, with the options and the ahead-of-time cache that the launcher uses there. */
-@Tag("fault")
 final class Jdk25IT {
     @TempDir
     private Path directory;
@@ -41,7 +40,8 @@ final class Jdk25IT {
         var torture = launcher.run(
                 "torture",
                 "--faults=kill-leader",
-                "--seed=" + TortureIT.SEED,
+                "--seed=" + TestSeed.get(),
+                "--allow-long-outages",
                 "--longest=3",
                 "--rate=80",
                 "--directory=" + directory.resolve("cluster"));

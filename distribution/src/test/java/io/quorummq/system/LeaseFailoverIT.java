@@ -30,12 +30,10 @@ import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that time-based guarantees and deduplication survive a leader failure. All tests share one cluster. */
-@Tag("fault")
 final class LeaseFailoverIT {
     private static final int CALL_SECONDS_MAX = 30;
     /**

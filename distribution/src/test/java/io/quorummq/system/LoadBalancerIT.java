@@ -27,13 +27,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs every client library of the manual, with its documented URL, behind HAProxy while nodes fail. */
-@Tag("fault")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class LoadBalancerIT {
     @TempDir

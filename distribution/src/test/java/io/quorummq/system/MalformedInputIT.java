@@ -32,7 +32,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that malformed input on the ports of a real node uses few resources and does not affect other clients. */
-@Tag("fault")
 @Tag("timing")
 class MalformedInputIT {
     private static final byte[] SASL_HEADER = {'A', 'M', 'Q', 'P', 3, 1, 0, 0};

@@ -33,12 +33,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the receive count of a paged message stays exact however many leaders fail in between. */
-@Tag("fault")
 final class ReceiveCountFailoverIT {
     private static final int KILLS = 5;
     private static final int RECEIVES_MAX = KILLS + 1;

@@ -19,12 +19,10 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.qpid.jms.JmsConnectionFactory;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests clients of followers during failures that close no connection: dropped packets and a frozen leader. */
-@Tag("fault")
 final class RelayFailureIT {
     private static final String QUEUE = "orders";
 

@@ -32,7 +32,6 @@ import org.apache.activemq.artemis.core.transaction.impl.XidImpl;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.activemq.artemis.jms.client.ActiveMQXAConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
@@ -42,7 +41,6 @@ import org.slf4j.LoggerFactory;
  * Tests that rewinds redeliver exactly the right messages when leaders fail between and during them, and that the
  * message trace survives these failures.
  */
-@Tag("fault")
 final class RewindFailoverIT {
     private static final Logger LOG = LoggerFactory.getLogger(RewindFailoverIT.class);
     private static final String QUEUE = "orders";

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorummq.cmqclient.CmqErrorResponseException;
 import io.quorummq.core.credential.Credential;
@@ -28,12 +29,14 @@ import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the user-visible behavior of a node started with {@code quorummq run}. All tests share one node. */
+@Tag("smoke")
 final class RunIT {
     private static final int AUTHENTICATION = 4100;
     private static Path directory;
@@ -65,6 +68,7 @@ final class RunIT {
         var url = line.substring(line.indexOf('\'') + 1, line.length() - 1);
 
         assertThat(get(URI.create(url)).body()).contains("\"code\":0").contains("\"queueList\"");
+        assumeTrue(TestPrerequisites.isInstalled("curl"), "curl is not installed");
         assertThat(runInShell(line)).contains("\"code\":0").contains("\"queueList\"");
     }
 

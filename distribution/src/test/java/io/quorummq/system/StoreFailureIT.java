@@ -13,14 +13,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests a disk failure under a running node: the process must exit, log the reason, and lose no acknowledged message.
  */
-@Tag("fault")
 final class StoreFailureIT {
     private static final String QUEUE = "orders";
 

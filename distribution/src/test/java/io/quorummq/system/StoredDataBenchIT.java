@@ -8,13 +8,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the benchmarks that store data and kill nodes, with very little data. Their times are not checked. */
-@Tag("fault")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class StoredDataBenchIT {
     @TempDir

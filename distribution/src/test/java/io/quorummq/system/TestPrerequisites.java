@@ -24,11 +24,15 @@ final class TestPrerequisites {
 
     static void programs(String... names) {
         for (var name : names) {
-            if (Stream.of(System.getenv("PATH").split(":", -1))
-                    .noneMatch(place -> Files.isExecutable(Path.of(place, name)))) {
+            if (!isInstalled(name)) {
                 missing("the program " + name + " is not installed");
             }
         }
+    }
+
+    static boolean isInstalled(String program) {
+        return Stream.of(System.getenv("PATH").split(":", -1))
+                .anyMatch(place -> Files.isExecutable(Path.of(place, program)));
     }
 
     static void pythonModules(String... names) throws IOException, InterruptedException {

@@ -16,7 +16,6 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests that nodes can be killed and restarted on demand, and that every client URL reaches the current leader. */
 @Tag("slow")
-@Tag("fault")
 @Isolated
 final class ClusterTest {
     @RegisterExtension

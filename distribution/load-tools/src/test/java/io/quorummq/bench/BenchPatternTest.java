@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,6 +37,7 @@ import picocli.CommandLine;
 
 /** Tests the loads of JMS applications: the patterns of {@code bench}, large messages and TLS. */
 @Timeout(60)
+@Execution(ExecutionMode.CONCURRENT)
 class BenchPatternTest {
     private static final String QUEUE = "quorummq-bench";
     private static final String PASSWORD = "changeit";

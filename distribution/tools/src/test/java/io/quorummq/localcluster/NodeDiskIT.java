@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
@@ -23,7 +22,6 @@ import org.slf4j.LoggerFactory;
  * Tests that the disk faults really take effect: a disk fills up, fails, loses data that was not fsynced, or becomes
  * slow.
  */
-@Tag("fault")
 final class NodeDiskIT {
     private static final Logger LOG = LoggerFactory.getLogger(NodeDiskIT.class);
     private static final int MEGABYTES = 64;

@@ -30,7 +30,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that messages acknowledged to clients are available on whichever node becomes the leader next. */
 @Tag("slow")
-@Tag("fault")
 final class ReplicatedBrokerTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final XidImpl XID = new XidImpl("branch".getBytes(UTF_8), 1, "global".getBytes(UTF_8));

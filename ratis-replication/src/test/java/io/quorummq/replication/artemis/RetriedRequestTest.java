@@ -39,7 +39,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a client that retries a request is never told an outcome that the Raft log has not committed yet. */
 @Tag("slow")
-@Tag("fault")
 final class RetriedRequestTest {
     private static final Duration STOP_MAX = Duration.ofSeconds(20);
     private static final Duration UNANSWERED = Duration.ofMillis(700);

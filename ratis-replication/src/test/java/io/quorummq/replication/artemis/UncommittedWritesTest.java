@@ -35,7 +35,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests the handling of messages that are written but not yet committed, including when leadership ends in that state.
  */
 @Tag("slow")
-@Tag("fault")
 final class UncommittedWritesTest {
     private static final Duration STOP_MAX = Duration.ofSeconds(20);
     private static final Duration UNSEEN = Duration.ofSeconds(1);

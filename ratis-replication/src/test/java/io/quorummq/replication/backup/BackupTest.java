@@ -52,7 +52,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests taking a backup from a replica that keeps writing, and restoring it as a new Raft group. */
 @Tag("slow")
-@Tag("fault")
 final class BackupTest {
     private static final FileName NUMBERS = new FileName("journal/numbers");
     private static final FileName NOISE = new FileName("journal/noise");

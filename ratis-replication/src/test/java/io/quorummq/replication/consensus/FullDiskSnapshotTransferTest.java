@@ -22,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a lagging replica catches up when the disks of the cluster are nearly full. */
 @Tag("slow")
-@Tag("fault")
 final class FullDiskSnapshotTransferTest {
     private static final FileId UNCHANGED = new FileId(2);
     private static final int UNCHANGED_BYTES = 4 << 20;

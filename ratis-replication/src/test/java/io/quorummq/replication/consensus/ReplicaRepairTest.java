@@ -26,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
  * participates again.
  */
 @Tag("slow")
-@Tag("fault")
 final class ReplicaRepairTest {
     private static final Duration PATIENCE = FileBackedCluster.PATIENCE;
     /** A follower that has not responded for this long gets only one heartbeat per second. */

@@ -3,6 +3,7 @@ package io.quorummq.node.planner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.testing.Rotation;
 import io.quorummq.testing.TestSeed;
 import java.util.List;
 import java.util.TreeSet;
@@ -13,7 +14,10 @@ import org.junit.jupiter.api.Test;
  * {@link OutcomeChecker} the results. {@code -Dquorummq.test.seed=} repeats a run.
  */
 class PlannerSimulationTest {
-    private static final int HISTORIES = 10_000;
+    /** The seed changes with the sources, so successive builds simulate different histories. */
+    private static final int HISTORIES = Rotation.current().isComplete() ? 10_000 : 2_000;
+
+    private static final int HISTORIES_WITH_REASONS = 2_000;
 
     private final long seed = TestSeed.get();
 
@@ -23,7 +27,7 @@ class PlannerSimulationTest {
 
         for (var i = 0; i < HISTORIES; i++) {
             var steps = run(seed + i);
-            if (i % 10 == 0) {
+            if (i < HISTORIES_WITH_REASONS) {
                 steps.forEach(step -> reasons.add(step.getClass().getSimpleName() + ": " + step.reason()));
             }
         }

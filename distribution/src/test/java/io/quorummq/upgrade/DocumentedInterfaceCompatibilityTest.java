@@ -20,11 +20,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -58,9 +60,13 @@ final class DocumentedInterfaceCompatibilityTest {
         });
     }
 
+    /** It may have to wait for another test that uses the same ports. */
     @Test
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void commandsAndRequestsHaveSameOutcomes(@TempDir Path directory) throws Exception {
-        try (var node = StoredCluster.withSystemClock(release, "one-node", directory)) {
+        // Sessions are recorded on one shard without an applied configuration, unlike the data of later releases.
+        var data = release == ReleaseFixtures.LEVEL_1 ? release : ReleaseFixtures.LEVEL_3;
+        try (var node = StoredCluster.withSystemClock(data, "one-node", directory)) {
             var session = node.session();
             var differences = new SoftAssertions();
             for (var line : lines("session.txt")) {

@@ -27,9 +27,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.activemq.artemis.jms.client.ActiveMQXAConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
@@ -42,7 +46,11 @@ final class StoredCluster implements AutoCloseable, InstantSource {
     static final Credential LOGIN = new Credential("AKIDstored", "secretKeyOfTheStored");
     private static final Duration START_MAX = Duration.ofMinutes(2);
 
+    /** The instances of a release use fixed ports. A file lock excludes only the tests of other processes. */
+    private static final Map<ReleaseFixtures, Semaphore> PORTS = new ConcurrentHashMap<>();
+
     private final String archive;
+    private final Semaphore ports;
     private final FileChannel lock;
     private final StoredPushEndpoint endpoint;
     private final List<InstanceDirectory> homes;
@@ -69,7 +77,10 @@ final class StoredCluster implements AutoCloseable, InstantSource {
 
     private StoredCluster(ReleaseFixtures release, String archive, Path directory, boolean goesOn) throws Exception {
         this.archive = archive;
-        // The instances use fixed ports, so only one test may run at a time.
+        ports = PORTS.computeIfAbsent(release, any -> new Semaphore(1, true));
+        if (!ports.tryAcquire(10, TimeUnit.MINUTES)) {
+            throw new IllegalStateException("another test has not released the ports of " + release);
+        }
         lock = FileChannel.open(
                 Path.of(System.getProperty("java.io.tmpdir"), "quorummq-" + release + ".lock"),
                 StandardOpenOption.CREATE,
@@ -243,6 +254,7 @@ final class StoredCluster implements AutoCloseable, InstantSource {
         running.close();
         endpoint.close();
         lock.close();
+        ports.release();
     }
 
     @Override

@@ -8,9 +8,11 @@ import io.quorummq.core.credential.Credential;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import javax.transaction.xa.XAResource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a cluster of the last release without shards opens with one shard, and that its stored tenant can then be split off. */
@@ -19,6 +21,7 @@ final class StoredDataSplitTest {
     private static final Duration WAIT = Duration.ofSeconds(20);
 
     @Test
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void storedTenantMovesWithItsMessagesAndLimits(@TempDir Path directory) throws Exception {
         try (var cluster = StoredCluster.withStoredClock(ReleaseFixtures.LEVEL_3, "one-node", directory)) {
             assertThat(cluster.status().shards()).hasSize(1);

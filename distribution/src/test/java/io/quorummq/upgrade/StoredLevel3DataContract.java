@@ -44,17 +44,16 @@ abstract class StoredLevel3DataContract extends StoredDataContract {
     private static final List<String> QUEUES =
             List.of("fruit", "half", "half-of-writer", "kept", "north", "other-protocols", "traced");
 
-    private final byte[] signingKey;
+    private final ReleaseFixtures release;
 
     /**
      * Creates the tests for one cluster.
      *
      * @param furtherQueues the expected queues that neither {@code Fill.java} nor {@code FillLevel3.java} created
-     * @param signingKey the bytes with which the release signed the requests of the push subscription
      */
-    StoredLevel3DataContract(StoredCluster cluster, List<String> furtherQueues, byte[] signingKey) {
+    StoredLevel3DataContract(ReleaseFixtures release, StoredCluster cluster, List<String> furtherQueues) {
         super(cluster, Stream.concat(QUEUES.stream(), furtherQueues.stream()).toList());
-        this.signingKey = signingKey.clone();
+        this.release = release;
     }
 
     @Test
@@ -73,16 +72,21 @@ abstract class StoredLevel3DataContract extends StoredDataContract {
         assertThat(call("GetQueueAttributes queueName=fruit").number("maxQps")).isEqualTo(1000);
     }
 
+    /** Level 3 sent no metadata, and used the text of a signing key verbatim even if it starts with {@code whsec_}. */
     @Test
     void pendingMessagesArePushedInOrderWithTheSameSignature() throws Exception {
         await().atMost(Duration.ofMinutes(2)).until(() -> cluster.posts().size() >= 2);
 
         assertThat(cluster.posts()).extracting(Post::body).containsExactly("first", "second");
+        var isLevel3 = release == ReleaseFixtures.LEVEL_3;
+        var key = isLevel3 ? "whsec_c3RvcmVkLWtleS1vZi10aGUtc3Vic2NyaXB0aW9u" : "stored-key-of-the-subscription";
         var mac = Mac.getInstance("HmacSHA256");
-        mac.init(new SecretKeySpec(signingKey, "HmacSHA256"));
+        mac.init(new SecretKeySpec(key.getBytes(UTF_8), "HmacSHA256"));
         for (var post : cluster.posts()) {
             var headers = post.headers();
-            assertThat(headers.keySet()).noneMatch(name -> name.regionMatches(true, 0, "QMQ-", 0, 4));
+            assertThat(headers.keySet().stream().noneMatch(name -> name.regionMatches(true, 0, "QMQ-", 0, 4)))
+                    .as("lacks metadata: %s", headers.keySet())
+                    .isEqualTo(isLevel3);
             var signed =
                     headers.getFirst("webhook-id") + "." + headers.getFirst("webhook-timestamp") + "." + post.body();
             assertThat(headers.getFirst("webhook-signature").split(" "))

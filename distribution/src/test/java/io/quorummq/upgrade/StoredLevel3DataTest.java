@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.upgrade;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -17,9 +15,8 @@ final class StoredLevel3DataTest extends StoredLevel3DataContract {
     @TempDir
     private static Path directory = Path.of("");
 
-    /** That release used the text of a signing key verbatim, even if it starts with {@code whsec_}. */
     StoredLevel3DataTest(StoredCluster cluster) {
-        super(cluster, List.of(), "whsec_c3RvcmVkLWtleS1vZi10aGUtc3Vic2NyaXB0aW9u".getBytes(UTF_8));
+        super(ReleaseFixtures.LEVEL_3, cluster, List.of());
     }
 
     static Stream<StoredCluster> clusters() {

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.upgrade;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -27,10 +26,7 @@ final class StoredLevel4DataTest extends StoredLevel3DataContract {
     private static Path directory = Path.of("");
 
     StoredLevel4DataTest(StoredCluster cluster) {
-        super(
-                cluster,
-                List.of("applied", "fields", "grouped", "paused"),
-                "stored-key-of-the-subscription".getBytes(UTF_8));
+        super(ReleaseFixtures.LEVEL_4, cluster, List.of("applied", "fields", "grouped", "paused"));
     }
 
     static Stream<StoredCluster> clusters() {

@@ -508,7 +508,6 @@
           </dependencies>
           <configuration>
             <configLocation>${maven.multiModuleProjectDirectory}/.mvn/checkstyle.xml</configLocation>
-            <includeTestSourceDirectory>true</includeTestSourceDirectory>
             <consoleOutput>true</consoleOutput>
             <violationSeverity>warning</violationSeverity>
           </configuration>
@@ -620,6 +619,7 @@
       <!-- What CI runs: also the static checks and the fault tests. -->
       <id>faults</id>
       <modules>
+        <module>distribution/static-checks</module>
         <!-- Only in this profile, because Maven downloads Spring Boot's parent POMs as soon as it reads the module. -->
         <module>distribution/src/test/clients/spring-boot-test</module>
       </modules>
@@ -671,32 +671,6 @@
                     <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:NullAway:OFF</arg>
                   </compilerArgs>
                 </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>formatted</id>
-                <goals>
-                  <goal>check</goal>
-                </goals>
-                <phase>validate</phase>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-checkstyle-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>sizes-and-habits</id>
-                <goals>
-                  <goal>check</goal>
-                </goals>
-                <phase>validate</phase>
               </execution>
             </executions>
           </plugin>

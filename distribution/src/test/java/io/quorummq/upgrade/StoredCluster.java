@@ -18,22 +18,16 @@ import jakarta.jms.JMSException;
 import jakarta.jms.XAConnection;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Map;
 import java.util.Properties;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.activemq.artemis.jms.client.ActiveMQXAConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
@@ -46,12 +40,8 @@ final class StoredCluster implements AutoCloseable, InstantSource {
     static final Credential LOGIN = new Credential("AKIDstored", "secretKeyOfTheStored");
     private static final Duration START_MAX = Duration.ofMinutes(2);
 
-    /** The instances of a release use fixed ports. A file lock excludes only the tests of other processes. */
-    private static final Map<ReleaseFixtures, Semaphore> PORTS = new ConcurrentHashMap<>();
-
     private final String archive;
-    private final Semaphore ports;
-    private final FileChannel lock;
+    private final ReleasePorts ports;
     private final StoredPushEndpoint endpoint;
     private final List<InstanceDirectory> homes;
     private final Properties facts = new Properties();
@@ -64,7 +54,7 @@ final class StoredCluster implements AutoCloseable, InstantSource {
      * was written.
      */
     static StoredCluster withStoredClock(ReleaseFixtures release, String archive, Path directory) throws Exception {
-        return new StoredCluster(release, archive, directory, true);
+        return open(release, archive, directory, true);
     }
 
     /**
@@ -72,20 +62,24 @@ final class StoredCluster implements AutoCloseable, InstantSource {
      * signed requests.
      */
     static StoredCluster withSystemClock(ReleaseFixtures release, String archive, Path directory) throws Exception {
-        return new StoredCluster(release, archive, directory, false);
+        return open(release, archive, directory, false);
     }
 
-    private StoredCluster(ReleaseFixtures release, String archive, Path directory, boolean goesOn) throws Exception {
-        this.archive = archive;
-        ports = PORTS.computeIfAbsent(release, any -> new Semaphore(1, true));
-        if (!ports.tryAcquire(10, TimeUnit.MINUTES)) {
-            throw new IllegalStateException("another test has not released the ports of " + release);
+    private static StoredCluster open(ReleaseFixtures release, String archive, Path directory, boolean goesOn)
+            throws Exception {
+        var ports = new ReleasePorts(release);
+        try {
+            return new StoredCluster(release, ports, archive, directory, goesOn);
+        } catch (Exception | AssertionError e) {
+            ports.close();
+            throw e;
         }
-        lock = FileChannel.open(
-                Path.of(System.getProperty("java.io.tmpdir"), "quorummq-" + release + ".lock"),
-                StandardOpenOption.CREATE,
-                StandardOpenOption.WRITE);
-        lock.lock();
+    }
+
+    private StoredCluster(ReleaseFixtures release, ReleasePorts ports, String archive, Path directory, boolean goesOn)
+            throws Exception {
+        this.archive = archive;
+        this.ports = ports;
         endpoint = new StoredPushEndpoint(release.pushPort());
         release.unpack(archive, directory);
         try (var in = Files.newBufferedReader(directory.resolve("facts.properties"));
@@ -251,10 +245,10 @@ final class StoredCluster implements AutoCloseable, InstantSource {
 
     @Override
     public void close() throws IOException, JMSException {
-        running.close();
-        endpoint.close();
-        lock.close();
-        ports.release();
+        try (ports;
+                endpoint) {
+            running.close();
+        }
     }
 
     @Override

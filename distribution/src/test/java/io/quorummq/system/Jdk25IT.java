@@ -8,6 +8,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,7 @@ final class Jdk25IT {
     private Path directory;
 
     @Test
-    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void nodeStartsFromItsCacheAndClusterSurvivesAFailover() throws Exception {
         var launcher = DistributionLauncher.assembled(directory).with(Map.of("JAVA_HOME", jdk25().toString()));
 
@@ -38,6 +39,7 @@ final class Jdk25IT {
         }
 
         var torture = launcher.run(
+                Duration.ofMinutes(12),
                 "torture",
                 "--faults=kill-leader",
                 "--seed=" + TestSeed.get(),

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs the user-facing torture command with the faults of the {@link TortureSchedule}, and verifies that all guarantees
  * hold. Only a complete run fails on a long outage, and it therefore runs one cluster at a time. Faults that require
- * root are skipped with a prominent log message if it is unavailable, except in CI.
+ * root are skipped with a prominent log message if it is unavailable, except in CI and in a complete run.
  */
 @Tag("torture")
 final class TortureIT {
@@ -70,19 +70,19 @@ final class TortureIT {
     }
 
     /** Returns those of the faults that can be injected on this machine. */
-    private static List<String> supported(Set<String> names) {
+    private List<String> supported(Set<String> names) {
         return TortureSchedule.ALL_FAULTS.stream()
                 .filter(fault -> names.contains(fault.name()) && isPossible(fault))
                 .map(Fault::name)
                 .toList();
     }
 
-    private static boolean isPossible(Fault fault) {
+    private boolean isPossible(Fault fault) {
         var missing = fault.prerequisites().stream()
                 .map(FaultPrerequisite::missing)
                 .flatMap(Optional::stream)
                 .toList();
-        if (missing.isEmpty() || "true".equals(System.getenv("CI"))) {
+        if (missing.isEmpty() || rotation.isComplete() || "true".equals(System.getenv("CI"))) {
             return true;
         }
         LOG.error("*** The fault {} is SKIPPED: {} ***", fault.name(), missing);

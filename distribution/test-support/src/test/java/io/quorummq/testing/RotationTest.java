@@ -22,18 +22,21 @@ final class RotationTest {
 
     @Test
     void eachBuildRunsOneClassOfEachGroupInEveryCombination() throws IOException {
-        write(Rotation.FILE, "# comment\n\nA | long | slow\nB | long | slow\nC | other | slow\nD | other | slow\n");
+        write(
+                Rotation.FILE,
+                "# comment\n\nA | long | slow | 00000000\nB | long | slow | 00000000\nC | other | slow | 00000000\nD | other | slow | 00000000\n");
 
         assertThat(omittedInEachBuild()).containsOnly("[A, C]", "[A, D]", "[B, C]", "[B, D]");
         assertThat(new Rotation(new Checkout(root), 1, true).omittedTests()).isEmpty();
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"deb/control", "deb/new-file"})
+    @ValueSource(strings = {"deb/control", "deb/new-file", "test/A.java"})
     void classRunsInEveryBuildWhileItsInputsDifferFromTheRecordedOnes(String input) throws IOException {
         write("deb/control", "old");
-        var checksum = "%08x".formatted(new Checkout(root).checksumOf(List.of("deb")));
-        write(Rotation.FILE, "A | package | slow | " + checksum + " | deb\nB | package | slow\n");
+        var checksum =
+                "%08x".formatted(new Checkout(root).checksumOf(RotatingTest.parse("A | package | slow | 0 | deb")));
+        write(Rotation.FILE, "A | package | slow | " + checksum + " | deb\nB | package | slow | 00000000\n");
         write("debian/unrelated", "new");
         assertThat(omittedInEachBuild()).containsOnly("[A]", "[B]");
 
@@ -49,6 +52,7 @@ final class RotationTest {
 
         for (var file : List.of(
                 "README.md",
+                "core/src/main/java/Queue.java~",
                 "docs/examples/jms/src/main/java/Example.java",
                 "core/src/test/java/QueueTest.java",
                 "core/target/generated/src/main/java/Client.java",
@@ -62,9 +66,9 @@ final class RotationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"A | long", "A | long | ", "A | long | slow | 0", "A | long | slow | 0 | no-such-file"})
+    @ValueSource(strings = {"A | long | 0", "A | long | | 0", "A | long | slow | 0 | no-such-file"})
     void lineWithoutReasonOrWithMissingInputIsRejected(String line) throws IOException {
-        write(Rotation.FILE, line + "\nB | long | slow\n");
+        write(Rotation.FILE, line + "\nB | long | slow | 00000000\n");
 
         assertThatThrownBy(this::omittedInEachBuild).isInstanceOf(IllegalArgumentException.class);
     }

@@ -100,7 +100,7 @@ final class EntryTest {
 
     @Test
     void truncatedOrCorruptEntryThrowsOnlyFormatException() {
-        long seed = Long.getLong(TestSeed.PROPERTY, 42);
+        long seed = TestSeed.get();
         var random = new SplittableRandom(seed);
         var whole = new Entry(
                         1,

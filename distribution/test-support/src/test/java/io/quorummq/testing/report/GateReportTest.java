@@ -24,7 +24,15 @@ final class GateReportTest {
 
     @BeforeEach
     void writeRotation() throws IOException {
-        write(Rotation.FILE, "FirstIT | long | takes minutes\nSecondIT | long | takes minutes\n");
+        source("FirstIT", "class", "");
+        source("SecondIT", "class", "");
+        write(Rotation.FILE, "FirstIT | long | takes minutes | 0\nSecondIT | long | takes minutes | 0\n");
+        var recorded = new StringBuilder();
+        for (var test : rotation().tests()) {
+            recorded.append(test.name() + " | long | takes minutes | "
+                    + rotation().changedChecksum(test).orElseThrow() + "\n");
+        }
+        write(Rotation.FILE, recorded.toString());
     }
 
     @Test
@@ -61,7 +69,7 @@ final class GateReportTest {
     void classThatDidNotRunFailsTheBuildUnlessItWaitsForItsTurn() throws IOException {
         var waiting = rotation().omittedTests().get(0).name();
         var due = waiting.equals("FirstIT") ? "SecondIT" : "FirstIT";
-        source(waiting, "class", "");
+        result(due, 1, "");
         source("Contract", "abstract class", "    @Test\n");
         source("Helper", "class", "");
         source("RanTest", "class", "");
@@ -69,7 +77,7 @@ final class GateReportTest {
         assertThat(report("")).isTrue();
         assertThat(out.toString()).contains(waiting + ": takes minutes", "-Dquorummq.test.seed=" + SEED);
 
-        source(due, "class", "");
+        Files.delete(root.resolve("core/target/surefire-reports/TEST-a." + due + ".xml"));
         source("UnboundIT", "class", "");
         source("Misnamed", "class", "    @Test\n");
         source("SkippedTest", "class", "");

@@ -126,14 +126,22 @@ final class DocumentedInterfaceCompatibilityTest {
             case "AdminPlugin" -> AdminSettings.of(withHttps(properties));
             case "LoginPlugin" -> LoginSettings.of(LoginPlugin.class, properties);
             case "BackupPlugin" -> BackupSettings.of(properties);
-            default -> RestSettings.of(withHttps(properties), new MemoryBudget(2 * HEAP_BYTES));
+            default -> RestSettings.of(withProxy(withHttps(properties)), new MemoryBudget(2 * HEAP_BYTES));
         };
     }
 
     /** Adds the HTTPS keys, which take effect only if all of them are set. */
     private static Map<String, String> withHttps(Map<String, String> properties) {
         var all = new HashMap<>(Map.of("https-port", "1443", "key-store", "a.p12", "key-store-password", "a"));
+        all.putAll(Map.of("trust-store", "b.p12", "trust-store-password", "b"));
         all.putAll(properties);
+        return all;
+    }
+
+    /** Adds a push proxy, without which the networks that bypass it have no effect. */
+    private static Map<String, String> withProxy(Map<String, String> properties) {
+        var all = new HashMap<>(properties);
+        all.putIfAbsent("push-proxy", "http://other.example:3128");
         return all;
     }
 

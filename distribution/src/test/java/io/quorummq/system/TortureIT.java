@@ -18,8 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,8 +30,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the user-facing torture command with the faults of the {@link TortureSchedule}, and verifies that all guarantees
- * hold. Only a complete run fails on a long outage, and it therefore runs one cluster at a time. Faults that require
- * root are skipped with a prominent log message if it is unavailable, except in CI and in a complete run.
+ * hold. The clusters run one after the other, because each keeps two processors busy. Only a complete run fails on
+ * a long outage. Faults that require root are skipped with a prominent log message if it is unavailable, except in CI
+ * and in a complete run.
  */
 @Tag("torture")
 final class TortureIT {
@@ -49,21 +48,10 @@ final class TortureIT {
     @Test
     @Timeout(value = 6, unit = TimeUnit.HOURS)
     void allGuaranteesHoldUnderFaults() throws Exception {
-        var schedule = TortureSchedule.of(rotation);
-        var runs = new ArrayList<Callable<Void>>();
-        schedule.forEach((cluster, faults) -> runs.add(() -> {
-            torture(cluster, supported(faults));
-            return null;
-        }));
-        var isParallel = !rotation.isComplete() && schedule.keySet().stream().allMatch(cluster -> cluster.isSmall);
         var networks = networks();
 
-        var threads = Executors.newFixedThreadPool(isParallel ? runs.size() : 1);
-        try {
-            assertAll(threads.invokeAll(runs).stream().<Executable>map(run -> run::get));
-        } finally {
-            threads.shutdownNow();
-        }
+        assertAll(TortureSchedule.of(rotation).entrySet().stream()
+                .<Executable>map(run -> () -> torture(run.getKey(), supported(run.getValue()))));
 
         assertThat(directory).isDirectoryNotContaining(file -> Files.isDirectory(file));
         assertThat(networks()).isEqualTo(networks);

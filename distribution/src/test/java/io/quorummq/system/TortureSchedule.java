@@ -35,21 +35,17 @@ final class TortureSchedule {
 
     /** The kinds of clusters that the faults need. */
     enum Cluster {
-        UNSHARDED(true, "--rate=80"),
-        SHARDED(true, "--shards=2", "--rate=40", "--election-timeout=3000"),
-        SPREAD(true, "--spread", "--rate=40", "--election-timeout=3000"),
+        UNSHARDED("--rate=80"),
+        SHARDED("--shards=2", "--rate=40", "--election-timeout=3000"),
+        SPREAD("--spread", "--rate=40", "--election-timeout=3000"),
         /** Needs the default heap. With less, the transactions that the limits allow can raise the memory alarm. */
-        OVERLOADED(true, "--rate=40", "--election-timeout=3000", "--backlog-queues=12", "--backlog-queue-size=24M"),
-        FOUR_NODES(false, "--nodes=4", "--shards=3", "--rate=30", "--election-timeout=3000"),
-        GROWING(false, "--shards=3", "--rate=30", "--election-timeout=3000");
-
-        /** Whether two processors can run another cluster at the same time. */
-        final boolean isSmall;
+        OVERLOADED("--rate=40", "--election-timeout=3000", "--backlog-queues=12", "--backlog-queue-size=24M"),
+        FOUR_NODES("--nodes=4", "--shards=3", "--rate=30", "--election-timeout=3000"),
+        GROWING("--shards=3", "--rate=30", "--election-timeout=3000");
 
         final List<String> options;
 
-        Cluster(boolean isSmall, String... options) {
-            this.isSmall = isSmall;
+        Cluster(String... options) {
             this.options = List.of(options);
         }
     }

@@ -171,7 +171,9 @@ abstract class RollingUpgradeContract {
             install(n3, old);
             assertThat(levels())
                     .isEqualTo(new ClusterFeatureLevels(able, Map.of("n1", able, "n2", able, "n3", former)));
-            assertThat(transfer(n3).err()).contains("too old");
+            // With release 0.2.0, the command only refers to the node's log for the reason.
+            assertThat(transfer(n3).err())
+                    .contains(release == ReleaseFixtures.LEVEL_3 ? "failed to start serving" : "too old");
             install(cluster.awaitLeader(PATIENCE), today);
             assertThat(cluster.awaitLeader(PATIENCE)).isNotEqualTo(n3);
         }

@@ -29,6 +29,14 @@ final class FaultWaits {
                 max, time -> holdsWithin(ground, time, condition) ? Optional.empty() : Optional.of(outage.get()));
     }
 
+    /** Waits for a condition on which safety depends. The timeout fails every run, even one that allows long outages. */
+    static void require(FaultContext ground, Duration max, Supplier<String> otherwise, Condition condition)
+            throws Exception {
+        if (!holdsWithin(ground, max, condition)) {
+            throw new FaultFailure("after %d s %s".formatted(max.toSeconds(), otherwise.get()));
+        }
+    }
+
     /** Waits for a consumer's next message. After the timeout, the given description is reported as a long outage. */
     static void awaitMessage(FaultContext ground, MessageConsumer consumer, Duration max, String outage)
             throws JMSException {
@@ -50,10 +58,10 @@ final class FaultWaits {
 
     /** Waits for a node to exit on its own, and returns its exit code. */
     static int awaitExit(FaultContext ground, LocalNode node, String why) throws Exception {
-        until(
+        require(
                 ground,
                 WHOLE_MAX,
-                "%s is still running although %s:%n%s".formatted(node.label(), why, node.recentOutput()),
+                () -> "%s is still running although %s:%n%s".formatted(node.label(), why, node.recentOutput()),
                 () -> !node.isAlive());
         return node.exitCode().orElseThrow();
     }

@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -150,16 +151,15 @@ final class InterruptedSplit {
 
     private static SplitStatus awaitEnd(FaultContext ground, SplitMoment.Plan plan) throws Exception {
         var last = new AtomicReference<@Nullable SplitStatus>();
-        if (!FaultWaits.holdsWithin(ground, STEP_MAX, () -> {
+        Supplier<String> late =
+                () -> "the split has not ended after %d s: %s".formatted(STEP_MAX.toSeconds(), last.get());
+        FaultWaits.until(ground, STEP_MAX, late, () -> {
             var split = ground.cluster().shards().list().split();
             last.set(split);
             return split != null
                     && split.number() == plan.number()
                     && split.step().hasEnded();
-        })) {
-            throw new FaultFailure(
-                    "the split has not ended after %d s: %s".formatted(STEP_MAX.toSeconds(), last.get()));
-        }
+        });
         return Objects.requireNonNull(last.get());
     }
 

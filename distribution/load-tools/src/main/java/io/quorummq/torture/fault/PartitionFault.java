@@ -48,12 +48,13 @@ final class PartitionFault implements Fault {
         // Requests that were served before the partition was complete do not prove availability.
         ground.markDisruption();
         ground.awaitService();
-        FaultWaits.until(
+        FaultWaits.require(
                 ground,
                 FaultWaits.WHOLE_MAX,
-                node + " still reports that it is the leader",
+                () -> node + " still reports that it is the leader",
                 () -> role != FaultTargetRole.LEADER || !node.isLeader(ground.shard()));
-        FaultWaits.until(ground, FaultWaits.WHOLE_MAX, node + " still reports that it is ready", () -> !node.isReady());
+        FaultWaits.require(
+                ground, FaultWaits.WHOLE_MAX, () -> node + " still reports that it is ready", () -> !node.isReady());
         new GatewayCheck(ground).requireRefusal(node, "it is cut off from the majority");
         ground.pause(longer);
         ground.markDisruption();

@@ -4,6 +4,7 @@ package io.quorummq.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.testing.MissingPrerequisite;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
-import org.junit.jupiter.api.Assumptions;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.OutputType;
@@ -25,15 +25,12 @@ import org.openqa.selenium.chrome.ChromeOptions;
 import org.openqa.selenium.interactions.Actions;
 import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Drives a headless Chromium as a user would, locating elements by their visible text. Each step waits until it can be
  * performed.
  */
 public final class Browser implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Browser.class);
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Path SCREENSHOTS = Path.of(System.getProperty("quorummq.screenshots", "target/screenshots"));
     private static final String ACTIVE_ROOT = "(document.querySelector('dialog[open]') ?? document.body)";
@@ -85,12 +82,10 @@ public final class Browser implements AutoCloseable {
                 .map(directory -> new File(directory, name))
                 .filter(File::canExecute)
                 .findFirst();
-        var missing = name + " is not on the PATH: install chromium and chromium-driver";
-        if (found.isEmpty() && !"true".equals(System.getenv("CI"))) {
-            LOG.error("*** The test of the console is SKIPPED: {} ***", missing);
-            Assumptions.abort(missing);
+        if (found.isEmpty()) {
+            MissingPrerequisite.skipTest(name + " is not on the PATH: install chromium and chromium-driver");
         }
-        return found.orElseThrow(() -> new AssertionError(missing));
+        return found.orElseThrow();
     }
 
     /** Clears all cookies and opens the URL. */

@@ -3,6 +3,7 @@ package io.quorummq.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.testing.MissingPrerequisite;
 import io.quorummq.testing.TestSeed;
 import java.io.File;
 import java.io.IOException;
@@ -63,7 +64,7 @@ final class Jdk25IT {
                 return home;
             }
         }
-        TestPrerequisites.missing("JDK 25 is not in /usr/lib/jvm; -Dquorummq.test.jdk25 names another directory");
+        MissingPrerequisite.skipTest("JDK 25 is not in /usr/lib/jvm; -Dquorummq.test.jdk25 names another directory");
         throw new AssertionError("the test was not skipped");
     }
 }

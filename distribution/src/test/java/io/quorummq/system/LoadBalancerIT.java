@@ -11,6 +11,7 @@ import io.quorummq.localcluster.BrokerXmlEditor;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.LocalNode;
 import io.quorummq.system.FailoverClients.Library;
+import io.quorummq.testing.MissingPrerequisite;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.TextMessage;
@@ -42,7 +43,7 @@ final class LoadBalancerIT {
         TestPrerequisites.programs("node", "npm");
         TestPrerequisites.pythonModules("proton", "stomp", "paho.mqtt.client");
         if (!Files.isExecutable(HaProxy.PROGRAM)) {
-            TestPrerequisites.missing(HaProxy.PROGRAM + " is not installed");
+            MissingPrerequisite.skipTest(HaProxy.PROGRAM + " is not installed");
         }
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.localcluster.NodeCommandResult;
+import io.quorummq.testing.MissingPrerequisite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,12 +45,12 @@ final class Sandbox implements AutoCloseable {
         var said = process.inputReader(UTF_8).readLine();
         if (!"booted".equals(said)) {
             process.destroyForcibly().waitFor();
-            TestPrerequisites.missing("a sandbox needs root, namespaces and overlayfs: " + said);
+            MissingPrerequisite.skipTest("a sandbox needs root, namespaces and overlayfs: " + said);
         }
         var sandbox = new Sandbox(process, scratch);
         if (!sandbox.attempt("java -version && ! id quorummq").isSuccess()) {
             sandbox.close();
-            TestPrerequisites.missing("a sandbox needs /usr/bin/java, and a machine without the user quorummq");
+            MissingPrerequisite.skipTest("a sandbox needs /usr/bin/java, and a machine without the user quorummq");
         }
         sandbox.copyResource("systemctl", "/usr/local/bin");
         return sandbox;

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorummq.config.Port;
 import io.quorummq.localcluster.NodeProcess;
+import io.quorummq.testing.MissingPrerequisite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +45,7 @@ final class Slapd implements AutoCloseable {
     /** Starts the server with its files in the given directory. */
     Slapd(Path directory) throws IOException {
         if (ROOT.isEmpty()) {
-            TestPrerequisites.missing("the program slapd is not installed");
+            MissingPrerequisite.skipTest("the program slapd is not installed");
         }
         var root = ROOT.orElseThrow();
         url = "ldap://127.0.0.1:" + (Port.CORE.defaultNumber() + ReservedPorts.offset(1));

@@ -7,13 +7,13 @@ import io.quorummq.config.InstallationDirectory;
 import io.quorummq.localcluster.ClusterSettings;
 import io.quorummq.localcluster.FaultPrerequisite;
 import io.quorummq.localcluster.LocalCluster;
+import io.quorummq.testing.MissingPrerequisite;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.Set;
-import org.junit.jupiter.api.Assumptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,11 +64,7 @@ record TestCluster(ClusterSettings settings) {
      */
     LocalCluster create() throws Exception {
         for (var need : settings.needs()) {
-            var missing = need.missing();
-            if (missing.isPresent() && !"true".equals(System.getenv("CI"))) {
-                LOG.error("*** A fault test is SKIPPED: {} ***", missing.get());
-                Assumptions.abort(missing.get());
-            }
+            need.missing().ifPresent(MissingPrerequisite::skipTest);
         }
         ReservedPorts.reserveReleasePorts();
         var cluster = LocalCluster.create(settings, new SecureRandom(), System::nanoTime);

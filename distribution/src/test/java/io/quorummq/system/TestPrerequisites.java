@@ -1,14 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.system;
 
+import io.quorummq.testing.MissingPrerequisite;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Checks what a test requires of the machine. If a requirement is not met, the test is skipped with a prominent log
@@ -18,14 +16,12 @@ final class TestPrerequisites {
     /** Only this interpreter sees Debian's Python packages. */
     static final String PYTHON = "/usr/bin/python3";
 
-    private static final Logger LOG = LoggerFactory.getLogger(TestPrerequisites.class);
-
     private TestPrerequisites() {}
 
     static void programs(String... names) {
         for (var name : names) {
             if (!isInstalled(name)) {
-                missing("the program " + name + " is not installed");
+                MissingPrerequisite.skipTest("the program " + name + " is not installed");
             }
         }
     }
@@ -41,16 +37,7 @@ final class TestPrerequisites {
                 .redirectErrorStream(true)
                 .redirectOutput(Redirect.DISCARD);
         if (!Files.isExecutable(Path.of(PYTHON)) || probe.start().waitFor() != 0) {
-            missing(PYTHON + " with " + modules + " is not installed");
+            MissingPrerequisite.skipTest(PYTHON + " with " + modules + " is not installed");
         }
-    }
-
-    /** Skips the test, or fails it in CI. */
-    static void missing(String reason) {
-        if ("true".equals(System.getenv("CI"))) {
-            throw new AssertionError(reason);
-        }
-        LOG.error("*** A test is SKIPPED: {} ***", reason);
-        Assumptions.abort(reason);
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.quorummq.localcluster.FaultPrerequisite;
 import io.quorummq.system.TortureSchedule.Cluster;
+import io.quorummq.testing.MissingPrerequisite;
 import io.quorummq.testing.Rotation;
 import io.quorummq.torture.fault.Fault;
 import java.io.IOException;
@@ -31,8 +32,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs the user-facing torture command with the faults of the {@link TortureSchedule}, and verifies that all guarantees
  * hold. The clusters run one after the other, because each keeps two processors busy. Only a complete run fails on
- * a long outage. Faults that require root are skipped with a prominent log message if it is unavailable, except in CI
- * and in a complete run.
+ * a long outage. Faults that require root are skipped with a prominent log message if it is unavailable, except in CI.
  */
 @Tag("torture")
 final class TortureIT {
@@ -65,16 +65,13 @@ final class TortureIT {
                 .toList();
     }
 
-    private boolean isPossible(Fault fault) {
+    private static boolean isPossible(Fault fault) {
         var missing = fault.prerequisites().stream()
                 .map(FaultPrerequisite::missing)
                 .flatMap(Optional::stream)
                 .toList();
-        if (missing.isEmpty() || rotation.isComplete() || "true".equals(System.getenv("CI"))) {
-            return true;
-        }
-        LOG.error("*** The fault {} is SKIPPED: {} ***", fault.name(), missing);
-        return false;
+        missing.forEach(reason -> MissingPrerequisite.report("the fault " + fault.name() + ": " + reason));
+        return missing.isEmpty();
     }
 
     private void torture(Cluster cluster, List<String> faults) throws Exception {

@@ -3,8 +3,8 @@ package io.quorummq.localcluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.quorummq.testing.MissingPrerequisite;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -15,15 +15,12 @@ import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tests that the disk faults really take effect: a disk fills up, fails, loses data that was not fsynced, or becomes
  * slow.
  */
 final class NodeDiskIT {
-    private static final Logger LOG = LoggerFactory.getLogger(NodeDiskIT.class);
     private static final int MEGABYTES = 64;
     private static final Duration SLOW = Duration.ofMillis(300);
     /** A Perl script that renames a file and then stays alive for a moment. */
@@ -36,21 +33,10 @@ final class NodeDiskIT {
 
     @BeforeEach
     void createDataDirectory() throws IOException {
-        assumeTrue(canInject(FaultPrerequisite.DISKS) && canInject(FaultPrerequisite.SYNC), "skipped");
+        FaultPrerequisite.DISKS.missing().ifPresent(MissingPrerequisite::skipTest);
+        FaultPrerequisite.SYNC.missing().ifPresent(MissingPrerequisite::skipTest);
         data = Files.createDirectory(directory.resolve("data"));
         Files.writeString(data.resolve("before"), "it");
-    }
-
-    /**
-     * Returns whether the fault can be injected, and logs a prominent message if not. In CI it always returns true, so
-     * a missing prerequisite fails the test.
-     */
-    private static boolean canInject(FaultPrerequisite need) {
-        if (need.missing().isPresent() && !"true".equals(System.getenv("CI"))) {
-            LOG.error("*** A fault test is SKIPPED: {} ***", need.missing().get());
-            return false;
-        }
-        return true;
     }
 
     @Test

@@ -4,6 +4,7 @@ package io.quorummq.replication.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorummq.testing.MissingPrerequisite;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -19,7 +20,6 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.server.storage.StorageImplUtils;
 import org.apache.ratis.util.SizeInBytes;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -168,10 +168,7 @@ final class VoteDurabilityTest {
         var mount = Files.createDirectory(directory.resolve("mount"));
         var reason = mount(image, mount);
         if (!reason.isEmpty()) {
-            var text = "SKIPPED, a disk of its own needs root, loop devices and python3: " + reason;
-            LoggerFactory.getLogger(VoteDurabilityTest.class).error(text);
-            assertThat(System.getenv("CI")).as(text).isNotEqualTo("true");
-            Assumptions.abort(text);
+            MissingPrerequisite.skipTest("a disk of its own needs root, loop devices and python3: " + reason);
         }
         return mount;
     }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  */
 class PlannerSimulationTest {
     /** The seed changes with the sources, so successive builds simulate different histories. */
-    private static final int HISTORIES = Rotation.current().isComplete() ? 10_000 : 2_000;
+    private static final int HISTORIES = Boolean.getBoolean(Rotation.COMPLETE_PROPERTY) ? 10_000 : 2_000;
 
     private static final int HISTORIES_WITH_REASONS = 2_000;
 

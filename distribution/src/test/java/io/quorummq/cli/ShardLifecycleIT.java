@@ -18,15 +18,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests how the shards of a cluster are created, balanced, and follow the changes of its nodes. */
-@Tag("slow")
-@Isolated("other tests could stall a leader and cause an election")
-final class ShardLifecycleTest {
+final class ShardLifecycleIT {
     @Test
     void shardsFollowTheNodesOfTheCluster(@TempDir Path directory) throws Exception {
         try (var cluster = ShardedCluster.started(directory, 3, 2)) {

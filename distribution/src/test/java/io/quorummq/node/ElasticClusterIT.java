@@ -24,15 +24,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests how a cluster with more nodes than copies grows, heals and shrinks while a client keeps sending. */
-@Tag("slow")
-@Isolated("other tests could stall a node for so long that it is healed")
-final class ElasticClusterTest {
+final class ElasticClusterIT {
     private static final Credential ACME = new Credential("AKIDacme", "key");
 
     @TempDir

@@ -22,15 +22,11 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests metrics, the console's cluster status, backup, restore, definitions, moves and import with several shards. */
-@Tag("slow")
-@Isolated("other tests could stall a leader and cause an election")
-final class ShardedOperationsTest {
+final class ShardedOperationsIT {
     private static final Credential ACME = new Credential("acme", "keyForTests");
     private static final Credential GLOBEX = new Credential("globex", "keyForTests");
 

@@ -36,17 +36,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests how tenants are placed on the three shards of a three-node cluster, and how their requests find them. */
-@Tag("slow")
-@Isolated("other tests could stall a leader and cause an election")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-final class TenantPlacementTest {
+final class TenantPlacementIT {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
 
     private ShardedCluster cluster;

@@ -27,19 +27,15 @@ import java.util.stream.IntStream;
 import org.assertj.core.util.introspection.FieldSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that a tenant under load has exactly one owner, and all its messages, whatever happens to its split. */
-@Tag("slow")
-@Isolated("other tests could stall a node for so long that the split is cancelled")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-final class InterruptedSplitTest {
+final class InterruptedSplitIT {
     private ShardedCluster cluster;
     private SplitTenant acme;
 

@@ -67,6 +67,9 @@ final class ExpiredHandleFault extends BrokerFault {
 
         private final transient Map<Long, Object> all = new HashMap<>();
 
+        /** A delete looks its handle up more than once. */
+        private transient @Nullable Object honoredHandle;
+
         @Override
         public @Nullable Object put(Long handle, Object entry) {
             all.put(handle, entry);
@@ -76,14 +79,17 @@ final class ExpiredHandleFault extends BrokerFault {
         @Override
         public @Nullable Object get(Object handle) {
             var valid = super.get(handle);
-            if (valid != null || isDone()) {
+            if (valid != null || (isDone() && !handle.equals(honoredHandle))) {
                 return valid;
             }
             var old = all.get(handle);
             if (old == null || !containsValue(old)) {
                 return null;
             }
-            return isUsed(old) ? old : null;
+            if (honoredHandle == null && isUsed(old)) {
+                honoredHandle = handle;
+            }
+            return handle.equals(honoredHandle) ? old : null;
         }
     }
 }

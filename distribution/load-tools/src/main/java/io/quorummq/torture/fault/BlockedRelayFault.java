@@ -34,10 +34,10 @@ final class BlockedRelayFault implements Fault {
         for (var node : ground.cluster().nodes()) {
             node.network().blockPort(node.socketAddress(Port.RELAY).getPort());
         }
-        FaultWaits.until(
+        FaultWaits.require(
                 ground,
                 FaultWaits.WHOLE_MAX,
-                "a follower still accepts clients although the relay ports are blocked",
+                () -> "a follower still accepts clients although the relay ports are blocked",
                 () -> ground.cluster().nodes().stream()
                         .allMatch(node -> leadsAnyShard(ground, node) || GatewayCheck.refuses(node)));
         ground.markDisruption();

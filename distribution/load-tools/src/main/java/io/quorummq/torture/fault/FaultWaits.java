@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Helpers with which faults wait for conditions. A timeout counts as a violated guarantee. */
+/** Helpers with which faults wait for conditions. */
 final class FaultWaits {
     /** The time within which a cluster must be healthy again, and a node that is expected to exit must have exited. */
     static final Duration WHOLE_MAX = Duration.ofSeconds(90);

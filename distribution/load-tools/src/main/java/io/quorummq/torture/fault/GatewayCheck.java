@@ -50,10 +50,10 @@ record GatewayCheck(FaultContext ground) {
 
     /** Fails unless the node soon refuses connections, so that its clients try another node. */
     void requireRefusal(LocalNode node, String because) throws Exception {
-        FaultWaits.until(
+        FaultWaits.require(
                 ground,
                 FaultWaits.WHOLE_MAX,
-                node.label() + " still accepts clients although " + because,
+                () -> node.label() + " still accepts clients although " + because,
                 () -> refuses(node));
     }
 

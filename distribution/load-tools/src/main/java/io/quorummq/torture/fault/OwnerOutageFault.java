@@ -88,10 +88,10 @@ final class OwnerOutageFault implements Fault {
                     .blockPort(ReplicationSettings.shardPort(
                             node.socketAddress(Port.RAFT).getPort(), ground.shard()));
         }
-        FaultWaits.until(
+        FaultWaits.require(
                 ground,
                 FaultWaits.WHOLE_MAX,
-                "shard " + ground.shard() + " still has a leader although its Raft ports are blocked",
+                () -> "shard " + ground.shard() + " still has a leader although its Raft ports are blocked",
                 () -> ground.cluster().nodes().stream().noneMatch(node -> node.isLeader(ground.shard())));
     }
 

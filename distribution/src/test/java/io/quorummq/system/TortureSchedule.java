@@ -23,7 +23,7 @@ final class TortureSchedule {
     static final Duration LONGEST = Duration.ofSeconds(3);
 
     static final List<Fault> ALL_FAULTS =
-            FaultCatalog.upTo(LONGEST).withShardFaults(LONGEST).all();
+            FaultCatalog.upTo(LONGEST).complete(LONGEST).all();
 
     private static final List<String> IN_EVERY_BUILD = List.of("kill-leader", "partition-leader", "power-cut-all");
     private static final List<String> OVERLOAD_FAULTS =

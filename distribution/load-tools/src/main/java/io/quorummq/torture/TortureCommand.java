@@ -319,7 +319,7 @@ public final class TortureCommand implements Callable<Integer> {
     private List<Fault> known(boolean includesShardFaults) {
         try {
             var catalog = FaultCatalog.upTo(Duration.ofSeconds(longest), backlog.size());
-            return (includesShardFaults ? catalog.withShardFaults(Duration.ofSeconds(longest)) : catalog).all();
+            return (includesShardFaults ? catalog.complete(Duration.ofSeconds(longest)) : catalog).all();
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }

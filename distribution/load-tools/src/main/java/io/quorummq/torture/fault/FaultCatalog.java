@@ -81,6 +81,11 @@ public final class FaultCatalog {
     }
 
     /** Returns a catalog that also has the faults for shards, for the placement of replicas and for a spread tenant. */
+    public FaultCatalog complete(Duration longest) {
+        return withShardFaults(longest).withPlacementFaults().withSpreadFaults(longest);
+    }
+
+    /** Returns a catalog that also has the faults for shards. */
     public FaultCatalog withShardFaults(Duration longest) {
         var more = new ArrayList<>(all);
         more.add(new KillShardLeaderFault());
@@ -90,11 +95,23 @@ public final class FaultCatalog {
                 more.add(new SplitFault(moment, role));
             }
         }
-        more.addAll(List.of(new HealFault(), new DrainFault(), new InterruptedMoveFault(), new ElasticFault()));
+        return new FaultCatalog(more);
+    }
+
+    /** Returns a catalog that also has the faults for a spread tenant. */
+    public FaultCatalog withSpreadFaults(Duration longest) {
+        var more = new ArrayList<>(all);
         more.add(new OwnerOutageFault(longest.multipliedBy(6)));
         for (var moment : SplitMoment.values()) {
             more.add(new RangeSplitFault(moment));
         }
+        return new FaultCatalog(more);
+    }
+
+    /** Returns a catalog that also has the faults that move replicas between nodes. */
+    public FaultCatalog withPlacementFaults() {
+        var more = new ArrayList<>(all);
+        more.addAll(List.of(new HealFault(), new DrainFault(), new InterruptedMoveFault(), new ElasticFault()));
         return new FaultCatalog(more);
     }
 

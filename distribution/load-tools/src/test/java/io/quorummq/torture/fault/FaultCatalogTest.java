@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class FaultCatalogTest {
-    private final FaultCatalog faults = FaultCatalog.upTo(Duration.ofSeconds(8)).withShardFaults(Duration.ofSeconds(8));
+    private final FaultCatalog faults = FaultCatalog.upTo(Duration.ofSeconds(8)).complete(Duration.ofSeconds(8));
 
     @Test
     void faultNamesAreUniqueAndLowercaseWithHyphens() {

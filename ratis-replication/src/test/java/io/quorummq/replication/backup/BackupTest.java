@@ -244,6 +244,9 @@ final class BackupTest {
             assertNumbers(store, 100);
         }
         assertRefused(backup.resolve("shard-0"), "holds no backup");
+        swapShards(backup);
+        assertRefused(backup, "but the expected state hash is");
+        swapShards(backup);
         flip(backup.resolve("shard-1/files/data/1"), 8);
         assertRefused(backup, "journal/numbers");
         Files.move(backup.resolve("shard-1"), directory.resolve("elsewhere"));
@@ -378,6 +381,13 @@ final class BackupTest {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** The files of each shard stay consistent with their own checksums, but no longer match the metadata. */
+    private static void swapShards(Path backup) throws IOException {
+        var aside = Files.move(backup.resolve("shard-0"), backup.resolve("aside"));
+        Files.move(backup.resolve("shard-1"), backup.resolve("shard-0"));
+        Files.move(aside, backup.resolve("shard-1"));
     }
 
     private void assertRefused(Path backup, String why) throws IOException {

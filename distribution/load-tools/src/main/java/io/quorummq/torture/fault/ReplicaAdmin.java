@@ -28,11 +28,13 @@ final class ReplicaAdmin {
      */
     static void awaitEqual(FaultContext ground) throws Exception {
         var last = new AtomicReference<>("");
-        FaultWaits.require(ground, EQUAL_MAX, () -> "the replicas are not equal: " + last, () -> {
+        if (!FaultWaits.holdsWithin(ground, EQUAL_MAX, () -> {
             var outcome = verify(ground);
             last.set(outcome.out() + outcome.err());
             return outcome.exitCode() == 0;
-        });
+        })) {
+            throw new FaultFailure("the replicas are not equal after %d s: %s".formatted(EQUAL_MAX.toSeconds(), last));
+        }
     }
 
     /** Compares all replicas once. */

@@ -34,10 +34,12 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-24T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
-    <artemis.version>2.55.0</artemis.version>
+    <artemis.version>2.57.0</artemis.version>
+    <released-artemis.version>2.55.0</released-artemis.version>
+    <activemq-client.version>5.19.12</activemq-client.version>
     <ratis.version>3.3.0</ratis.version>
-    <netty.version>4.1.135.Final</netty.version>
-    <jetty.version>12.1.14</jetty.version>
+    <netty.version>4.1.142.Final</netty.version>
+    <jetty.version>12.1.16</jetty.version>
     <jersey.version>3.1.12</jersey.version>
     <jackson.version>2.22.4</jackson.version>
     <commons-text.version>1.15.0</commons-text.version>
@@ -52,7 +54,8 @@
     <javax-jms.version>2.0.3</javax-jms.version>
     <slf4j.version>2.0.18</slf4j.version>
     <log4j.version>2.26.1</log4j.version>
-    <bouncycastle.version>1.84</bouncycastle.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
+    <jaxen.version>2.0.6</jaxen.version>
     <jspecify.version>1.0.0</jspecify.version>
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -198,6 +201,12 @@
         </exclusions>
       </dependency>
       <dependency>
+        <!-- The OpenWire codec, in a later patch release than Artemis asks for. -->
+        <groupId>org.apache.activemq</groupId>
+        <artifactId>activemq-client</artifactId>
+        <version>${activemq-client.version}</version>
+      </dependency>
+      <dependency>
         <groupId>org.apache.artemis</groupId>
         <artifactId>artemis-jakarta-client</artifactId>
         <version>${artemis.version}</version>
@@ -286,6 +295,11 @@
         <groupId>org.hdrhistogram</groupId>
         <artifactId>HdrHistogram</artifactId>
         <version>${hdrhistogram.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>jaxen</groupId>
+        <artifactId>jaxen</artifactId>
+        <version>${jaxen.version}</version>
       </dependency>
       <dependency>
         <groupId>org.bouncycastle</groupId>

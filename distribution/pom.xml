@@ -254,6 +254,80 @@
               <outputDirectory>${project.build.directory}/javax-jms</outputDirectory>
             </configuration>
           </execution>
+          <execution>
+            <!-- The tests run earlier releases, and their clients, with the Artemis version that they shipped. -->
+            <id>released-libraries</id>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <phase>generate-test-resources</phase>
+            <configuration>
+              <skip>${skipTests}</skip>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.apache.artemis</groupId>
+                  <artifactId>artemis-amqp-protocol</artifactId>
+                  <version>${released-artemis.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.artemis</groupId>
+                  <artifactId>artemis-commons</artifactId>
+                  <version>${released-artemis.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.artemis</groupId>
+                  <artifactId>artemis-core-client</artifactId>
+                  <version>${released-artemis.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.artemis</groupId>
+                  <artifactId>artemis-jakarta-client</artifactId>
+                  <version>${released-artemis.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.artemis</groupId>
+                  <artifactId>artemis-journal</artifactId>
+                  <version>${released-artemis.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.artemis</groupId>
+                  <artifactId>artemis-mqtt-protocol</artifactId>
+                  <version>${released-artemis.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.artemis</groupId>
+                  <artifactId>artemis-openwire-protocol</artifactId>
+                  <version>${released-artemis.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.artemis</groupId>
+                  <artifactId>artemis-selector</artifactId>
+                  <version>${released-artemis.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.artemis</groupId>
+                  <artifactId>artemis-server</artifactId>
+                  <version>${released-artemis.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.artemis</groupId>
+                  <artifactId>artemis-stomp-protocol</artifactId>
+                  <version>${released-artemis.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.activemq</groupId>
+                  <artifactId>activemq-client</artifactId>
+                  <version>5.19.7</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.qpid</groupId>
+                  <artifactId>proton-j</artifactId>
+                  <version>0.34.1</version>
+                </artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/released-libraries</outputDirectory>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>

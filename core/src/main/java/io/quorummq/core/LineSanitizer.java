@@ -14,7 +14,9 @@ public final class LineSanitizer {
 
     /** Replaces each non-printable character with a question mark and truncates the text to the given length. */
     public static String of(String text, int charactersMax) {
-        var visible = INVISIBLE.matcher(text).replaceAll("?");
+        // A character that is replaced may consist of two chars.
+        var needed = (int) Math.min(text.length(), 2L * charactersMax + 2);
+        var visible = INVISIBLE.matcher(text.substring(0, needed)).replaceAll("?");
         if (visible.length() <= charactersMax) {
             return visible;
         }

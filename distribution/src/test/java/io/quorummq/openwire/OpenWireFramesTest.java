@@ -3,12 +3,14 @@ package io.quorummq.openwire;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import jakarta.jms.TextMessage;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -67,7 +69,7 @@ final class OpenWireFramesTest {
         assertThat(MADE).containsExactly("a failure");
     }
 
-    /** The client library sends this request only after logging in, but Artemis would respond to any client. */
+    /** The client library sends this request only after logging in. */
     @Test
     void hidesPreparedTransactionsFromUnauthenticatedClient() throws Exception {
         var xid = new XidImpl(MAGIC, 1, MAGIC);
@@ -80,7 +82,7 @@ final class OpenWireFramesTest {
             resource.prepare(xid);
             assertThat(resource.recover(XAResource.TMSTARTRSCAN)).hasSize(1);
 
-            assertThat(preparedTransactions()).isZero();
+            assertThatThrownBy(OpenWireFramesTest::preparedTransactions).isInstanceOf(EOFException.class);
 
             resource.rollback(xid);
         }
@@ -125,12 +127,8 @@ final class OpenWireFramesTest {
                 out.writeUTF(text);
                 out.writeBoolean(false); // No connection ID.
             }));
-            var answer = new StringBuilder();
-            while (answer.indexOf("not implemented") < 0) {
-                var next = socket.getInputStream().read();
-                assertThat(next).as(answer.toString()).isNotNegative();
-                answer.append((char) next);
-            }
+            // The node closes the connection after decoding the frame, because it has not logged in.
+            socket.getInputStream().readAllBytes();
         }
     }
 

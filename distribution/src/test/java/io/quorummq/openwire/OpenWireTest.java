@@ -16,6 +16,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
+import org.apache.activemq.command.KeepAliveInfo;
+import org.apache.activemq.transport.Transport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -76,6 +78,20 @@ final class OpenWireTest {
         assertThatThrownBy(() -> factory.createConnection(SharedOpenWireNode.CREDENTIAL.secretId(), "wrong")
                         .start())
                 .isInstanceOf(JMSSecurityException.class);
+    }
+
+    @Test
+    void heartbeatBeforeTheFirstUseKeepsTheConnection() throws Exception {
+        var credential = SharedOpenWireNode.CREDENTIAL;
+        try (var idle = ClassicClient.at("tcp://127.0.0.1:" + NODE.port())
+                .createConnection(credential.secretId(), credential.secretKey())) {
+            var classic = JmsNamespaceProxy.of(idle);
+            ((Transport) classic.getClass().getMethod("getTransport").invoke(classic)).oneway(new KeepAliveInfo());
+            idle.start();
+
+            assertThat(idle.createSession().createTemporaryQueue().getQueueName())
+                    .isNotEmpty();
+        }
     }
 
     @Test

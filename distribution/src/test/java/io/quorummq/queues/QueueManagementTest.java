@@ -197,6 +197,9 @@ final class QueueManagementTest {
         try (var jms = jms()) {
             call("DeclareQueue queueName=two\nlines");
             call("PurgeQueue queueName=two\nlines");
+            call("CreateTopic topicName=audited");
+            call("Subscribe topicName=audited subscriptionName=hook protocol=http signatureKey=secretKey"
+                    + " endpoint=https://hooks.example.invalid/secretPath");
             jms.createProducer()
                     .setProperty("_AMQ_ResourceName", "queue.com.seen")
                     .setProperty("_AMQ_OperationName", "removeAllMessages")
@@ -209,6 +212,8 @@ final class QueueManagementTest {
         assertThat(log.toString().lines())
                 .containsExactly(
                         ADMIN + ": PurgeQueue queueName=two?lines",
+                        ADMIN + ": Subscribe subscriptionName=hook topicName=audited"
+                                + " endpoint=https://hooks.example.invalid/**** protocol=http signatureKey=****",
                         ADMIN + ": removeAllMessages on queue.com.seen by activemq.management");
     }
 

@@ -388,6 +388,20 @@ final class StompTest {
     }
 
     @Test
+    void oversizedHeaderOrTransactionIdGetsAnError() throws Exception {
+        assertError(connect().request("BEGIN transaction:" + "t".repeat(3_000), ""), "name-length-max=2048");
+
+        var client = connect();
+        client.writeRaw("SEND\nnote:" + "x".repeat(1 << 20));
+        assertError(client.response(), "The headers are too large");
+    }
+
+    @Test
+    void headerWithoutColonGetsAnError() throws Exception {
+        assertError(connect().request("SEND colonless " + queue, "x"), "NAME:VALUE");
+    }
+
+    @Test
     void tenantAtConnectionLimitGetsErrorNamingTheLimit() throws Exception {
         var tenant = shared.tenant("maxConnections=1");
         connect(Port.CORE, tenant, "1.2");

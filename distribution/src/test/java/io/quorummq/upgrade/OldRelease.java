@@ -6,19 +6,23 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 
 /**
  * An installation of an earlier release. Its own JAR files, launcher and templates are test data. Its
- * libraries come from the current distribution, plus the servlet and Ratis metrics libraries that only the tests
- * and the first release have.
+ * libraries come from the current distribution, except for those whose internals it uses. The first release also gets
+ * the servlet and Ratis metrics libraries, which only the tests have now.
  */
 public final class OldRelease {
     private static final String OWN_CLASSES = "io/quorummq/";
     private static final Pattern ONLY_IN_TESTS = Pattern.compile(
             "(jakarta\\.servlet-api|jetty-(ee10-servlet|security|session)|jersey-container-servlet(-core)?|ratis-metrics-default)-\\d.*\\.jar");
+
+    private static final Pattern UPGRADED = Pattern.compile("^(artemis-\\D+|activemq-client-|proton-j-).*");
 
     private OldRelease() {}
 
@@ -35,13 +39,8 @@ public final class OldRelease {
             throw new IOException("cannot make " + launcher + " executable");
         }
         var lib = directory.resolve("lib");
-        try (var jars =
-                Files.newDirectoryStream(currentInstallation().directory().resolve("lib"), "*.jar")) {
-            for (var jar : jars) {
-                if (!isOurs(jar)) {
-                    Files.createSymbolicLink(lib.resolve(jar.getFileName()), jar);
-                }
-            }
+        for (var jar : libraries()) {
+            Files.createSymbolicLink(lib.resolve(jar.getFileName()), jar);
         }
         for (var entry : List.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))) {
             var jar = Path.of(entry);
@@ -51,6 +50,23 @@ public final class OldRelease {
             }
         }
         return new InstallationDirectory(directory);
+    }
+
+    /** Returns the third-party libraries of the earlier releases. */
+    public static Collection<Path> libraries() throws IOException {
+        var current = currentInstallation().directory();
+        var byArtifact = new TreeMap<String, Path>();
+        for (var directory : List.of(current.resolve("lib"), current.resolveSibling("released-libraries"))) {
+            try (var jars = Files.newDirectoryStream(directory, "*.jar")) {
+                for (var jar : jars) {
+                    var name = jar.getFileName().toString();
+                    if (!isOurs(jar)) {
+                        byArtifact.put(UPGRADED.matcher(name).replaceFirst("$1"), jar);
+                    }
+                }
+            }
+        }
+        return byArtifact.values();
     }
 
     /** Returns the installation of the current version that the build has assembled. */

@@ -3,12 +3,14 @@ package io.quorummq.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.StringJoiner;
 import java.util.spi.ToolProvider;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -17,9 +19,15 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class OldReleaseTest {
     @ParameterizedTest
     @EnumSource
-    void currentLibrariesProvideAllClassesUsedByOldRelease(ReleaseFixtures release) throws IOException {
-        var words = new ArrayList<>(List.of(
-                "--multi-release", "17", "--missing-deps", "--class-path", System.getProperty("java.class.path")));
+    void librariesProvideAllClassesUsedByOldRelease(ReleaseFixtures release) throws IOException {
+        var released = OldRelease.currentInstallation().directory().resolveSibling("released-libraries");
+        var classPath = new StringJoiner(File.pathSeparator);
+        try (var jars = Files.newDirectoryStream(released)) {
+            jars.forEach(jar -> classPath.add(jar.toString()));
+        }
+        classPath.add(System.getProperty("java.class.path"));
+        var words = new ArrayList<>(
+                List.of("--multi-release", "17", "--missing-deps", "--class-path", classPath.toString()));
         try (var jars = Files.newDirectoryStream(OldRelease.files(release).resolve("lib"))) {
             jars.forEach(jar -> words.add(jar.toString()));
         }

@@ -300,7 +300,10 @@ abstract class RollingUpgradeContract {
         cluster.awaitHealthy(PATIENCE);
         history.distrustDeletesOf(client -> false);
         var whole = System.nanoTime();
-        await().atMost(PATIENCE).until(() -> load.everyProtocolServedSince(whole));
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(load.everyProtocolServedSince(whole))
+                        .as("every protocol is served; the last failures: %s", load.lastFailures())
+                        .isTrue());
         load.faultEnded();
         LOG.info("{} failures so far, the last: {}", load.failures(), load.lastFailures());
         assertThat(load.lastFailures())

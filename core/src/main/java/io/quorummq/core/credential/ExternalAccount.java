@@ -79,8 +79,10 @@ public final class ExternalAccount {
 
     /** Returns a text that is equal for names that differ only in case, accents or spaces. */
     public static String fold(String text) {
+        // Normalizing takes quadratic time for a run of combining marks. A longer text is not a valid name.
+        var start = text.substring(0, Math.min(text.length(), 2 * NAME_CHARACTERS_MAX));
         return INSIGNIFICANT
-                .matcher(Normalizer.normalize(text, Normalizer.Form.NFKD))
+                .matcher(Normalizer.normalize(start, Normalizer.Form.NFKD))
                 .replaceAll("")
                 .toUpperCase(Locale.ROOT);
     }

@@ -10,12 +10,18 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface ExternalLogins {
     /** The logins of a node whose operator has not enabled them. */
+    @SuppressWarnings("ClassInitializationDeadlock") // Nothing else refers to that class.
     ExternalLogins DISABLED = new DisabledLogins();
 
     boolean isEnabled();
 
     /** Returns whether a login module may need the password itself, which a client does not send with SCRAM. */
     boolean needsPasswords();
+
+    /** Returns whether a login module for bearer tokens is in use. */
+    default boolean acceptsTokens() {
+        return false;
+    }
 
     /** Returns the longest time for which a verification stays valid. */
     Duration cacheTime();

@@ -3,6 +3,7 @@ package io.quorummq.core.credential;
 
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,8 @@ public record LoginRequest(
         @Nullable String password,
         List<X509Certificate> certificates,
         @Nullable String domain) {
+    private static final Pattern JWT = Pattern.compile("eyJ[\\w-]*+\\.[\\w-]*+\\.[\\w-]*+");
+
     public LoginRequest {
         certificates = List.copyOf(certificates);
         password = nullIfEmpty(password);
@@ -42,6 +45,11 @@ public record LoginRequest(
 
     private static @Nullable String nullIfEmpty(@Nullable String text) {
         return text == null || text.isEmpty() ? null : text;
+    }
+
+    /** Returns whether the password has the form of a JSON Web Token. */
+    public boolean hasToken() {
+        return password != null && JWT.matcher(password).matches();
     }
 
     /** Returns the name that the client claims, for the log. A token alone claims none. */

@@ -3,7 +3,7 @@ package io.quorummq.core.limit;
 
 /**
  * A limit on the number or memory of a resource that cannot be paged to disk, such as connections, sessions, queues or
- * transactions.
+ * transactions, or on the size of a text that a client chooses.
  */
 public enum ResourceLimit {
     QUEUES("queues-max", "queues, subscriptions and topics on the broker"),
@@ -17,7 +17,11 @@ public enum ResourceLimit {
     TRANSACTIONS("transactions-max", "open transactions on the broker"),
     CONNECTION_TRANSACTIONS("connection-transactions-max", "open transactions on this connection"),
     TRANSACTION_BYTES("transaction-bytes-max", "bytes of memory for one transaction"),
-    BROKER_TRANSACTION_BYTES("broker-transaction-bytes-max", "bytes of memory for all open transactions");
+    BROKER_TRANSACTION_BYTES("broker-transaction-bytes-max", "bytes of memory for all open transactions"),
+    NAME_LENGTH("name-length-max", "characters in a name"),
+    NAME_WORDS("name-words-max", "words in an address"),
+    NAME_WILDCARDS("name-wildcards-max", "wildcards for any number of words in an address"),
+    SELECTOR_LENGTH("selector-length-max", "characters in a selector");
 
     /** The text that every error about a limit begins with. */
     public static final String ERROR_PREFIX = "Resource limit exceeded";

@@ -48,6 +48,11 @@ public record ResourceLimits(Map<ResourceLimit, Long> values) {
                 budget.count(Share.OPEN_TRANSACTIONS, TRANSACTION_BYTES));
         var transactionBytes = read.one(ResourceLimit.BROKER_TRANSACTION_BYTES, budget.bytes(Share.OPEN_TRANSACTIONS));
         read.one(ResourceLimit.TRANSACTION_BYTES, transactionBytes / 4 * 3);
+        // A subscription's queue is named after a client id and a topic, which may have 1,000 characters.
+        read.one(ResourceLimit.NAME_LENGTH, 2_048);
+        read.one(ResourceLimit.NAME_WORDS, 128);
+        read.one(ResourceLimit.NAME_WILDCARDS, 3);
+        read.one(ResourceLimit.SELECTOR_LENGTH, 65_536);
         return new ResourceLimits(read.values);
     }
 

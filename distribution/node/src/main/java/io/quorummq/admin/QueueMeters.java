@@ -29,6 +29,11 @@ final class QueueMeters {
      */
     private static final int QUEUES_MAX = 2_000;
 
+    /** A name is repeated in every series of its queue, so the longer names share one budget. */
+    private static final int SHORT_NAME_CHARACTERS_MAX = 200;
+
+    private static final int LONG_NAMES_CHARACTERS_MAX = 200_000;
+
     private final MeterRegistry registry;
     private final Tags labels;
     private final Map<String, ReportedQueue> shown = new HashMap<>();
@@ -73,6 +78,7 @@ final class QueueMeters {
                 .limit(QUEUES_MAX)
                 .toList()
                 .forEach(queue -> chosen.put(queue.name(), queue));
+        omitLongestNames(chosen.keySet());
         updateReportedQueues(chosen);
         set(queues, all.size());
         set(omitted, all.size() - chosen.size());
@@ -83,6 +89,20 @@ final class QueueMeters {
     void clear() {
         updateReportedQueues(Map.of());
         List.of(queues, omitted, connections).forEach(gauge -> gauge.register(List.of(), true));
+    }
+
+    private static void omitLongestNames(Set<String> names) {
+        var longNames = names.stream()
+                .filter(name -> name.length() > SHORT_NAME_CHARACTERS_MAX)
+                .sorted(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()))
+                .toList();
+        var characters = 0L;
+        for (var name : longNames) {
+            characters += name.length();
+            if (characters > LONG_NAMES_CHARACTERS_MAX) {
+                names.remove(name);
+            }
+        }
     }
 
     private static void set(MultiGauge gauge, int value) {

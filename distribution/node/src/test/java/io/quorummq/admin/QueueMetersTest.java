@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -38,6 +39,18 @@ final class QueueMetersTest {
                 .noneMatch(line -> line.contains("`b`"));
         meters.clear();
         assertThat(registry.scrape()).isEmpty();
+    }
+
+    @Test
+    void longNamesDoNotMultiplyTheSizeOfAScrape() {
+        var queues = new ArrayList<>(List.of(queue("orders", 0), queue("x".repeat(1_000), 0)));
+        IntStream.range(0, 100).forEach(n -> queues.add(queue(n + "a".repeat(100_000), 1)));
+
+        meters.refresh(NOW, queues, Set.of(), 0);
+
+        assertThat(registry.scrape())
+                .hasSizeLessThan(4_000_000)
+                .contains("\"orders\"", "xxx\"", "quorummq_queues_omitted 99.0");
     }
 
     @Test

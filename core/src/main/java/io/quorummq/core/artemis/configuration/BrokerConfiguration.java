@@ -51,6 +51,10 @@ public final class BrokerConfiguration {
     private long revision;
     private List<String> replacedDiverts = List.of();
 
+    static {
+        ArtemisLimits.lift();
+    }
+
     private BrokerConfiguration(
             BrokerXml xml,
             BrokerProperties properties,

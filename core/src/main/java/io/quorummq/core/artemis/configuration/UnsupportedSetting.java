@@ -82,6 +82,8 @@ public record UnsupportedSetting(List<String> elements, boolean isRefused, Patte
                     NEVER,
                     "a node locks its instance directory, and a second node on the same directory" + " fails to start",
                     "journal-lock-acquisition-timeout",
+                    "journal-lock-monitor-timeout",
+                    "journal-lock-monitor-max-retries",
                     "node-manager-lock-directory"),
             ignored(
                     "-1|0",

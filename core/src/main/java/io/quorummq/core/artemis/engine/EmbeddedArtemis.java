@@ -31,9 +31,12 @@ import io.quorummq.core.artemis.protocol.cmq.ArtemisBroker;
 import io.quorummq.core.artemis.protocol.decode.UnsafeCorePacketGuard;
 import io.quorummq.core.artemis.protocol.decode.UnsafeMessageInterceptor;
 import io.quorummq.core.artemis.protocol.flow.IncomingFlowControl;
+import io.quorummq.core.artemis.protocol.handshake.HttpTunnelCleaner;
 import io.quorummq.core.artemis.protocol.mqtt.MqttEngine;
 import io.quorummq.core.artemis.protocol.selector.CoreSelectorInterceptor;
+import io.quorummq.core.artemis.protocol.selector.LinearLike;
 import io.quorummq.core.artemis.protocol.selector.SelectorDepthLimit;
+import io.quorummq.core.artemis.protocol.session.LostConnectionCloser;
 import io.quorummq.core.artemis.protocol.stomp.StompConnectionPlugin;
 import io.quorummq.core.artemis.queue.DelayTargets;
 import io.quorummq.core.artemis.queue.EngineContext;
@@ -61,7 +64,6 @@ import io.quorummq.core.artemis.security.CoreLoginInterceptor;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.security.ExternalLoginMonitor;
 import io.quorummq.core.artemis.security.RevokedConnectionCloser;
-import io.quorummq.core.artemis.security.SessionlessCreateQueueBlocker;
 import io.quorummq.core.artemis.split.LoadSampler;
 import io.quorummq.core.artemis.split.SplitCheck;
 import io.quorummq.core.artemis.storage.PageTransactionCleaner;
@@ -196,6 +198,9 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 unsafe,
                 new UnsafeCorePacketGuard(),
                 new SelectorDepthLimit(),
+                new LinearLike(),
+                new HttpTunnelCleaner(),
+                new LostConnectionCloser(server),
                 new ProducerRulesPlugin(server, context.queues(), sendPolicy, context.clock()),
                 server.repeatedSends(),
                 server.branches(),
@@ -263,10 +268,9 @@ public final class EmbeddedArtemis implements AutoCloseable {
         var failure = new AtomicReference<Throwable>();
         server.registerActivationFailureListener(failure::set);
         if (credentials.externalLogins().isEnabled()) {
-            server.getServiceRegistry().addIncomingInterceptor(new CoreLoginInterceptor(server));
+            server.getServiceRegistry().addIncomingInterceptor(new CoreLoginInterceptor());
         }
         server.getServiceRegistry().addIncomingInterceptor(server.returning());
-        server.getServiceRegistry().addIncomingInterceptor(new SessionlessCreateQueueBlocker());
         server.getServiceRegistry().addIncomingInterceptor(incomingFlow);
         var unsafe = new UnsafeMessageInterceptor(new BodySizeLimit(context.budget()).convertedBytesMax());
         server.getServiceRegistry().addIncomingInterceptor(unsafe);

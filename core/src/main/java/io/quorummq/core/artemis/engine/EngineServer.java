@@ -6,7 +6,6 @@ import io.quorummq.core.artemis.feature.outbox.RemoteQueries;
 import io.quorummq.core.artemis.feature.rewind.RewindEngine;
 import io.quorummq.core.artemis.feature.tenant.ForeignAddressGuard;
 import io.quorummq.core.artemis.feature.tenant.TenantEngine;
-import io.quorummq.core.artemis.feature.tenant.TenantResolver;
 import io.quorummq.core.artemis.feature.topic.TopicEngine;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import io.quorummq.core.artemis.protocol.amqp.LinkFailurePolicy;
@@ -15,13 +14,13 @@ import io.quorummq.core.artemis.protocol.convert.DeliveryAttemptTracker;
 import io.quorummq.core.artemis.protocol.convert.LargeConversionLimiter;
 import io.quorummq.core.artemis.protocol.convert.OpenWireDuplicateBypass;
 import io.quorummq.core.artemis.protocol.convert.RequestIdTranslator;
+import io.quorummq.core.artemis.protocol.selector.LinearLike;
 import io.quorummq.core.artemis.protocol.selector.SelectorDepthLimit;
 import io.quorummq.core.artemis.protocol.selector.SelectorRewriter;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueueFactory;
 import io.quorummq.core.artemis.queue.catalog.AbandonedTemporaryAddresses;
 import io.quorummq.core.artemis.queue.catalog.DeclaredQueueReconciler;
-import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import io.quorummq.core.artemis.queue.catalog.QueueLookup;
 import io.quorummq.core.artemis.queue.catalog.SharedAddressRouter;
 import io.quorummq.core.artemis.queue.consumer.SuspendedConsumers;
@@ -294,19 +293,6 @@ final class EngineServer extends TenantSessionServer {
         return getPostOffice() == null ? null : super.getAddressInfo(address);
     }
 
-    /** Deletes the queue of a durable subscription. Only OpenWire calls this overload for a client's queue. */
-    @Override
-    public void destroyQueue(SimpleString given) throws Exception {
-        var name = SimpleString.of(
-                TenantResolver.queueOf(security.tenantOf(openWireClients.currentUser()), given.toString()));
-        var client = openWireClients.current();
-        var queue = locateQueue(name);
-        if (client != null && queue != null) {
-            DeletionRules.requireSubscription(queue);
-        }
-        super.destroyQueue(name, client, true);
-    }
-
     /**
      * Deletes a queue if the client's tenant can access it. Only OpenWire calls this overload, and it bypasses the
      * session.
@@ -377,7 +363,17 @@ final class EngineServer extends TenantSessionServer {
             Arrays.stream(divert.getForwardingAddress().split(","))
                     .forEach(address -> deferredQueues().load(SimpleString.of(address.strip())));
         }
-        return context.part(ForeignAddressGuard.class).admits(divert) ? super.deployDivert(divert) : null;
+        return context.part(ForeignAddressGuard.class).admits(divert) ? linear(super.deployDivert(divert)) : null;
+    }
+
+    @Override
+    public @Nullable Divert updateDivert(DivertConfiguration divert) throws Exception {
+        return linear(super.updateDivert(divert));
+    }
+
+    private static @Nullable Divert linear(@Nullable Divert divert) {
+        LinearLike.applyTo(divert == null ? null : divert.getFilter());
+        return divert;
     }
 
     @Override

@@ -14,10 +14,12 @@ import java.lang.invoke.VarHandle;
 import java.util.Map;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.persistence.OperationContext;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTConnection;
 import org.apache.activemq.artemis.core.security.SecurityStore;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.server.impl.ActiveMQServerImpl;
@@ -77,7 +79,15 @@ abstract class TenantSessionServer extends ActiveMQServerImpl {
     public String validateUser(
             String username, String password, @Nullable RemotingConnection connection, String securityDomain)
             throws Exception {
-        var user = super.validateUser(username, password, connection, securityDomain);
+        String user;
+        try {
+            user = super.validateUser(username, password, connection, securityDomain);
+        } catch (ActiveMQSecurityException failed) {
+            if (connection != null) {
+                security.slowDown(connection);
+            }
+            throw failed;
+        }
         if (connection != null) {
             admission.connect(CredentialSecurityManager.idOf(username, password, connection), connection);
             admission.limits().logIn(connection);
@@ -109,8 +119,11 @@ abstract class TenantSessionServer extends ActiveMQServerImpl {
         var username = CredentialSecurityManager.idOf(presentedName, password, connection);
         if (OpenWire.PROTOCOL.equals(connection.getProtocolName())) {
             // Check the client id here, because the connection does not have one yet when its user logs in.
+            admission.limits().texts().checkLabel("client id", connection.getClientID(), connection);
             security.checkClientId(username, connection.getClientID(), connection);
         }
+        // Artemis' own MQTT handler commits every send and acknowledgement, but the one that replaces it does not.
+        var isMqtt = connection instanceof MQTTConnection;
         var converting = callback == null ? null : wrapCallback(callback);
         callBrokerSessionPlugins(plugin -> plugin.beforeCreateSession(
                 name,
@@ -135,8 +148,8 @@ abstract class TenantSessionServer extends ActiveMQServerImpl {
                     password,
                     validatedUser,
                     minLargeMessageSize,
-                    autoCommitSends,
-                    autoCommitAcks,
+                    autoCommitSends || isMqtt,
+                    autoCommitAcks || isMqtt,
                     preAcknowledge,
                     xa,
                     connection,

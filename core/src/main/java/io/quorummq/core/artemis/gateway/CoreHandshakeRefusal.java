@@ -13,8 +13,8 @@ import org.apache.activemq.artemis.api.core.Pair;
 import org.apache.activemq.artemis.core.protocol.core.Packet;
 import org.apache.activemq.artemis.core.protocol.core.impl.ChannelImpl.CHANNEL_ID;
 import org.apache.activemq.artemis.core.protocol.core.impl.PacketImpl;
-import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.CheckFailoverReplyMessage;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.ClusterTopologyChangeMessage;
+import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.ConnectResponseMessage;
 
 /**
  * Closes the connection of a core client that has not reached an engine, at a point where the client notices it. At
@@ -61,8 +61,8 @@ final class CoreHandshakeRefusal extends SimpleChannelInboundHandler<ByteBuf> {
             hasTopology = true;
             send(context, CHANNEL_ID.PING, new ClusterTopologyChangeMessage(NODE_ID, new Pair<>(null, null), true));
         } else if (type != PacketImpl.PING) {
-            if (type == PacketImpl.CHECK_FOR_FAILOVER) {
-                send(context, CHANNEL_ID.SESSION, new CheckFailoverReplyMessage(false));
+            if (type == PacketImpl.CONNECT) {
+                send(context, CHANNEL_ID.SESSION, new ConnectResponseMessage(false, 0));
             }
             var unused = context.close();
         }

@@ -162,7 +162,7 @@ public final class ConnectionUsage {
         connection.getTransportConnection().forceClose();
     }
 
-    RemotingConnection connection() {
+    public RemotingConnection connection() {
         return connection;
     }
 

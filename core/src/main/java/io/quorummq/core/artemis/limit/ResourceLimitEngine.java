@@ -29,6 +29,7 @@ public final class ResourceLimitEngine implements EnginePart {
     private final RejectionRecorder rejections;
     private final LimitCounters counts;
     private final QueueLimit queues;
+    private final TextLimits texts;
     private final UnauthenticatedConnections unauthenticated;
     private final TransactionLimiter transactions;
     private final Map<Object, ConnectionUsage> connections = new ConcurrentHashMap<>();
@@ -44,6 +45,7 @@ public final class ResourceLimitEngine implements EnginePart {
         this.rejections = new RejectionRecorder(limits, clock);
         this.counts = new LimitCounters(limits);
         this.queues = new QueueLimit(server, limits.max(ResourceLimit.QUEUES), alarm, rejections, deferred);
+        this.texts = new TextLimits(server, limits, rejections);
         this.unauthenticated = new UnauthenticatedConnections(server, limits, rejections, counts, clock);
         this.transactions = new TransactionLimiter(server, limits, counts);
     }
@@ -75,6 +77,10 @@ public final class ResourceLimitEngine implements EnginePart {
         return queues;
     }
 
+    public TextLimits texts() {
+        return texts;
+    }
+
     public TransactionLimiter transactions() {
         return transactions;
     }
@@ -94,17 +100,13 @@ public final class ResourceLimitEngine implements EnginePart {
     /** Counts a connection whose client has logged in. */
     public void logIn(RemotingConnection connection) throws ActiveMQException {
         var usage = of(connection);
+        try {
+            texts.checkLabel("client id", connection.getClientID(), connection);
+        } catch (LimitExceededException tooLong) {
+            throw usage.rejectLogin(tooLong);
+        }
         usage.logIn();
         usage.channel().ifPresent(unauthenticated::loggedIn);
-    }
-
-    /** Counts a connection that takes over the sessions of a lost one, and closes it if that exceeds a limit. */
-    public void reattach(RemotingConnection connection) {
-        try {
-            logIn(connection);
-        } catch (ActiveMQException e) {
-            connection.getTransportConnection().forceClose();
-        }
     }
 
     /**
@@ -128,6 +130,7 @@ public final class ResourceLimitEngine implements EnginePart {
     private long used(ResourceLimit limit) {
         return switch (limit) {
             case QUEUES -> queues.used();
+            case NAME_LENGTH, NAME_WORDS, NAME_WILDCARDS, SELECTOR_LENGTH -> 0;
             case UNAUTHENTICATED_CONNECTIONS -> unauthenticated.size();
             case TRANSACTION_BYTES -> transactions.largestBytes();
             case BROKER_TRANSACTION_BYTES -> transactions.bytes();

@@ -3,29 +3,17 @@ package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.artemis.extension.PrivateField;
 import java.lang.invoke.VarHandle;
-import java.util.concurrent.Callable;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.activemq.artemis.core.server.impl.QueueImpl;
 
 /**
  * Provides access to the lock under which Artemis reads a queue's pages. The lock must be taken before the queue's
- * monitor, but {@link QueueImpl#deleteReference} takes it afterwards and therefore deadlocks with the thread that reads
- * the pages.
+ * monitor.
  */
 final class DepageLock {
     private static final VarHandle LOCK = PrivateField.of(QueueImpl.class, "depageLock", ReentrantLock.class);
 
     private DepageLock() {}
-
-    /** Runs an operation that takes the monitor and then the lock. The caller must not hold the monitor. */
-    static <T> T callWithLock(QueueImpl queue, Callable<T> operation) throws Exception {
-        lockOf(queue).lock();
-        try {
-            return operation.call();
-        } finally {
-            unlock(queue);
-        }
-    }
 
     /** Runs an operation while the queue reads no pages. The caller must not hold the monitor. */
     static void runWithLock(QueueImpl queue, Runnable operation) {
@@ -33,13 +21,9 @@ final class DepageLock {
         try {
             operation.run();
         } finally {
-            unlock(queue);
+            lockOf(queue).unlock();
+            queue.forceDelivery(); // Artemis does not retry a page read that found the lock taken.
         }
-    }
-
-    private static void unlock(QueueImpl queue) {
-        lockOf(queue).unlock();
-        queue.forceDelivery(); // Artemis does not retry a page read that found the lock taken.
     }
 
     private static ReentrantLock lockOf(QueueImpl queue) {

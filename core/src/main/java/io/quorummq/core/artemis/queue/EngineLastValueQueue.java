@@ -1,15 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
+import io.quorummq.core.artemis.protocol.selector.LinearLike;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.core.filter.Filter;
 import org.apache.activemq.artemis.core.paging.cursor.PageSubscription;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Consumer;
 import org.apache.activemq.artemis.core.server.QueueFactory;
 import org.apache.activemq.artemis.core.server.impl.LastValueQueue;
 import org.jspecify.annotations.Nullable;
 
-/** Extends Artemis' last-value queue with the operator's pause and the lock order of {@link DepageLock}. */
+/** Extends Artemis' last-value queue with the operator's pause and with selectors that run in linear time. */
 final class EngineLastValueQueue extends LastValueQueue implements PausableQueue {
     private volatile boolean isPausedByOperator;
 
@@ -34,6 +36,18 @@ final class EngineLastValueQueue extends LastValueQueue implements PausableQueue
     }
 
     @Override
+    public void addConsumer(Consumer consumer) throws Exception {
+        LinearLike.applyTo(consumer.getFilter());
+        super.addConsumer(consumer);
+    }
+
+    @Override
+    public void setFilter(@Nullable Filter filter) {
+        LinearLike.applyTo(filter);
+        super.setFilter(filter);
+    }
+
+    @Override
     public void setPausedByOperator(boolean isPaused) {
         isPausedByOperator = isPaused;
     }
@@ -47,12 +61,6 @@ final class EngineLastValueQueue extends LastValueQueue implements PausableQueue
     @Override
     public boolean isAutoDelete() {
         return !isPausedByOperator && super.isAutoDelete();
-    }
-
-    @Override
-    @SuppressWarnings("UnsynchronizedOverridesSynchronized")
-    public boolean deleteReference(long id) throws Exception {
-        return DepageLock.callWithLock(this, () -> super.deleteReference(id));
     }
 
     /** Does nothing; see {@link GateQueue#deleteQueue()}. */

@@ -9,6 +9,7 @@ import io.quorummq.core.artemis.feature.trace.QueueTrace;
 import io.quorummq.core.artemis.feature.trace.TraceEngine;
 import io.quorummq.core.artemis.feature.trace.TraceableQueue;
 import io.quorummq.core.artemis.protocol.convert.DeliveryAttemptTracker;
+import io.quorummq.core.artemis.protocol.selector.LinearLike;
 import io.quorummq.core.artemis.queue.gate.HiddenMessages;
 import io.quorummq.core.artemis.queue.gate.MessageTransit;
 import io.quorummq.core.artemis.queue.gate.QueuePositionJournal;
@@ -200,6 +201,18 @@ public final class GateQueue extends QueueImpl
      */
     public long activeCount() {
         return Math.max(0, countInPlace() - table.leased() - hidden.delayed() - getDeliveringCount());
+    }
+
+    @Override
+    public void addConsumer(Consumer consumer) throws Exception {
+        LinearLike.applyTo(consumer.getFilter());
+        super.addConsumer(consumer);
+    }
+
+    @Override
+    public void setFilter(@Nullable Filter filter) {
+        LinearLike.applyTo(filter);
+        super.setFilter(filter);
     }
 
     @Override
@@ -513,11 +526,8 @@ public final class GateQueue extends QueueImpl
      * Deletes the message, even if it is hidden or waiting in a bucket. The queue is not locked while buckets are read.
      */
     @Override
-    @SuppressWarnings("UnsynchronizedOverridesSynchronized")
     public boolean deleteReference(long id) throws Exception {
-        return purger.deleteHiddenMessage(id)
-                || DepageLock.callWithLock(this, () -> super.deleteReference(id))
-                || hidden.deleteInBucket(id);
+        return purger.deleteHiddenMessage(id) || super.deleteReference(id) || hidden.deleteInBucket(id);
     }
 
     /** Returns the first delayed messages without locking the queue. */

@@ -20,6 +20,17 @@ public final class AcceptorSecurity {
     private static final Logger LOG = LoggerFactory.getLogger(AcceptorSecurity.class);
     private static final String PLAIN = "PLAIN";
     private static final String SCRAM_AND_PLAIN = "SCRAM-SHA-256,PLAIN";
+
+    /**
+     * With this option, Artemis limits all core frames to 128 KB, which a client with a larger
+     * {@code minLargeMessageSize} exceeds, and sends a placeholder topology that clients before 2.57 try to connect to.
+     * QuorumMQ limits the input before a login itself, and its topology holds no addresses.
+     */
+    private static final String CORE_CONNECTION_SECURITY = "coreConnectionSecurityEnabled";
+
+    /** Artemis' limit for AMQP frames before {@code open}. Its default of 4 KB is too small for many tokens. */
+    private static final String AMQP_LOGIN_FRAME_BYTES = "initialRemoteMaxFrameSize";
+
     private static final int PASSWORD_BYTES = 32;
 
     private final SecureRandom random;
@@ -56,7 +67,12 @@ public final class AcceptorSecurity {
         var usual = usualMechanisms(areHashed);
         var others = new ArrayList<String>();
         for (var acceptor : configuration.getAcceptorConfigurations()) {
+            acceptor.getParams().remove(CORE_CONNECTION_SECURITY);
+            acceptor.getExtraParams().put(CORE_CONNECTION_SECURITY, "false");
             if (NettyAcceptorFactory.class.getName().equals(acceptor.getFactoryClassName())) {
+                if (!acceptor.getParams().containsKey(AMQP_LOGIN_FRAME_BYTES)) {
+                    acceptor.getExtraParams().putIfAbsent(AMQP_LOGIN_FRAME_BYTES, Integer.toString(16 << 10));
+                }
                 if (!acceptor.getParams().containsKey(SASL_MECHANISMS)) {
                     acceptor.getExtraParams().putIfAbsent(SASL_MECHANISMS, usual);
                 } else if (!usual.equals(acceptor.getParams().get(SASL_MECHANISMS))) {

@@ -29,18 +29,24 @@ final class CredentialScramExchange extends SCRAMServerSASL {
     private final RejectionLog refusals;
     private final String remoteAddress;
     private final Consumer<String> onUserName;
+    private final Runnable onFailure;
     private @Nullable String user;
     private List<ScramSecret> known = List.of();
     private @Nullable ClientLogin login;
 
     CredentialScramExchange(
-            ScramSecrets secrets, RejectionLog refusals, String remoteAddress, Consumer<String> onUserName)
+            ScramSecrets secrets,
+            RejectionLog refusals,
+            String remoteAddress,
+            Consumer<String> onUserName,
+            Runnable onFailure)
             throws NoSuchAlgorithmException {
         super(SCRAM.SHA256);
         this.secrets = secrets;
         this.refusals = refusals;
         this.remoteAddress = remoteAddress;
         this.onUserName = onUserName;
+        this.onFailure = onFailure;
     }
 
     /** Processes the client's next SASL message. A missing initial response is rejected like an incorrect one. */
@@ -104,6 +110,7 @@ final class CredentialScramExchange extends SCRAMServerSASL {
     @Override
     protected void failed(Exception e) {
         refusals.add(user, remoteAddress, () -> reason() + "SCRAM: " + e.getMessage());
+        onFailure.run();
     }
 
     private String reason() {

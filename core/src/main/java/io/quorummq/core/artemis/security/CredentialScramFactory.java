@@ -45,7 +45,8 @@ public final class CredentialScramFactory implements ServerSASLFactory {
                     credentials.scramSecrets(),
                     credentials.loginFailures(),
                     remotingConnection.getRemoteAddress(),
-                    user -> credentials.closeIfMisrouted(user, remotingConnection));
+                    user -> credentials.closeIfMisrouted(user, remotingConnection),
+                    () -> credentials.slowDown(remotingConnection));
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("this Java runtime does not support " + getMechanism(), e);
         }

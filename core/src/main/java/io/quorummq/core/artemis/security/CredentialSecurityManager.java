@@ -6,6 +6,7 @@ import io.quorummq.core.artemis.feature.tenant.TenantResolver;
 import io.quorummq.core.artemis.feature.tenant.WrongShardException;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.credential.FailedLoginPacer;
 import io.quorummq.core.credential.LoginRequest;
 import io.quorummq.core.credential.LoginResult;
 import io.quorummq.core.credential.PasswordVerifier;
@@ -62,6 +63,7 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
     private final ScramSecrets scramSecrets;
     private final RejectionLog refusals;
     private final RejectionLog denials;
+    private final FailedLoginPacer pacer = new FailedLoginPacer(System::nanoTime);
 
     /**
      * Creates the manager. The random source salts the SCRAM secrets, and the clock is used to rate-limit log lines
@@ -384,6 +386,11 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
             @Nullable String user, @Nullable String password, Set<Role> roles, CheckType checkType) {
         throw new UnsupportedOperationException(
                 "validateUserAndRole is not supported; Artemis calls authorize instead");
+    }
+
+    /** Delays the response to a failed login if its address has had many. */
+    public void slowDown(RemotingConnection connection) {
+        FailedLoginHandler.onFailure(connection, pacer);
     }
 
     ScramSecrets scramSecrets() {

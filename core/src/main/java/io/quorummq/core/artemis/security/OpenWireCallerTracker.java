@@ -3,10 +3,10 @@ package io.quorummq.core.artemis.security;
 
 import io.quorummq.core.artemis.protocol.convert.OpenWireDuplicateBypass;
 import io.quorummq.core.artemis.protocol.decode.UnsafeMessageInterceptor;
+import io.quorummq.core.tenant.TenantName;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.Optional;
-import java.util.Set;
 import org.apache.activemq.artemis.api.core.BaseInterceptor;
 import org.apache.activemq.artemis.core.persistence.OperationContext;
 import org.apache.activemq.artemis.core.persistence.impl.journal.OperationContextImpl;
@@ -15,13 +15,11 @@ import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies the OpenWire client that removes a durable subscription or ends a distributed transaction. Artemis
- * performs these commands for any client, without passing on who sent them or whether that client has logged in. An
- * interceptor sees each command first, on the same thread, and records the client.
+ * Identifies the OpenWire client that ends a distributed transaction. Artemis performs this command without passing on
+ * who sent it. An interceptor sees each command first, on the same thread, and records the client.
  */
 public final class OpenWireCallerTracker {
     private static final String INTERCEPTOR = "org.apache.activemq.artemis.core.protocol.openwire.OpenWireInterceptor";
-    private static final Set<String> FOR_ANYBODY = Set.of("RemoveSubscriptionInfo", "TransactionInfo");
     /** An ID that no credential can have. */
     private static final String NOBODY = "";
 
@@ -53,7 +51,7 @@ public final class OpenWireCallerTracker {
             throws ReflectiveOperationException {
         return switch (method.getName()) {
             case "intercept" -> {
-                if (FOR_ANYBODY.contains(arguments[0].getClass().getSimpleName())
+                if (arguments[0].getClass().getSimpleName().equals("TransactionInfo")
                         && arguments[1] instanceof SecurityAuth client) {
                     LAST.set(new Command(client, OperationContextImpl.getContext()));
                 }
@@ -71,13 +69,17 @@ public final class OpenWireCallerTracker {
     /** Adds the tenant's prefix to the client ID, because Artemis keeps all client IDs in one namespace. */
     private void prefixClientId(Object command, RemotingConnection connection) throws ReflectiveOperationException {
         var kind = command.getClass();
-        if (!kind.getSimpleName().equals("ConnectionInfo")) {
-            return;
-        }
-        var tenant = security.tenantOfLogin(
-                (String) kind.getMethod("getUserName").invoke(command),
-                (String) kind.getMethod("getPassword").invoke(command),
-                connection);
+        var tenant = switch (kind.getSimpleName()) {
+            case "ConnectionInfo" ->
+                security.tenantOfLogin(
+                        (String) kind.getMethod("getUserName").invoke(command),
+                        (String) kind.getMethod("getPassword").invoke(command),
+                        connection);
+            // Artemis compares this client ID with that of the connection.
+            case "RemoveSubscriptionInfo" ->
+                security.tenantOf(CredentialSecurityManager.userOf(connection).orElse(null));
+            default -> TenantName.DEFAULT;
+        };
         if (!tenant.isDefault() && kind.getMethod("getClientId").invoke(command) instanceof String id) {
             kind.getMethod("setClientId", String.class).invoke(command, tenant.addressOf(id));
         }
@@ -87,7 +89,7 @@ public final class OpenWireCallerTracker {
      * Returns the client whose command this thread is executing, or null if it is not executing one of the tracked
      * commands.
      */
-    public @Nullable SecurityAuth current() {
+    private @Nullable SecurityAuth current() {
         var last = LAST.get();
         return last != null && last.context == OperationContextImpl.getContext() ? last.client : null;
     }

@@ -138,6 +138,10 @@ public class EnginePagingStore extends PagingStoreImpl implements HeldPagedMessa
             PageCounterOrder.updateCountersFirst(tx);
         }
         var credits = super.page(message, tx, queues, paged -> prepare(paged, tx, decorator), useFlowControl);
+        if (!message.isLargeMessage()) {
+            // Artemis would also drop the message for the other addresses that match, which are not full.
+            message.setDropped(false);
+        }
         if (credits < 0 && InternalQueues.DELAY.include(getAddress())) {
             throw new ActiveMQIllegalStateException("the paging store of address " + getAddress() + " is closed");
         }

@@ -61,6 +61,8 @@ final class UnsupportedSettingTest {
             create-bindings-dir              | false
             create-journal-dir               | false
             journal-lock-acquisition-timeout | 1000
+            journal-lock-monitor-timeout     | 1000
+            journal-lock-monitor-max-retries | 3
             node-manager-lock-directory      | /var/lock
             configuration-file-refresh-period | 5000
             graceful-shutdown-enabled        | true

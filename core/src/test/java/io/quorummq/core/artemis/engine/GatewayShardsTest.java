@@ -22,7 +22,9 @@ import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSSecurityException;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -525,7 +527,7 @@ final class GatewayShardsTest {
         var attempts = new AtomicInteger();
         try (var factory =
                 new ActiveMQConnectionFactory("tcp://" + cluster.endpoint(isRelayed, "all") + RECONNECTING)) {
-            factory.getServerLocator().addIncomingInterceptor(counting(PacketImpl.CHECK_FOR_FAILOVER_REPLY, attempts));
+            factory.getServerLocator().addIncomingInterceptor(counting(PacketImpl.CONNECT_RESPONSE, attempts));
             try (var connection = factory.createConnection(BOB.secretId(), BOB.secretKey())) {
                 var consumer = connection.createSession();
                 var queue = consumer.createQueue("failover-" + isRelayed);
@@ -627,6 +629,21 @@ final class GatewayShardsTest {
                 assertThat(isRestored).succeedsWithin(PATIENCE);
                 assertThat(errors).hasValue(0);
             }
+        }
+    }
+
+    @Test
+    void webSocketPingBeforeTheLoginIsAnswered() throws Exception {
+        try (var client = new GatewayClient(cluster.node(true), "all")) {
+            client.write("GET / HTTP/1.1\r\nHost: test\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
+                    + "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\nSec-WebSocket-Version: 13\r\n\r\n");
+            var input = new BufferedReader(new InputStreamReader(client.socket().getInputStream(), ISO_8859_1));
+            assertThat(input.lines().takeWhile(line -> !line.isEmpty()).toList())
+                    .contains("HTTP/1.1 101 Switching Protocols");
+
+            client.write("\211\203\0\0\0\0hi\n");
+
+            assertThat(input.readLine()).isEqualTo("\212\3hi");
         }
     }
 

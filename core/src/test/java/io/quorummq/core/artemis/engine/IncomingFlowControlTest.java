@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -26,6 +27,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.CreateSessionMessage;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerPlugin;
@@ -123,7 +125,21 @@ final class IncomingFlowControlTest {
     @Test
     void coreFrameTooLargeForHeapClosesConnection() throws Exception {
         try (var client = new RawProducer(engine)) {
-            client.write("ARTEMIS\177\0\0\0");
+            var login = new CreateSessionMessage(
+                    "name",
+                    10,
+                    136,
+                    TestEngine.CREDENTIAL.secretId(),
+                    TestEngine.CREDENTIAL.secretKey(),
+                    100,
+                    false,
+                    true,
+                    true,
+                    false,
+                    -1,
+                    null);
+            login.setChannelID(1);
+            client.write("ARTEMIS" + login.encode(null).byteBuf().toString(ISO_8859_1) + "\177\0\0\0");
             try {
                 client.write("x".repeat(5 << 20));
             } catch (IOException closed) {

@@ -59,10 +59,6 @@ final class LocalStorage implements Storage {
     @Override
     public NodeManager nodeManager(Engine engine, File directory) {
         var server = engine.server();
-        return new FileLockNodeManager(
-                directory,
-                false,
-                server.getConfiguration().getJournalLockAcquisitionTimeout(),
-                server.getScheduledPool());
+        return new FileLockNodeManager(directory, false, server.getConfiguration(), server.getScheduledPool());
     }
 }

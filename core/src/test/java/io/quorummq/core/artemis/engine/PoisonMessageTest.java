@@ -9,6 +9,7 @@ import static io.quorummq.core.artemis.engine.NestedAmqp.hex;
 import static io.quorummq.core.artemis.engine.NestedAmqp.join;
 import static io.quorummq.core.artemis.engine.NestedAmqp.mapSection;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -31,6 +32,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.message.impl.CoreMessage;
 import org.apache.activemq.artemis.core.server.MessageReference;
@@ -49,6 +51,9 @@ final class PoisonMessageTest {
     private static final Duration WAIT = Duration.ofSeconds(20);
     private static final byte[] DURABLE = hex("005370c0020141");
     private static final byte[] TEXT = hex(VALUE + "a1026f6b");
+
+    /** Proton does not decode these at any depth. */
+    private static final List<NestedAmqp> UNDECODED = List.of(NestedAmqp.DESCRIBED, NestedAmqp.DESCRIPTORS);
 
     private static TestEngine engine;
 
@@ -76,7 +81,7 @@ final class PoisonMessageTest {
     }
 
     private static List<byte[]> unsafeBodies() {
-        return unsafeValues().stream()
+        return Stream.concat(unsafeValues().stream(), UNDECODED.stream().map(nesting -> nesting.of(2)))
                 .map(value -> join(DURABLE, hex(VALUE), value))
                 .toList();
     }
@@ -138,12 +143,26 @@ final class PoisonMessageTest {
     }
 
     @Test
+    void xpathSelectorSkipsUnsafeBodies() throws Exception {
+        sendAccepted("xpath", unsafeBodies());
+        sendAccepted("xpath", List.of(join(hex(VALUE + "a104"), "<a/>".getBytes(UTF_8))));
+
+        try (var connection = engine.core();
+                var session = connection.createSession();
+                var consumer = session.createConsumer(session.createQueue("xpath"), "XPATH '/a'")) {
+            assertThat(consumer.receive(WAIT.toMillis()).getBody(String.class)).isEqualTo("<a/>");
+        }
+    }
+
+    @Test
     void valuesAtTheDepthLimitsAreStoredAndConverted() throws Exception {
         var messages = new ArrayList<byte[]>();
         for (var nesting : NestedAmqp.values()) {
             var value = nesting.of(31);
-            // The message is not durable, so that its annotations are encoded again.
-            messages.add(join(mapSection(ANNOTATIONS, value), mapSection(PROPERTIES, value), TEXT));
+            if (!UNDECODED.contains(nesting)) {
+                // The message is not durable, so that its annotations are encoded again.
+                messages.add(join(mapSection(ANNOTATIONS, value), mapSection(PROPERTIES, value), TEXT));
+            }
             messages.add(join(hex(VALUE), nesting.of(1_000)));
         }
         sendAccepted("limits", messages);
@@ -165,7 +184,9 @@ final class PoisonMessageTest {
         engine.create("heads", QueueAttributes.DEFAULT);
         try (var client = new AmqpClient(engine);
                 var sender = client.connection().openStreamSender("heads")) {
-            for (var value : unsafeValues()) {
+            var values = unsafeValues();
+            UNDECODED.forEach(nesting -> values.add(nesting.of(2)));
+            for (var value : values) {
                 for (var section : List.of(ANNOTATIONS, PROPERTIES)) {
                     assertThat(send(sender, join(mapSection(section, value), TEXT)))
                             .isEqualTo(DeliveryState.Type.REJECTED);
@@ -308,6 +329,10 @@ final class PoisonMessageTest {
     }
 
     private static void sendAccepted(String queue, List<byte[]> messages) throws Exception {
+        sendAccepted(engine, queue, messages);
+    }
+
+    static void sendAccepted(TestEngine engine, String queue, List<byte[]> messages) throws Exception {
         try (var client = new AmqpClient(engine);
                 var sender = client.connection().openStreamSender(queue)) {
             for (var message : messages) {

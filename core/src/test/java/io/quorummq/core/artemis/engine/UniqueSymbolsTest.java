@@ -13,26 +13,24 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Tests eviction from Proton's symbol table. The test is isolated because that table is shared by the whole process.
+ * Tests the limit of Proton's symbol table. The test is isolated because that table is shared by the whole process.
  */
 @Isolated
 final class UniqueSymbolsTest {
     @Test
-    void unusedSymbolsAreEvictedAndUsedOnesKeepTheirIdentity(@TempDir Path home) throws Exception {
+    void uniqueSymbolsOfClientsDoNotAccumulate(@TempDir Path home) throws Exception {
         var table = (Map<?, ?>) PrivateField.ofStatic(Symbol.class, "_symbols");
         try (var engine = TestEngine.inMemory(home);
                 var client = new AmqpClient(engine)) {
             engine.create();
-            sendUniqueAnnotations(client, 0, 2);
-            Object constant = Symbol.valueOf("x-constant");
-            sendUniqueAnnotations(client, 2, 9);
-            assertThat(table.size()).isLessThan(6_000);
-            assertThat(table.containsKey("x-constant")).isFalse();
+            try {
+                sendUniqueAnnotations(client, 0, 9);
 
-            client.send("orders", Message.create("text").annotation("x-constant", 1));
-
-            assertThat((Object) Symbol.valueOf("x-constant")).isSameAs(constant);
-            assertThat(engine.take("orders", 10)).containsOnly("text");
+                assertThat(table.size()).isLessThan(6_000);
+                assertThat(engine.take("orders", 9)).containsOnly("text");
+            } finally {
+                table.keySet().removeIf(name -> name.toString().startsWith("x-unique-"));
+            }
         }
     }
 

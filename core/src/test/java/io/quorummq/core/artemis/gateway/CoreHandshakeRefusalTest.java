@@ -90,11 +90,10 @@ final class CoreHandshakeRefusalTest {
             var connecting = threads.submit(() -> locator.createSessionFactory().createSession());
             assertThat(giveUpNextConnection()).isEqualTo(PacketImpl.SUBSCRIBE_TOPOLOGY_V2);
 
-            assertThat(giveUpNextConnection()).isEqualTo(PacketImpl.CHECK_FOR_FAILOVER);
+            assertThat(giveUpNextConnection()).isEqualTo(PacketImpl.CONNECT);
 
             try (var next = proxy.accept()) {
-                assertThat(copyHandshake(next, OutputStream.nullOutputStream()))
-                        .isEqualTo(PacketImpl.CHECK_FOR_FAILOVER);
+                assertThat(copyHandshake(next, OutputStream.nullOutputStream())).isEqualTo(PacketImpl.CONNECT);
             }
             assertThat(connecting).isNotDone();
         }

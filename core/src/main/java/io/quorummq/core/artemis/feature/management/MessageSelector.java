@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.feature.management;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.artemis.protocol.selector.LinearLike;
 import io.quorummq.core.artemis.protocol.selector.SelectorDepthLimit;
 import io.quorummq.core.artemis.protocol.selector.SelectorRewriter;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
@@ -44,8 +45,10 @@ public final class MessageSelector implements Predicate<MessageReference> {
                     parameter, text, "up to " + SelectorDepthLimit.LEVELS_MAX + " levels of parentheses and operators");
         }
         try {
-            return Optional.ofNullable(FilterImpl.createFilter(
-                    SelectorTranslator.convertToActiveMQFilterString(SelectorRewriter.quoted(text))));
+            var filter = FilterImpl.createFilter(
+                    SelectorTranslator.convertToActiveMQFilterString(SelectorRewriter.quoted(text)));
+            LinearLike.applyTo(filter);
+            return Optional.ofNullable(filter);
         } catch (ActiveMQException invalid) {
             throw CmqError.PARAMETERS_ERROR.because(parameter, text, "a JMS selector, such as region = 'north'");
         }

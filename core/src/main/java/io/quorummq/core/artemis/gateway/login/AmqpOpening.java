@@ -7,8 +7,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandler;
 import io.quorummq.core.artemis.protocol.decode.AmqpEncodingValidator;
-import io.quorummq.core.artemis.protocol.decode.SymbolCache;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.apache.activemq.artemis.protocol.amqp.util.NettyWritable;
@@ -87,7 +88,6 @@ final class AmqpOpening implements Opening {
     private static Object decode(ByteBuf body) {
         var bytes = ReadableBuffer.ByteBufferReader.wrap(ByteBufUtil.getBytes(body));
         AmqpEncodingValidator.checkFrame(bytes);
-        SymbolCache.limit();
         var decoder = TLSEncode.getDecoder();
         decoder.setBuffer(bytes);
         try {
@@ -124,6 +124,18 @@ final class AmqpOpening implements Opening {
     private static String find(Pattern field, String response) {
         var found = field.matcher(response);
         return found.find() ? found.group(1) : "";
+    }
+
+    /** If Proton gets the header and {@code sasl-init} together, it sends an empty challenge before the outcome. */
+    @Override
+    public List<ChannelHandler> replayHandlers(ByteBuf replay) {
+        var repeated = repeatedOutput();
+        if (repeated.isEmpty()) {
+            return List.of();
+        }
+        var init = new DeferredInput(replay.copy(SASL_HEADER.length(), replay.readableBytes() - SASL_HEADER.length()));
+        replay.writerIndex(SASL_HEADER.length());
+        return List.of(new RepeatedOutputFilter(repeated.get(), init::release), init);
     }
 
     @Override

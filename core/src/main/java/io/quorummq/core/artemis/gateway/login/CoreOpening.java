@@ -13,11 +13,11 @@ import org.apache.activemq.artemis.core.protocol.core.Packet;
 import org.apache.activemq.artemis.core.protocol.core.impl.ChannelImpl.CHANNEL_ID;
 import org.apache.activemq.artemis.core.protocol.core.impl.PacketImpl;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.ActiveMQExceptionMessage;
-import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.CheckFailoverMessage;
-import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.CheckFailoverReplyMessage;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.ClusterTopologyChangeMessage;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.ClusterTopologyChangeMessage_V2;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.ClusterTopologyChangeMessage_V4;
+import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.ConnectMessage;
+import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.ConnectResponseMessage;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.CreateSessionMessage;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.ReattachSessionResponseMessage;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SubscribeClusterTopologyUpdatesMessageV2;
@@ -62,11 +62,11 @@ final class CoreOpening implements Opening {
                 case PacketImpl.SUBSCRIBE_TOPOLOGY_V2 ->
                     responses.writeBytes(topologyFor(decode(new SubscribeClusterTopologyUpdatesMessageV2(), frame)
                             .getClientVersion()));
-                case PacketImpl.CHECK_FOR_FAILOVER -> {
-                    isReconnecting = decode(new CheckFailoverMessage(), frame).getNodeID() != null;
-                    responses.writeBytes(encode(CHANNEL_ID.SESSION, new CheckFailoverReplyMessage(true)));
+                case PacketImpl.CONNECT -> {
+                    isReconnecting = decode(new ConnectMessage(), frame).getNodeID() != null;
+                    responses.writeBytes(encode(CHANNEL_ID.SESSION, new ConnectResponseMessage(true, serverVersion())));
                 }
-                // The packet names no user. The client creates its session again, as after a failover.
+                // Older clients ask for this. The engine would give the same response.
                 case PacketImpl.REATTACH_SESSION ->
                     responses.writeBytes(encode(CHANNEL_ID.SESSION, new ReattachSessionResponseMessage(-1, false)));
                 case PacketImpl.CREATESESSION, PacketImpl.CREATESESSION_V2 -> {
@@ -93,14 +93,18 @@ final class CoreOpening implements Opening {
         var noConnectors = new Pair<TransportConfiguration, TransportConfiguration>(null, null);
         Packet topology;
         if (clientVersion >= PacketImpl.ARTEMIS_2_18_0_VERSION) {
-            var version = VersionLoader.getVersion().getIncrementingVersion();
-            topology = new ClusterTopologyChangeMessage_V4(now, nodeId, null, null, noConnectors, true, version);
+            topology =
+                    new ClusterTopologyChangeMessage_V4(now, nodeId, null, null, noConnectors, true, serverVersion());
         } else if (clientVersion >= TOPOLOGY_V2_VERSION) {
             topology = new ClusterTopologyChangeMessage_V2(now, nodeId, null, noConnectors, true);
         } else {
             topology = new ClusterTopologyChangeMessage(nodeId, noConnectors, true);
         }
         return encode(CHANNEL_ID.PING, topology);
+    }
+
+    private static int serverVersion() {
+        return VersionLoader.getVersion().getIncrementingVersion();
     }
 
     @Override

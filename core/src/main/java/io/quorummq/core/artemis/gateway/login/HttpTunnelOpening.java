@@ -28,6 +28,11 @@ final class HttpTunnelOpening implements Opening {
     @Override
     public Optional<PresentedLogin> read(ByteBuf input, ByteBuf replay, ByteBuf responses) {
         for (ByteBuf request; (request = peekRequest(input)) != null; ) {
+            if (request.getByte(0) == 'G') {
+                // An idle client polls with GET, which needs no response.
+                input.skipBytes(request.readableBytes());
+                continue;
+            }
             var startsPacket = !innerInput.isReadable();
             var innerReplay = Unpooled.buffer(0);
             var innerResponses = Unpooled.buffer(0);
@@ -57,7 +62,9 @@ final class HttpTunnelOpening implements Opening {
                 return null;
             }
             nextHead = new HeaderBlock();
-            bodyBytes = Integer.parseInt(head.values("Content-Length").get(0));
+            bodyBytes = head.text().startsWith("GET ")
+                    ? 0
+                    : Integer.parseInt(head.values("Content-Length").get(0));
             if (bodyBytes < 0 || bodyBytes > LoginScanner.BYTES_MAX) {
                 throw new IllegalArgumentException(
                         "Content-Length is " + bodyBytes + "; allowed: 0 to " + LoginScanner.BYTES_MAX);

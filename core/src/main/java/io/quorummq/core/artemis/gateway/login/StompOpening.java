@@ -15,7 +15,7 @@ final class StompOpening implements Opening {
     public Optional<PresentedLogin> read(ByteBuf input, ByteBuf replay, ByteBuf responses) {
         return headers.peek(input)
                 .map(block -> new String(block.getBytes(ISO_8859_1), UTF_8))
-                .map(block -> new PresentedLogin(value("login:", block).strip(), value("passcode:", block)));
+                .map(block -> new PresentedLogin(value("login:", block), value("passcode:", block)));
     }
 
     /** The engine drops the spaces before a value, but not those after it. */

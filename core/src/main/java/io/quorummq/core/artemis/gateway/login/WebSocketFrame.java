@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 record WebSocketFrame(boolean isFinal, int opcode, ByteBuf payload) {
     static final int BINARY = 2;
     static final int CLOSE = 8;
+    static final int PING = 9;
+    static final int PONG = 10;
 
     private static final int HIGH_BIT = 0x80;
     private static final int OPCODE_BITS = 0x0F;

@@ -54,6 +54,10 @@ final class WebSocketOpening implements Opening {
             if (frame == null) {
                 break;
             }
+            if (frame.opcode() == WebSocketFrame.PING) {
+                responses.writeBytes(new WebSocketFrame(true, WebSocketFrame.PONG, frame.payload()).encode());
+                continue;
+            }
             replay.writeBytes(input, start, input.readerIndex() - start);
             if (frame.isData()) {
                 login = readInner(frame.payload(), responses);

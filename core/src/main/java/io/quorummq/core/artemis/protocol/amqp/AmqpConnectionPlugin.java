@@ -58,7 +58,7 @@ public final class AmqpConnectionPlugin implements ActiveMQServerConnectionPlugi
             context.addEventHandler(new CoordinatorInstaller(context));
             context.addEventHandler(new IdleTimeoutHandler(context));
             var usage = limits.of(connection);
-            var endpoints = new EndpointLimits(context, usage, limits.transactions());
+            var endpoints = new EndpointLimits(context, usage, limits);
             context.addEventHandler(endpoints);
             usage.whenClosed(() -> context.runLater(endpoints::releaseAll));
             if (context.getSaslClientFactory() == null

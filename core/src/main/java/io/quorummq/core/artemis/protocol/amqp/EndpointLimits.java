@@ -4,17 +4,21 @@ package io.quorummq.core.artemis.protocol.amqp;
 import io.quorummq.core.artemis.limit.ConnectionUsage;
 import io.quorummq.core.artemis.limit.LimitExceededException;
 import io.quorummq.core.artemis.limit.LimitedResource;
+import io.quorummq.core.artemis.limit.ResourceLimitEngine;
+import io.quorummq.core.artemis.limit.TextLimits;
 import io.quorummq.core.artemis.limit.TransactionLimiter;
 import io.quorummq.core.limit.ResourceLimit;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPConnectionContext;
 import org.apache.activemq.artemis.protocol.amqp.proton.AmqpSupport;
 import org.apache.activemq.artemis.protocol.amqp.proton.ProtonAbstractReceiver;
 import org.apache.activemq.artemis.protocol.amqp.proton.handler.EventHandler;
+import org.apache.qpid.proton.amqp.messaging.Terminus;
 import org.apache.qpid.proton.amqp.transport.AmqpError;
 import org.apache.qpid.proton.amqp.transport.ErrorCondition;
 import org.apache.qpid.proton.engine.Connection;
@@ -40,14 +44,16 @@ final class EndpointLimits implements EventHandler {
     private final AMQPConnectionContext connection;
     private final ConnectionUsage usage;
     private final TransactionLimiter transactions;
+    private final TextLimits texts;
     private final Map<Session, Set<Link>> counted = new HashMap<>();
     private final Set<Session> uncounted = new HashSet<>();
     private boolean isClosed;
 
-    EndpointLimits(AMQPConnectionContext connection, ConnectionUsage usage, TransactionLimiter transactions) {
+    EndpointLimits(AMQPConnectionContext connection, ConnectionUsage usage, ResourceLimitEngine limits) {
         this.connection = connection;
         this.usage = usage;
-        this.transactions = transactions;
+        this.transactions = limits.transactions();
+        this.texts = limits.texts();
     }
 
     @Override
@@ -104,12 +110,21 @@ final class EndpointLimits implements EventHandler {
             return;
         }
         try {
+            texts.checkLabel("link name", withoutAddress(link), usage.connection());
             var links = count(link.getSession());
             usage.acquire(LimitedResource.LINK);
             links.add(link);
         } catch (LimitExceededException e) {
             reject(link, conditionOf(e.reason()));
         }
+    }
+
+    /** Qpid JMS appends the address, which has its own limit, to the name of a link. */
+    private static String withoutAddress(Link link) {
+        var terminus = link instanceof Receiver ? link.getRemoteTarget() : link.getRemoteSource();
+        var address = terminus instanceof Terminus named ? Objects.toString(named.getAddress(), "") : "";
+        var name = link.getName();
+        return name.endsWith(address) ? name.substring(0, name.length() - address.length()) : name;
     }
 
     private void reject(Link link, ErrorCondition condition) {

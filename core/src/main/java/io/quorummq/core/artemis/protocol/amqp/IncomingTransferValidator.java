@@ -3,7 +3,6 @@ package io.quorummq.core.artemis.protocol.amqp;
 
 import io.quorummq.core.artemis.extension.PrivateField;
 import io.quorummq.core.artemis.protocol.decode.AmqpEncodingValidator;
-import io.quorummq.core.artemis.protocol.decode.SymbolCache;
 import io.quorummq.core.artemis.protocol.decode.UnsafeEncodingException;
 import io.quorummq.core.artemis.protocol.decode.UnsafeMessageInterceptor;
 import java.lang.invoke.VarHandle;
@@ -45,7 +44,6 @@ final class IncomingTransferValidator {
         if (!(selected instanceof AMQPMessageReader || selected instanceof AMQPLargeMessageReader)) {
             return selected;
         }
-        SymbolCache.limit();
         try {
             if (AmqpEncodingValidator.checkHead(received(delivery)) || !delivery.isPartial()) {
                 return selected;

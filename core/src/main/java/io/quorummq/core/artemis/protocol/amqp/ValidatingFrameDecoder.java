@@ -3,13 +3,11 @@ package io.quorummq.core.artemis.protocol.amqp;
 
 import io.quorummq.core.artemis.extension.PrivateField;
 import io.quorummq.core.artemis.protocol.decode.AmqpEncodingValidator;
-import io.quorummq.core.artemis.protocol.decode.SymbolCache;
 import io.quorummq.core.artemis.protocol.decode.UnsafeEncodingException;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import org.apache.qpid.proton.codec.DecodeException;
 import org.apache.qpid.proton.codec.DecoderImpl;
-import org.apache.qpid.proton.codec.EncoderImpl;
 import org.apache.qpid.proton.engine.Transport;
 import org.apache.qpid.proton.engine.impl.TransportImpl;
 import org.jspecify.annotations.Nullable;
@@ -17,12 +15,13 @@ import org.jspecify.annotations.Nullable;
 /** An AMQP decoder that validates each frame before Proton decodes it. An unsafe frame closes the connection. */
 final class ValidatingFrameDecoder extends DecoderImpl {
     private static final VarHandle DECODER = PrivateField.of(TransportImpl.class, "_decoder", DecoderImpl.class);
-    private static final VarHandle ENCODER = PrivateField.of(TransportImpl.class, "_encoder", EncoderImpl.class);
 
     private final DecoderImpl decoder;
 
     private ValidatingFrameDecoder(DecoderImpl decoder) {
         this.decoder = decoder;
+        // The validator has its own limits, and Proton's would reject arrays that clients may send.
+        decoder.setZeroWidthArrayElementLimit(Integer.MAX_VALUE);
     }
 
     /**
@@ -30,8 +29,6 @@ final class ValidatingFrameDecoder extends DecoderImpl {
      * decoder to the frame parser.
      */
     static void install(Transport transport) {
-        SymbolCache.install((EncoderImpl) ENCODER.get((TransportImpl) transport));
-        SymbolCache.limit();
         DECODER.set((TransportImpl) transport, new ValidatingFrameDecoder((DecoderImpl)
                 DECODER.get((TransportImpl) transport)));
     }

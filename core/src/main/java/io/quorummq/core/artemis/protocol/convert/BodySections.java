@@ -2,7 +2,6 @@
 package io.quorummq.core.artemis.protocol.convert;
 
 import io.quorummq.core.artemis.protocol.decode.AmqpEncodingValidator;
-import io.quorummq.core.artemis.protocol.decode.SymbolCache;
 import io.quorummq.core.artemis.protocol.decode.UnsafeEncodingException;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,7 +52,6 @@ public final class BodySections {
     }
 
     private static List<Section> decoded(ReadableBuffer encoded, boolean withFooter) {
-        SymbolCache.limit();
         AmqpEncodingValidator.skipHead(encoded);
         AmqpEncodingValidator.checkBody(encoded);
         var decoder = TLSEncode.getDecoder();

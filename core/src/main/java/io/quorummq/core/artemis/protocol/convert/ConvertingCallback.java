@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.convert;
 
-import io.quorummq.core.artemis.protocol.decode.SymbolCache;
 import java.util.function.Predicate;
 import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.api.core.Message;
@@ -59,7 +58,6 @@ public final class ConvertingCallback implements SessionCallback {
         if (browserEnds.holdIfPremature(consumer, ref)) {
             return 0;
         }
-        SymbolCache.limit(); // Delivery threads also decode the messages that they read from pages.
         var stored = ref.getMessage();
         return stored instanceof AMQPMessage && session instanceof AMQPSessionCallback
                 ? send(ref, stored, consumer, deliveryCount)

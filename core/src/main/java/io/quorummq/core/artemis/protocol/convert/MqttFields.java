@@ -3,8 +3,11 @@ package io.quorummq.core.artemis.protocol.convert;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.config.WildcardConfiguration;
@@ -14,6 +17,10 @@ import org.jspecify.annotations.Nullable;
 /** Reads the fields of an MQTT 5 message from the properties in which Artemis stores them. */
 public final class MqttFields {
     private static final WildcardConfiguration DOTTED = new WildcardConfiguration();
+
+    /** Matches the key of a user property, and captures its position and its name. */
+    private static final Pattern USER_PROPERTY = Pattern.compile(
+            Pattern.quote(MQTTUtil.MQTT_USER_PROPERTY_KEY_PREFIX) + "([0-9]{1,9})\\.(.*)", Pattern.DOTALL);
 
     private MqttFields() {}
 
@@ -39,18 +46,25 @@ public final class MqttFields {
 
     /** Returns the user properties. If a name is repeated, one of its values is returned. */
     public static Map<String, String> userProperties(Message core) {
-        if (!core.containsProperty(MQTTUtil.MQTT_USER_PROPERTY_EXISTS_KEY)) {
-            return Map.of();
-        }
         var properties = new TreeMap<String, String>();
+        orderedUserProperties(core).forEach(pair -> properties.put(pair.getKey(), pair.getValue()));
+        return properties;
+    }
+
+    /** Returns the user properties in the order in which they were published. */
+    public static Collection<Map.Entry<String, String>> orderedUserProperties(Message core) {
+        if (!core.containsProperty(MQTTUtil.MQTT_USER_PROPERTY_EXISTS_KEY)) {
+            return List.of();
+        }
+        var byPosition = new TreeMap<Integer, Map.Entry<String, String>>();
         for (var key : core.getPropertyNames()) {
-            if (key.startsWith(MQTTUtil.MQTT_USER_PROPERTY_KEY_PREFIX_SIMPLE)) {
-                // The prefix is followed by the position, a dot and the name.
-                var text = key.toString();
-                var name = text.substring(text.indexOf('.', MQTTUtil.MQTT_USER_PROPERTY_KEY_PREFIX.length()) + 1);
-                properties.put(name, String.valueOf(core.getObjectProperty(key)));
+            var parts = USER_PROPERTY.matcher(key);
+            if (parts.matches()) {
+                byPosition.put(
+                        Integer.valueOf(parts.group(1)),
+                        Map.entry(parts.group(2), String.valueOf(core.getObjectProperty(key))));
             }
         }
-        return properties;
+        return byPosition.values();
     }
 }

@@ -9,7 +9,7 @@ import org.apache.qpid.proton.codec.ReadableBuffer;
 
 /**
  * Scans AMQP values without decoding them, and throws {@link UnsafeEncodingException} if they are nested too deeply or
- * are too numerous. Like Proton, it follows the element counts and ignores the sizes of lists, maps and arrays. An
+ * are too numerous. It follows the element counts and ignores the sizes of lists, maps and arrays. An
  * encoding that is merely truncated or malformed passes, because Proton fails at the same position after a limited
  * amount of work.
  */
@@ -24,8 +24,11 @@ public final class AmqpEncodingValidator {
     private static final int BODY_DEPTH_MAX = 1_000;
     private static final int BODY_VALUES_MAX = 500_000;
 
-    /** The maximum size of a symbol. Symbols are cached; see {@link SymbolCache}. */
+    /** The maximum size of a symbol. */
     private static final int SYMBOL_BYTES_MAX = 1024;
+
+    private static final Set<Byte> DESCRIPTOR_CODES =
+            Set.of(EncodingCodes.SMALLULONG, EncodingCodes.ULONG, EncodingCodes.SYM8, EncodingCodes.SYM32);
 
     private static final long DATA = 0x75;
     private static final long AMQP_VALUE = 0x77;
@@ -163,6 +166,9 @@ public final class AmqpEncodingValidator {
                 // Proton decodes some of these as if every element had its own constructor
                 throw new UnsafeEncodingException("an array in " + part + " has several descriptors; allowed: one");
             }
+            if (depthMax == METADATA_DEPTH_MAX) {
+                requireDecodableDescriptor(level > depth);
+            }
             level = deeper(level);
             charge(count);
             value(level);
@@ -170,6 +176,14 @@ public final class AmqpEncodingValidator {
         }
         for (var i = 0L; i < count; i++) {
             content(code, level);
+        }
+    }
+
+    /** Proton fails at any other descriptor, and Artemis would then close the connection. */
+    private void requireDecodableDescriptor(boolean followsAnother) {
+        if (followsAnother || (in.hasRemaining() && !DESCRIPTOR_CODES.contains(in.get(in.position())))) {
+            throw new UnsafeEncodingException("a value in " + part
+                    + " has an unsupported descriptor; allowed: one descriptor, which is a symbol or a ulong");
         }
     }
 

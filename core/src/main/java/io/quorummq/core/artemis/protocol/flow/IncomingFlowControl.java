@@ -52,9 +52,12 @@ public final class IncomingFlowControl implements ActiveMQServerConnectionPlugin
             var channel = netty.getChannel();
             var input = inputOf(connection, channel.pipeline());
             if (input != null) {
-                var throttle = new ReadThrottle(channel, input, memory, nanoTicker);
+                var throttle = new ReadThrottle(channel, connection::isAuthenticated, input, memory, nanoTicker);
                 channel.attr(THROTTLE).set(throttle);
                 channel.pipeline().addFirst(throttle);
+            }
+            if (input instanceof OpenWireInput) {
+                EarlyKeepAliveFilter.install(connection, channel.pipeline());
             }
         }
     }

@@ -7,6 +7,7 @@ import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.apache.activemq.artemis.utils.ProxyProtocolUtil;
 import org.slf4j.Logger;
@@ -16,6 +17,7 @@ import org.slf4j.LoggerFactory;
  * Pauses reading from one connection, so that TCP slows down its client. A connection is paused
  *
  * <ul>
+ *   <li>while it is in the middle of a large frame and its login is still being checked,
  *   <li>while it has unrouted messages and the {@link IncomingMemory} is full,
  *   <li>while it is in the middle of a large frame for which there is no memory, and
  *   <li>after each read while the memory alarm throttles it.
@@ -40,7 +42,11 @@ final class ReadThrottle extends ChannelDuplexHandler {
     /** How long a connection may stay idle while it is the only one allowed to read a large frame. */
     private static final Duration STALL_MAX = Duration.ofSeconds(10);
 
+    /** Leaves room for an MQTT will of 64 KB beside a token of 16 KB. */
+    private static final int LOGIN_FRAME_BYTES_MAX = 96 << 10;
+
     private final Channel channel;
+    private final BooleanSupplier isLoggedIn;
     private final ProtocolInput input;
     private final IncomingMemory memory;
     private final LongSupplier nanoTicker;
@@ -59,8 +65,14 @@ final class ReadThrottle extends ChannelDuplexHandler {
 
     private boolean isCheckScheduled;
 
-    ReadThrottle(Channel channel, ProtocolInput input, IncomingMemory memory, LongSupplier nanoTicker) {
+    ReadThrottle(
+            Channel channel,
+            BooleanSupplier isLoggedIn,
+            ProtocolInput input,
+            IncomingMemory memory,
+            LongSupplier nanoTicker) {
         this.channel = channel;
+        this.isLoggedIn = isLoggedIn;
         this.input = input;
         this.memory = memory;
         this.nanoTicker = nanoTicker;
@@ -134,8 +146,16 @@ final class ReadThrottle extends ChannelDuplexHandler {
         var isIdle = input.isIdle();
         countUnrouted(isIdle);
         countLargeFrame(isIdle);
-        isPaused =
-                channel.isActive() && (isInAlarmPause || (!isIdle && (hasTurn || memory.isFull())) || waitsForTurn());
+        var needsLogin = input.partialBytes() > LOGIN_FRAME_BYTES_MAX && !isLoggedIn.getAsBoolean();
+        if (needsLogin && isIdle && channel.isActive()) {
+            LOG.debug(
+                    "Closing {}, which is sending a frame of more than {} bytes without a login",
+                    channel,
+                    LOGIN_FRAME_BYTES_MAX);
+            abort();
+        }
+        isPaused = channel.isActive()
+                && (needsLogin || isInAlarmPause || (!isIdle && (hasTurn || memory.isFull())) || waitsForTurn());
         if (isPaused != wasPaused) {
             channel.config().setAutoRead(!isPaused && input.allowsReading());
         }
@@ -222,8 +242,12 @@ final class ReadThrottle extends ChannelDuplexHandler {
     private void close(String reason) {
         if (channel.isActive()) {
             LOG.warn("Closing the connection from {}: {}.", ProxyProtocolUtil.getRemoteAddress(channel), reason);
-            // Bypass the TLS handler, whose orderly close would wait for the client.
-            var unused = channel.pipeline().context(this).close();
+            abort();
         }
+    }
+
+    /** Bypasses the TLS handler, whose orderly close would wait for the client. */
+    private void abort() {
+        var unused = channel.pipeline().context(this).close();
     }
 }

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Processes the packets of one MQTT connection, followed by its closure, one at a time. Artemis still sets up the
- * connection, creates the consumers and encodes messages; this class handles everything that must be durable before it
+ * connection and creates the consumers; this class handles everything that must be durable before it
  * is acknowledged.
  */
 final class MqttClientHandler extends MQTTProtocolHandler {
@@ -236,8 +236,11 @@ final class MqttClientHandler extends MQTTProtocolHandler {
         var type = packet.fixedHeader().messageType();
         if (current == null || type == MqttMessageType.PINGRESP) {
             writer().sendNow(packet);
-        } else if (packet instanceof MqttPublishMessage publish) {
-            current.deliveries().offer(publish);
+        } else if (type == MqttMessageType.CONNACK) {
+            writer().send(packet);
+            // Artemis creates the consumers once this thread's writes are durable. Without pending writes, it does so
+            // at once, while the session is locked, rather than on another thread and possibly after a disconnect.
+            server.getStorageManager().setContext(server.newOperationContext());
         } else if (type == MqttMessageType.SUBACK || type == MqttMessageType.UNSUBACK) {
             current.subscriber().hold(packet);
         } else {

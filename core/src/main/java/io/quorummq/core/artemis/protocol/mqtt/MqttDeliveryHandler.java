@@ -6,18 +6,19 @@ import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttPublishVariableHeader;
 import io.netty.handler.codec.mqtt.MqttQoS;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
-import java.util.Objects;
+import java.util.IdentityHashMap;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.artemis.api.core.ActiveMQIllegalStateException;
-import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTProtocolManager;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTReasonCodes;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTSessionCallback;
+import org.apache.activemq.artemis.core.protocol.mqtt.SubscriptionItem;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
@@ -28,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the messages of one connection's subscriptions, and handles their acknowledgements. Artemis turns each message into a
- * packet, which then gets its id from the {@link OutgoingPackets} of the session.
+ * Sends the messages of one connection's subscriptions, and handles their acknowledgements. Each packet gets its id from
+ * the {@link OutgoingPackets} of the session, so Artemis stores none of its own.
  */
 final class MqttDeliveryHandler extends MQTTSessionCallback {
     private static final Logger LOG = LoggerFactory.getLogger(MqttDeliveryHandler.class);
@@ -41,6 +42,7 @@ final class MqttDeliveryHandler extends MQTTSessionCallback {
     private final MqttSessionAccessor artemis;
     private final PacketWriter writer;
     private final MqttClientSession session;
+    private final PublishEncoder encoder;
     private final int defaultInFlightMax;
     private final AtomicLong unsentBytes = new AtomicLong();
 
@@ -53,25 +55,26 @@ final class MqttDeliveryHandler extends MQTTSessionCallback {
      */
     private final ArrayDeque<PendingPublish> waiting = new ArrayDeque<>();
 
+    /** Caches the subscriptions by consumer, because Artemis copies all of them for each search. */
+    private final IdentityHashMap<ServerConsumer, SubscriptionItem> subscriptions = new IdentityHashMap<>();
+
     /** The number of outstanding pauses. It starts at one, because the connection has not started. */
     private final AtomicInteger pauses = new AtomicInteger(1);
 
     private volatile boolean hasWaiting;
-    private OutgoingPackets.@Nullable Delivery encoding;
-    private @Nullable Message encodedMessage;
 
     MqttDeliveryHandler(
             ActiveMQServer server,
             MqttSessionAccessor artemis,
             PacketWriter writer,
             MqttClientSession session,
-            MQTTProtocolManager protocol)
-            throws Exception {
+            MQTTProtocolManager protocol) {
         super(artemis.session(), artemis.connection(), protocol.getDefaultMaximumInFlightPublishMessages());
         this.storage = server.getStorageManager();
         this.artemis = artemis;
         this.writer = writer;
         this.session = session;
+        this.encoder = new PublishEncoder(artemis, InstantSource.system());
         this.defaultInFlightMax = protocol.getDefaultMaximumInFlightPublishMessages();
     }
 
@@ -129,22 +132,41 @@ final class MqttDeliveryHandler extends MQTTSessionCallback {
 
     @Override
     public synchronized int sendMessage(MessageReference ref, ServerConsumer consumer, int deliveryCount) {
-        encoding = new OutgoingPackets.Delivery(consumer, consumer.getQueue().getID(), ref.getMessageID());
-        encodedMessage = ref.getMessage();
         try {
-            return super.sendMessage(ref, consumer, deliveryCount);
-        } finally {
-            encoding = null;
-            encodedMessage = null;
-            artemis.state().getOutboundStore().clear(); // Artemis' own packet ids are not used.
+            var subscription = subscriptionOf(consumer);
+            if (subscription == null) {
+                consumer.individualCancel(ref.getMessageID(), false);
+                return 1;
+            }
+            var packet = encoder.encode(ref.getMessage().toCore(), subscription, deliveryCount > 1);
+            // MQTT treats a message that exceeds the client's maximum packet size as delivered.
+            var isDelivered = packet == null || packet.fixedHeader().qosLevel() == MqttQoS.AT_MOST_ONCE;
+            if (packet != null) {
+                var delivery = new OutgoingPackets.Delivery(
+                        consumer, consumer.getQueue().getID(), ref.getMessageID());
+                waiting.add(new PendingPublish(MqttMetadata.addTo(packet, ref.getMessage(), artemis), delivery));
+                sendWaiting();
+            }
+            if (isDelivered) {
+                consumer.individualAcknowledge(null, ref.getMessageID());
+            }
+        } catch (Exception e) {
+            LOG.warn(
+                    "Failed to send message {} to the MQTT client at {}. It is redelivered when the client reconnects",
+                    ref.getMessageID(),
+                    artemis.connection().getRemoteAddress(),
+                    e);
         }
+        return 1;
     }
 
-    /** Receives the packet for the message of the current {@link #sendMessage} call. */
-    synchronized void offer(MqttPublishMessage packet) {
-        var complete = MqttMetadata.addTo(packet, Objects.requireNonNull(encodedMessage), artemis);
-        waiting.add(new PendingPublish(complete, Objects.requireNonNull(encoding)));
-        sendWaiting();
+    /** Returns the subscription for which the consumer was created, or null if it has just ended. */
+    private @Nullable SubscriptionItem subscriptionOf(ServerConsumer consumer) {
+        if (!subscriptions.containsKey(consumer)) {
+            subscriptions.clear();
+            artemis.state().getSubscriptionItems().forEach(item -> subscriptions.put(item.getConsumer(), item));
+        }
+        return subscriptions.get(consumer);
     }
 
     private synchronized void sendWaiting() {
@@ -254,6 +276,7 @@ final class MqttDeliveryHandler extends MQTTSessionCallback {
         waiting.forEach(unsent -> unsent.packet().release());
         waiting.clear();
         starved.clear();
+        subscriptions.clear();
     }
 
     private record PendingPublish(MqttPublishMessage packet, OutgoingPackets.Delivery delivery) {}

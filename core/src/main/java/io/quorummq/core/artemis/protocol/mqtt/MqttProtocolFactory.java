@@ -10,7 +10,6 @@ import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
 import org.apache.activemq.artemis.api.core.BaseInterceptor;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
-import org.apache.activemq.artemis.core.persistence.impl.journal.OperationContextImpl;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTConnection;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTInterceptor;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTProtocolManager;
@@ -80,11 +79,7 @@ final class MqttProtocolFactory extends MQTTProtocolManagerFactory {
 
         @Override
         public ConnectionEntry createConnectionEntry(Acceptor acceptor, Connection connection) {
-            // Restore the operation context afterward. Artemis would leave this connection's context on the shared
-            // event loop.
-            var previous = OperationContextImpl.getContext();
             var entry = artemis.createConnectionEntry(acceptor, connection);
-            OperationContextImpl.setContext(previous);
             ((NettyServerConnection) connection)
                     .getChannel()
                     .pipeline()

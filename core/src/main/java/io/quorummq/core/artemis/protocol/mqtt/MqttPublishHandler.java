@@ -7,6 +7,7 @@ import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** Stores the messages that one connection publishes, and acknowledges them. */
 final class MqttPublishHandler {
     private static final String PRODUCER = "mqtt";
+    private static final int ALIAS_CHARACTERS_MAX = 1 << 20;
 
     private final ActiveMQServer server;
     private final MqttSessionAccessor artemis;
@@ -32,6 +34,7 @@ final class MqttPublishHandler {
     private final RetainedMessages retained;
     private final MQTTProtocolManager protocol;
     private final Map<Integer, String> aliases = new HashMap<>();
+    private long aliasCharacters;
     private boolean hasProducer;
 
     MqttPublishHandler(
@@ -96,7 +99,13 @@ final class MqttPublishHandler {
                     "topic alias " + alias + " is not between 1 and " + protocol.getTopicAliasMaximum());
         }
         if (!topic.isEmpty()) {
-            aliases.put(alias, topic);
+            aliasCharacters += topic.length()
+                    - Objects.toString(aliases.put(alias, topic), "").length();
+            if (aliasCharacters > ALIAS_CHARACTERS_MAX) {
+                throw new PacketRejectedException(
+                        MQTTReasonCodes.QUOTA_EXCEEDED,
+                        "the topic aliases have " + aliasCharacters + " characters; allowed: " + ALIAS_CHARACTERS_MAX);
+            }
             return topic;
         }
         var known = aliases.get(alias);

@@ -78,7 +78,7 @@ final class MqttSessionRegistry {
         for (var stored : subscriptions.all().values()) {
             var session = sessions.computeIfAbsent(stored.getClientId(), this::create);
             session.isInSubscriptionStore = true;
-            session.hasSubscriptions = !stored.getSubscriptions().isEmpty();
+            session.hasSubscriptions = !stored.getSubscriptionItems().isEmpty();
             if (session.state == null) {
                 var state =
                         SessionRecord.withoutOwner(server.getStorageManager().generateID(), session.clientId(), now);

@@ -79,7 +79,7 @@ final class MqttSubscribeHandler {
             throws Exception {
         var filter = subscription.topicFilter();
         var store = engine.subscriptions();
-        var isNew = artemis.state().getSubscription(filter) == null;
+        var isNew = artemis.state().getSubscriptionItem(filter) == null;
         var name = store.queueName(session.clientId(), filter);
         var existing = server.locateQueue(name);
         try {
@@ -99,7 +99,7 @@ final class MqttSubscribeHandler {
         store.trackFilter(filter);
         var result = delegateToArtemis(artemisHandler, withoutRetained(subscription, packet))
                 .map(ack -> ((MqttSubAckMessage) ack).payload().reasonCodes().get(0));
-        var isSubscribed = artemis.state().getSubscription(filter) != null;
+        var isSubscribed = artemis.state().getSubscriptionItem(filter) != null;
         if (!isSubscribed && existing == null) {
             store.deleteQueue(session.clientId(), filter);
         } else if (isSubscribed && result.filter(code -> code <= 2).isPresent() && wantsRetained(subscription, isNew)) {

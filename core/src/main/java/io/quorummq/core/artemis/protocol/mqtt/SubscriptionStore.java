@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.protocol.mqtt;
 
 import io.quorummq.core.artemis.extension.PrivateField;
+import java.lang.invoke.VarHandle;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -9,6 +10,7 @@ import java.util.Set;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.config.WildcardConfiguration;
 import org.apache.activemq.artemis.core.io.IOCallback;
+import org.apache.activemq.artemis.core.journal.collections.JournalHashMapProvider;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTSessionState;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTStateManager;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
@@ -27,6 +29,12 @@ import org.slf4j.LoggerFactory;
  */
 final class SubscriptionStore {
     private static final Logger LOG = LoggerFactory.getLogger(SubscriptionStore.class);
+
+    /** Precedes the client id in the name of the queue in which Artemis 2.55 keeps a session's QoS 2 state. */
+    private static final String QOS2_QUEUE_PREFIX = "$sys.mqtt.queue.qos2.";
+
+    private static final VarHandle PACKET_IDS =
+            PrivateField.of(MQTTStateManager.class, "journalHashMapProvider", JournalHashMapProvider.class);
 
     private final ActiveMQServer server;
     private volatile @Nullable MQTTStateManager states;
@@ -74,7 +82,7 @@ final class SubscriptionStore {
 
     boolean has(String clientId, String filter) {
         var state = all().get(clientId);
-        return state != null && state.getSubscription(filter) != null;
+        return state != null && state.getSubscriptionItem(filter) != null;
     }
 
     /** Returns whether any session has a shared subscription that uses this queue. */
@@ -114,6 +122,9 @@ final class SubscriptionStore {
         if (queue != null) {
             var storage = server.getStorageManager();
             var message = MQTTStateManager.serializeState(state, messageId);
+            // Artemis appends the expiry interval, which is not part of the stored format. MqttSessionJournal has it.
+            var body = message.getBodyBuffer();
+            body.writerIndex(body.writerIndex() - Integer.BYTES);
             var tx = new TransactionImpl(storage);
             MQTTUtil.sendMessageDirectlyToQueue(storage, server.getPostOffice(), message, queue, tx);
             tx.commit();
@@ -124,15 +135,24 @@ final class SubscriptionStore {
     void delete(String clientId, boolean areStored) throws Exception {
         var filters = filters(clientId);
         states().removeSessionState(clientId);
+        forgetPacketIdMaps();
         for (var filter : filters) {
             deleteQueue(clientId, filter);
         }
-        var ofEarlierVersions = SimpleString.of(MQTTUtil.QOS2_MANAGEMENT_QUEUE_PREFIX + clientId);
+        var ofEarlierVersions = SimpleString.of(QOS2_QUEUE_PREFIX + clientId);
         if (server.locateQueue(ofEarlierVersions) != null) {
             server.destroyQueue(ofEarlierVersions, null, true, false, true);
         }
         if (areStored) {
             deleteStored(clientId);
+        }
+    }
+
+    /** Artemis creates a map for each client id whose session it cleans, and never removes it. All of them are empty. */
+    private void forgetPacketIdMaps() {
+        var maps = (JournalHashMapProvider<?, ?, ?, ?>) PACKET_IDS.get(states());
+        synchronized (maps) {
+            maps.clear();
         }
     }
 

@@ -24,8 +24,12 @@ public final class SelectorDepthLimit implements ActiveMQServerConsumerPlugin, A
      */
     public static final int LEVELS_MAX = 200;
 
-    private static final Pattern TOKEN =
-            Pattern.compile("'[^']*+'|\"[^\"]*+\"|\\p{javaJavaIdentifierPart}++|<>|[<>]=|\\S");
+    /** Artemis evaluates the operand of BETWEEN twice, so each nested one doubles the cost. */
+    private static final int BETWEEN_LEVELS = 32;
+
+    /** Comments are tokens too, so that a quotation mark or a parenthesis in one hides nothing. */
+    private static final Pattern TOKEN = Pattern.compile(
+            "(?s)/\\*.*?(?:\\*/|\\z)|--[^\\r\\n]*+[\\r\\n]|'[^']*+'|\"[^\"]*+\"|\\p{javaJavaIdentifierPart}++|<>|[<>]=|\\S");
 
     /** Tracks the depth within an open parenthesis or within the selector as a whole. */
     private static final class Group {
@@ -73,7 +77,8 @@ public final class SelectorDepthLimit implements ActiveMQServerConsumerPlugin, A
     public static boolean isTooDeep(String selector) {
         var enclosing = new ArrayDeque<Group>();
         var group = new Group();
-        for (var tokens = TOKEN.matcher(selector); tokens.find() && enclosing.size() <= LEVELS_MAX; ) {
+        for (var tokens = TOKEN.matcher(selector);
+                tokens.find() && enclosing.size() + group.operators <= LEVELS_MAX; ) {
             switch (tokens.group().toUpperCase(Locale.ROOT)) {
                 case "(" -> {
                     enclosing.push(group);
@@ -85,8 +90,9 @@ public final class SelectorDepthLimit implements ActiveMQServerConsumerPlugin, A
                     group.deepestOperand = Math.max(group.deepestOperand, depth);
                 }
                 case "AND", "OR", "," -> group.endTerm();
-                case "+", "-", "*", "/", "%", "=", "<>", "<", ">", "<=", ">=", "NOT", "IS", "IN", "LIKE", "BETWEEN" ->
+                case "+", "-", "*", "/", "%", "=", "<>", "<", ">", "<=", ">=", "NOT", "IS", "IN", "LIKE" ->
                     group.operators++;
+                case "BETWEEN" -> group.operators += BETWEEN_LEVELS;
                 default -> {}
             }
         }

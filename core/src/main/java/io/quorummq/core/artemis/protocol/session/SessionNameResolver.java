@@ -69,6 +69,17 @@ record SessionNameResolver(
                 : own;
     }
 
+    /**
+     * Removes the tenant's prefix from the client id with which the name of an OpenWire subscription begins. Artemis
+     * creates the queue under the id that the client has sent, but unsubscribes under that of the connection.
+     */
+    SimpleString withoutClientIdPrefix(SimpleString name) {
+        var prefix = tenant.value() + "\\.";
+        return !tenant.isDefault() && name.toString().startsWith(prefix) && server.locateQueue(queue(name)) == null
+                ? SimpleString.of(name.toString().substring(prefix.length()))
+                : name;
+    }
+
     /** Returns whether the address is on another shard, and the user is an operator, who may know that. */
     boolean isKnownToBeOnAnotherShard(SimpleString address) {
         return security.owners().isForeign(security.owners().of(address.toString())) && security.isOperator(user);

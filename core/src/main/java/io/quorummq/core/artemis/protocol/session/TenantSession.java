@@ -7,6 +7,7 @@ import io.quorummq.core.artemis.feature.tenant.TenantResolver;
 import io.quorummq.core.artemis.limit.LimitExceededException;
 import io.quorummq.core.artemis.limit.OpenTransaction;
 import io.quorummq.core.artemis.limit.SessionUsage;
+import io.quorummq.core.artemis.limit.TextLimits;
 import io.quorummq.core.artemis.limit.TransactionLimiter;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import io.quorummq.core.artemis.queue.send.SendRejectedException;
@@ -124,13 +125,27 @@ public final class TenantSession extends ServerSessionImpl {
         this.shardRules = new SessionShardRules(server, names, connection);
     }
 
+    /** Returns the limits for a protocol that works on a text before it passes it to the session. */
+    public TextLimits textLimits() {
+        return admission.limits().texts();
+    }
+
     private boolean isVisible(SimpleString address) {
         return names.isVisible(removePrefix(address));
+    }
+
+    private void checkName(@Nullable SimpleString name) throws LimitExceededException {
+        try {
+            admission.limits().texts().checkName(name == null ? null : removePrefix(name), remotingConnection);
+        } catch (LimitExceededException tooLong) {
+            throw usage.connection().reportToClient(tooLong);
+        }
     }
 
     @Override
     public QueueQueryResult executeQueueQuery(SimpleString name) throws Exception {
         var own = names.queue(removePrefix(name));
+        checkName(own);
         closedConsumers.queried(own);
         if (names.isQueueVisible(own)) {
             return super.executeQueueQuery(own);
@@ -146,6 +161,7 @@ public final class TenantSession extends ServerSessionImpl {
 
     @Override
     public AddressQueryResult executeAddressQuery(SimpleString name) throws Exception {
+        checkName(name);
         return isVisible(name)
                 ? super.executeAddressQuery(name)
                 : new AddressQueryResult(name, null, -1, false, false, false, false, -1);
@@ -153,6 +169,7 @@ public final class TenantSession extends ServerSessionImpl {
 
     @Override
     public BindingQueryResult executeBindingQuery(SimpleString address) throws Exception {
+        checkName(address);
         if (usage.isCore()) {
             // The client itself would create the missing queue, or report it without the reason.
             shardRules.requireNoMissingTemporary(removePrefix(address));
@@ -176,6 +193,7 @@ public final class TenantSession extends ServerSessionImpl {
 
     @Override
     public AutoCreateResult checkAutoCreate(QueueConfiguration queue) throws Exception {
+        checkName(queue.getAddress());
         var bare = removePrefix(queue.getAddress());
         shardRules.checkAutoCreate(bare, queue.isTemporary());
         if (!queue.isTemporary() && shardRules.isRemote(bare) && names.isVisible(bare)) {
@@ -249,6 +267,8 @@ public final class TenantSession extends ServerSessionImpl {
         var name = removePrefix(withTenantPrefix(queue).getName());
         var address = removePrefix(queue.getAddress());
 
+        admission.limits().texts().checkName(name, remotingConnection);
+        admission.limits().texts().checkSelector(queue.getFilterString(), remotingConnection);
         var isNested = admission.security().owners().isMultiTenant() && CompositeAddress.isFullyQualified(name);
         // The next leader would not know which tenant owns an address with a random name.
         if (isNested
@@ -270,6 +290,7 @@ public final class TenantSession extends ServerSessionImpl {
 
     private <T> T createChecked(SimpleString address, Callable<T> make) throws Exception {
         try {
+            admission.limits().texts().checkName(address, remotingConnection);
             if (!names.isVisible(address)) {
                 throw names.notFoundError(address);
             }
@@ -291,7 +312,7 @@ public final class TenantSession extends ServerSessionImpl {
         if (remotingConnection instanceof MQTTConnection && admission.mqtt().isSharedSubscription(name)) {
             return;
         }
-        var own = requireVisibleQueue(name);
+        var own = requireVisibleQueue(usage.isOpenWire() ? names.withoutClientIdPrefix(name) : name);
         if (server.locateQueue(removePrefix(own)) == null) {
             shardRules.requireLocal(removePrefix(own));
         }
@@ -320,6 +341,7 @@ public final class TenantSession extends ServerSessionImpl {
             Integer credits,
             boolean enforceSecurity)
             throws Exception {
+        admission.limits().texts().checkSelector(filter, remotingConnection);
         var name = requireVisibleQueue(queue);
         shardRules.requireLocalQueue(removePrefix(name));
         usage.addConsumer(id);
@@ -414,7 +436,8 @@ public final class TenantSession extends ServerSessionImpl {
     /** Grants producer credits, with a delay if the Core client is exceeding a rate limit. */
     @Override
     public void requestProducerCredits(SimpleString address, int credits) throws Exception {
-        if (!isVisible(address)) {
+        // The messages for such an address are rejected.
+        if (!isVisible(address) || !admission.limits().texts().allowsName(removePrefix(address), remotingConnection)) {
             callback.sendProducerCreditsMessage(credits, address);
             return;
         }
@@ -520,6 +543,7 @@ public final class TenantSession extends ServerSessionImpl {
 
     private void checkDestination(SimpleString address, Message message)
             throws ActiveMQException, ReflectiveOperationException {
+        checkName(address);
         shardRules.requireNoMissingTemporary(address);
         if (!names.isVisible(address)) {
             throw names.notFoundError(address);
@@ -615,16 +639,6 @@ public final class TenantSession extends ServerSessionImpl {
         } finally {
             failure.ifPresent(usage.connection()::reportToClient);
         }
-    }
-
-    /**
-     * Moves the session to a new connection and applies the limits to it, because a Core client that reattaches does
-     * not log in again.
-     */
-    @Override
-    public void transferConnection(RemotingConnection connection) {
-        super.transferConnection(connection);
-        admission.limits().reattach(connection);
     }
 
     /**

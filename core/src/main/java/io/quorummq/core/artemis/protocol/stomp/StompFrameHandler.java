@@ -86,7 +86,7 @@ final class StompFrameHandler extends VersionedStompFrameHandler {
     private @Nullable StompFrame read(ActiveMQBuffer input) throws ActiveMQStompException {
         try {
             return reader.read(decoder, input);
-        } catch (StompFrameReader.FrameSizeException e) {
+        } catch (StompFrameReader.InvalidFrameException e) {
             reject(e);
             return null;
         } catch (ActiveMQStompException e) {
@@ -101,7 +101,7 @@ final class StompFrameHandler extends VersionedStompFrameHandler {
         }
     }
 
-    private void reject(StompFrameReader.FrameSizeException reason) {
+    private void reject(StompFrameReader.InvalidFrameException reason) {
         isClosing = true;
         var current = client;
         if (current != null) {

@@ -14,6 +14,10 @@ import org.jspecify.annotations.Nullable;
 /** Passes input to Artemis' STOMP decoder and limits the size of frames, which the decoder assembles on the heap. */
 final class StompFrameReader {
     private static final int SMALL_BUFFER_BYTES = 192 << 10;
+
+    /** The decoder copies a header once for each kilobyte of it. This is more than a journal record holds by default. */
+    private static final int HEADER_BYTES_MAX = 1 << 20;
+
     private static final int SPARE_BYTES = 1024;
     private static final int SHOWN_CHARACTERS_MAX = 20;
 
@@ -27,7 +31,7 @@ final class StompFrameReader {
     /**
      * Returns the next frame, or null if it is not complete yet.
      *
-     * @throws FrameSizeException if the frame is too large; the decoder cannot be used any more
+     * @throws InvalidFrameException if the frame is too large or malformed; the decoder cannot be used any more
      */
     @Nullable
     StompFrame read(StompDecoder decoder, ActiveMQBuffer input) throws ActiveMQStompException {
@@ -47,10 +51,12 @@ final class StompFrameReader {
                 shrink(decoder);
             }
             return frame;
-        } catch (FrameSizeException e) {
+        } catch (RuntimeException e) {
             decoder.data = 0;
             shrink(decoder);
-            throw e;
+            throw e instanceof InvalidFrameException
+                    ? e
+                    : new InvalidFrameException("The frame is malformed. Each header must have the form NAME:VALUE");
         }
     }
 
@@ -59,8 +65,11 @@ final class StompFrameReader {
      * character.
      */
     private void requireWithinLimit(StompDecoder decoder) {
+        if (decoder.readingHeaders && decoder.data > HEADER_BYTES_MAX) {
+            throw new InvalidFrameException("The headers are too large; allowed: up to " + HEADER_BYTES_MAX + " bytes");
+        }
         if (decoder.data > (decoder.contentLength < 0 ? frameBytesMax / 2 : frameBytesMax)) {
-            throw new FrameSizeException("The frame is too large. " + limits());
+            throw new InvalidFrameException("The frame is too large. " + limits());
         }
     }
 
@@ -78,7 +87,7 @@ final class StompFrameReader {
             bytes = -1;
         }
         if (bytes < 0 || bytes > frameBytesMax) {
-            throw new FrameSizeException("content-length " + LineSanitizer.of(length, SHOWN_CHARACTERS_MAX)
+            throw new InvalidFrameException("content-length " + LineSanitizer.of(length, SHOWN_CHARACTERS_MAX)
                     + " is not allowed. " + limits());
         }
     }
@@ -88,11 +97,11 @@ final class StompFrameReader {
                 + " bytes without. To send more, increase the heap of the nodes or use AMQP or the core protocol";
     }
 
-    /** Thrown when a frame exceeds the size limit or its length is invalid. */
-    static final class FrameSizeException extends RuntimeException {
+    /** Thrown when a frame exceeds the size limit or is malformed. */
+    static final class InvalidFrameException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        FrameSizeException(String message) {
+        InvalidFrameException(String message) {
             super(message);
         }
     }

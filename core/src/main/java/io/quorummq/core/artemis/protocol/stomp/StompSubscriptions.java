@@ -4,6 +4,8 @@ package io.quorummq.core.artemis.protocol.stomp;
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.artemis.extension.PrivateField;
 import io.quorummq.core.artemis.feature.tenant.WrongShardException;
+import io.quorummq.core.artemis.limit.LimitExceededException;
+import io.quorummq.core.artemis.protocol.session.TenantSession;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import java.lang.invoke.VarHandle;
 import java.util.List;
@@ -71,6 +73,7 @@ final class StompSubscriptions {
         var headers = request.getHeadersMap();
         var destination = StompDestinations.destinationOf(request);
         var address = session.removePrefix(destination);
+        requireWithinLimits(request);
         requireLocal(address);
         var id = headers.computeIfAbsent(Subscribe.ID, missing -> "subscription/" + address);
         if (headers.getOrDefault(Subscribe.ACK_MODE, Subscribe.AckModeValues.AUTO)
@@ -91,6 +94,17 @@ final class StompSubscriptions {
             StompMessageFrameFactory.setPrefix(session.locateConsumer(find(id).getKey()), prefix.toString());
         }
         return start;
+    }
+
+    /** Artemis parses the selector before the session sees it. */
+    private void requireWithinLimits(StompFrame request) throws ActiveMQStompException {
+        try {
+            var limits = ((TenantSession) session).textLimits();
+            limits.checkLabel("subscription id", request.getHeader(Subscribe.ID), connection);
+            limits.checkSelector(request.getHeader(Subscribe.SELECTOR), connection);
+        } catch (LimitExceededException e) {
+            throw error(e.reason());
+        }
     }
 
     /** Checks the destination in advance, because Artemis would omit the reason from its error. */

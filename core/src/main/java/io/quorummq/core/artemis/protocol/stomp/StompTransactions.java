@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.protocol.stomp;
 
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.artemis.protocol.session.TenantSession;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
 import org.apache.activemq.artemis.core.persistence.OperationContext;
@@ -35,7 +36,10 @@ final class StompTransactions {
     }
 
     @Nullable
-    StompFrame begin(StompFrame request) {
+    StompFrame begin(StompFrame request) throws Exception {
+        ((TenantSession) connection.getSession().getCoreSession())
+                .textLimits()
+                .checkLabel("transaction id", request.getHeader(Stomp.Headers.TRANSACTION), connection);
         var error = artemis.onBegin(request);
         var session = openSession(request);
         if (session != null) {

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.queue.catalog;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.artemis.storage.message.OpenWire;
 import java.util.Collection;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
@@ -69,7 +70,7 @@ public final class DeletionRules implements ActiveMQServerQueuePlugin, ActiveMQS
     }
 
     /** Rejects an attempt to delete an anycast queue as if it were a subscription with the same name. */
-    public static void requireSubscription(Queue queue) throws ActiveMQException {
+    private static void requireSubscription(Queue queue) throws ActiveMQException {
         if (queue.getRoutingType() == RoutingType.ANYCAST) {
             throw new ActiveMQException(
                     queue.getName() + " is a queue, not a subscription, so unsubscribing cannot delete it",
@@ -99,6 +100,8 @@ public final class DeletionRules implements ActiveMQServerQueuePlugin, ActiveMQS
     private boolean canDeleteOnlySubscriptions(SecurityAuth client) {
         return client instanceof ServerSession session
                 && (session.getRemotingConnection() instanceof ActiveMQProtonRemotingConnection
+                        || OpenWire.PROTOCOL.equals(
+                                session.getRemotingConnection().getProtocolName())
                         || isJmsSession(server, session));
     }
 

@@ -142,7 +142,7 @@ final class DuplicateIdWindow implements DuplicateIDCache {
     }
 
     @Override
-    public synchronized void deleteFromCache(byte[] value) {
+    public synchronized boolean deleteFromCache(byte[] value) {
         var id = ids.remove(new Id(value, 0));
         if (id != null) {
             resize(-id.bytes());
@@ -150,6 +150,7 @@ final class DuplicateIdWindow implements DuplicateIDCache {
                 deleteRecord(id);
             }
         }
+        return id != null;
     }
 
     private void deleteRecord(Id id) {

@@ -122,8 +122,8 @@ final class TrackingDuplicateIdCache implements DuplicateIDCache {
     }
 
     @Override
-    public void deleteFromCache(byte[] id) throws Exception {
-        window().deleteFromCache(id);
+    public boolean deleteFromCache(byte[] id) throws Exception {
+        return window().deleteFromCache(id);
     }
 
     @Override

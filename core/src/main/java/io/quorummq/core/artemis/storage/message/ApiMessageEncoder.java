@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage.message;
 
-import io.quorummq.core.artemis.protocol.decode.SymbolCache;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.MessageMetadata;
 import io.quorummq.core.message.NewMessage;
@@ -114,7 +113,6 @@ public record ApiMessageEncoder(ActiveMQServer server, InstantSource clock, Func
         metadata.type().ifPresent(head::setSubject);
         metadata.groupId().ifPresent(head::setGroupId);
         metadata.contentType().ifPresent(type -> {
-            SymbolCache.limit();
             head.setContentType(Symbol.valueOf(type));
         });
     }

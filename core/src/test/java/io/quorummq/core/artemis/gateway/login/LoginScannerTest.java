@@ -32,7 +32,7 @@ final class LoginScannerTest {
     private final LoginScanner scanner = newScanner();
     private final ByteBuf responses = Unpooled.buffer();
 
-    private static LoginScanner newScanner() {
+    static LoginScanner newScanner() {
         return new LoginScanner(new OpeningSettings(
                 protocol -> true, () -> List.of("PLAIN"), () -> "node", InstantSource.fixed(Instant.EPOCH)));
     }
@@ -41,7 +41,7 @@ final class LoginScannerTest {
     static Stream<String> openingsOfBob() {
         return Stream.of(
                 "ARTEMIS" + PING + SUBSCRIBE + PING + session("bob"),
-                post("ARTEMIS") + post(PING) + post(SUBSCRIBE) + post(session("bob")),
+                post("ARTEMIS") + post(PING) + post(SUBSCRIBE) + "GET / HTTP/1.1\r\n\r\n" + post(session("bob")),
                 SASL + saslInit("PLAIN", "\0bob\0key"),
                 SASL + saslInit("PLAIN", "admin\0bob\0key"),
                 SASL + saslInit("PLAIN", "bob\0key"),
@@ -100,7 +100,9 @@ final class LoginScannerTest {
     void anonymousOrMalformedOpeningReachesTheEngineUnchanged(String opening) {
         assertThat(read(opening)).contains("");
 
-        assertThat(text(scanner.finish(handler -> {}))).isEqualTo(opening.startsWith(UPGRADE) ? UPGRADE : opening);
+        var first =
+                Stream.of(UPGRADE, SASL).filter(opening::startsWith).findFirst().orElse(opening);
+        assertThat(text(scanner.finish(handler -> {}))).isEqualTo(first);
     }
 
     static Stream<String> openingsWithPassword() {
@@ -119,6 +121,20 @@ final class LoginScannerTest {
     @MethodSource("openingsWithPassword")
     void passwordOrTokenIsFound(String opening) {
         assertThat(scanner.read(bytes(opening), responses)).contains(new PresentedLogin("bob", "key"));
+    }
+
+    /** Proton would answer both together with a challenge that SASL EXTERNAL does not allow. */
+    @Test
+    void engineGetsTheSaslResponseOnlyAfterItHasOfferedItsMechanisms() {
+        var init = saslInit("EXTERNAL", "");
+        read(SASL + init);
+        var channel = new EmbeddedChannel();
+
+        assertThat(text(scanner.finish(channel.pipeline()::addLast))).isEqualTo(SASL);
+        assertThat(channel.inboundMessages()).isEmpty();
+        channel.writeOutbound(responses);
+
+        assertThat(text(channel.readInbound())).isEqualTo(init);
     }
 
     @Test

@@ -1,0 +1,100 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.limit;
+
+import io.quorummq.core.limit.ResourceLimit;
+import io.quorummq.core.limit.ResourceLimits;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+import org.apache.activemq.artemis.utils.CompositeAddress;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits the names and selectors that messaging clients choose. A name is repeated in memory, metrics and logs, and the
+ * cost of matching an address is its number of words raised to the number of wildcards. The names of existing addresses
+ * and queues are never rejected.
+ */
+public final class TextLimits {
+    private final ActiveMQServer server;
+    private final ResourceLimits limits;
+    private final RejectionRecorder rejections;
+
+    TextLimits(ActiveMQServer server, ResourceLimits limits, RejectionRecorder rejections) {
+        this.server = server;
+        this.limits = limits;
+        this.rejections = rejections;
+    }
+
+    /** Checks the name of an address or a queue, or both parts of {@code ADDRESS::QUEUE}. */
+    public void checkName(@Nullable SimpleString name, RemotingConnection client) throws LimitExceededException {
+        // This runs for every message. The other limits cannot be exceeded with fewer characters than they allow.
+        if (name == null || (name.length() <= shortestLimit() && wildcardsIn(name) == 0)) {
+            return;
+        }
+        checkPart(CompositeAddress.extractAddressName(name), client);
+        if (CompositeAddress.isFullyQualified(name)) {
+            checkPart(CompositeAddress.extractQueueName(name), client);
+        }
+    }
+
+    /** Works like {@link #checkName}, for a request that cannot fail. */
+    public boolean allowsName(SimpleString name, RemotingConnection client) {
+        try {
+            checkName(name, client);
+            return true;
+        } catch (LimitExceededException counted) {
+            return false;
+        }
+    }
+
+    private long shortestLimit() {
+        return Math.min(limits.max(ResourceLimit.NAME_LENGTH), limits.max(ResourceLimit.NAME_WORDS) - 1);
+    }
+
+    private void checkPart(SimpleString name, RemotingConnection client) throws LimitExceededException {
+        if (server.getAddressInfo(name) == null && server.locateQueue(name) == null) {
+            var delimiter = server.getConfiguration().getWildcardConfiguration().getDelimiter();
+            require(ResourceLimit.NAME_LENGTH, name.length(), "name", client);
+            require(ResourceLimit.NAME_WORDS, count(delimiter, name) + 1, "name", client);
+            require(ResourceLimit.NAME_WILDCARDS, wildcardsIn(name), "name", client);
+        }
+    }
+
+    /** Counts the words that consist of the wildcard for any number of words. */
+    private int wildcardsIn(SimpleString name) {
+        var syntax = server.getConfiguration().getWildcardConfiguration();
+        var last = name.length() - 1;
+        var wildcards = 0;
+        for (var i = 0; i <= last; i++) {
+            if (name.charAt(i) == syntax.getAnyWords()
+                    && (i == 0 || name.charAt(i - 1) == syntax.getDelimiter())
+                    && (i == last || name.charAt(i + 1) == syntax.getDelimiter())) {
+                wildcards++;
+            }
+        }
+        return wildcards;
+    }
+
+    private static long count(char wanted, SimpleString name) {
+        return name.chars().filter(character -> character == wanted).count();
+    }
+
+    /** Checks a name that is not matched against patterns, such as a client id. */
+    public void checkLabel(String kind, @Nullable CharSequence label, RemotingConnection client)
+            throws LimitExceededException {
+        require(ResourceLimit.NAME_LENGTH, label == null ? 0 : label.length(), kind, client);
+    }
+
+    /** Checks the selector of a consumer or the filter of a queue. */
+    public void checkSelector(@Nullable CharSequence selector, RemotingConnection client)
+            throws LimitExceededException {
+        require(ResourceLimit.SELECTOR_LENGTH, selector == null ? 0 : selector.length(), "selector", client);
+    }
+
+    private void require(ResourceLimit limit, long actual, String kind, RemotingConnection client)
+            throws LimitExceededException {
+        if (actual > limits.max(limit)) {
+            throw rejections.reject(limit, client.getRemoteAddress()).withConsequence("The " + kind + " has " + actual);
+        }
+    }
+}

@@ -1,0 +1,138 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.mqtt;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.handler.codec.mqtt.MqttFixedHeader;
+import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.netty.handler.codec.mqtt.MqttProperties;
+import io.netty.handler.codec.mqtt.MqttProperties.MqttPropertyType;
+import io.netty.handler.codec.mqtt.MqttPublishMessage;
+import io.netty.handler.codec.mqtt.MqttPublishVariableHeader;
+import io.netty.handler.codec.mqtt.MqttQoS;
+import io.quorummq.core.artemis.protocol.convert.MqttFields;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.activemq.artemis.api.core.ICoreMessage;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
+import org.apache.activemq.artemis.core.protocol.mqtt.SubscriptionItem;
+import org.jspecify.annotations.Nullable;
+
+/** Turns messages into the PUBLISH packets of one connection, without packet ids. The class is not thread-safe. */
+final class PublishEncoder {
+    /** Each alias keeps its topic in memory, and a client may allow 65,535 of them. */
+    private static final int ALIASES_MAX = 256;
+
+    private final MqttSessionAccessor artemis;
+    private final InstantSource systemClock;
+    private final Map<String, Integer> aliases = new HashMap<>();
+
+    PublishEncoder(MqttSessionAccessor artemis, InstantSource systemClock) {
+        this.systemClock = systemClock;
+        this.artemis = artemis;
+    }
+
+    /** Returns the packet, or null if it exceeds the client's maximum packet size. */
+    @Nullable
+    MqttPublishMessage encode(ICoreMessage message, SubscriptionItem subscription, boolean isRedelivery) {
+        var option = subscription.getSubscription().option();
+        var qos = MqttQoS.valueOf(Math.min(option.qos().value(), qosOf(message)));
+        var isRetained = message.containsProperty(MQTTUtil.MQTT_MESSAGE_RETAIN_INITIAL_DISTRIBUTION_KEY)
+                || (option.isRetainAsPublished() && message.getBooleanProperty(MQTTUtil.MQTT_MESSAGE_RETAIN_KEY));
+        var topic = MQTTUtil.getMqttTopicFromCoreAddress(
+                Objects.toString(message.getAddress(), ""), artemis.session().getWildcardConfiguration());
+        var properties = artemis.isMqtt5() ? propertiesOf(message) : null;
+        var alias = aliasFor(topic);
+        if (properties != null && alias > 0) {
+            addInteger(MqttPropertyType.TOPIC_ALIAS, alias, properties);
+        }
+        var name = aliases.containsKey(topic) ? "" : topic;
+        var payload = payloadOf(message);
+        var packet = new MqttPublishMessage(
+                new MqttFixedHeader(
+                        MqttMessageType.PUBLISH,
+                        isRedelivery && qos != MqttQoS.AT_MOST_ONCE,
+                        qos,
+                        isRetained,
+                        MQTTUtil.calculateRemainingLength(name, properties, payload)),
+                new MqttPublishVariableHeader(name, 0, properties),
+                payload);
+        var sizeMax = artemis.state().getClientMaxPacketSize();
+        if (artemis.isMqtt5() && sizeMax > 0 && MQTTUtil.calculateMessageSize(packet) > sizeMax) {
+            packet.release();
+            return null;
+        }
+        if (alias > 0) {
+            aliases.put(topic, alias);
+        }
+        return packet;
+    }
+
+    /** A message from another protocol gets the QoS of the subscription. */
+    private static int qosOf(Message message) {
+        return message.containsProperty(MQTTUtil.MQTT_QOS_LEVEL_KEY)
+                ? message.getIntProperty(MQTTUtil.MQTT_QOS_LEVEL_KEY)
+                : MqttQoS.EXACTLY_ONCE.value();
+    }
+
+    /** Returns the topic's alias, or the next free one, or 0 if none is free. */
+    private int aliasFor(String topic) {
+        var allowed = artemis.isMqtt5() ? artemis.state().getClientTopicAliasMaximum() : null;
+        var isFree = allowed != null && aliases.size() < Math.min(allowed, ALIASES_MAX);
+        return aliases.getOrDefault(topic, isFree ? aliases.size() + 1 : 0);
+    }
+
+    private static ByteBuf payloadOf(ICoreMessage message) {
+        var body = message.getDataBuffer();
+        if (message.getType() != Message.TEXT_TYPE) {
+            return ByteBufAllocator.DEFAULT.directBuffer(body.readableBytes()).writeBytes(body.byteBuf());
+        }
+        var text = Objects.<CharSequence>requireNonNullElse(body.readNullableSimpleString(), "");
+        var size = ByteBufUtil.utf8Bytes(text);
+        var payload = ByteBufAllocator.DEFAULT.directBuffer(size);
+        ByteBufUtil.reserveAndWriteUtf8(payload, text, size);
+        return payload;
+    }
+
+    private MqttProperties propertiesOf(Message message) {
+        var properties = new MqttProperties();
+        if (message.getObjectProperty(MQTTUtil.MQTT_PAYLOAD_FORMAT_INDICATOR_KEY) instanceof Number format) {
+            addInteger(MqttPropertyType.PAYLOAD_FORMAT_INDICATOR, format.intValue(), properties);
+        }
+        addString(MqttPropertyType.CONTENT_TYPE, message.getStringProperty(MQTTUtil.MQTT_CONTENT_TYPE_KEY), properties);
+        addString(
+                MqttPropertyType.RESPONSE_TOPIC,
+                message.getStringProperty(MQTTUtil.MQTT_RESPONSE_TOPIC_KEY),
+                properties);
+        if (message.getObjectProperty(MQTTUtil.MQTT_CORRELATION_DATA_KEY) instanceof byte[] data) {
+            properties.add(new MqttProperties.BinaryProperty(MqttPropertyType.CORRELATION_DATA.value(), data));
+        }
+        MqttFields.orderedUserProperties(message)
+                .forEach(pair -> properties.add(new MqttProperties.UserProperty(pair.getKey(), pair.getValue())));
+        var ids = artemis.state().getMatchingSubscriptionIdentifiers(message.getAddress());
+        if (ids != null) {
+            ids.forEach(id -> addInteger(MqttPropertyType.SUBSCRIPTION_IDENTIFIER, id, properties));
+        }
+        if (message.getExpiration() != 0) {
+            // The interval is unsigned.
+            var seconds = Math.round((message.getExpiration() - systemClock.millis()) / 1000.0);
+            var interval = (int) Math.min(Math.max(0, seconds), MQTTUtil.FOUR_BYTE_INT_MAX);
+            addInteger(MqttPropertyType.PUBLICATION_EXPIRY_INTERVAL, interval, properties);
+        }
+        return properties;
+    }
+
+    private static void addInteger(MqttPropertyType type, int value, MqttProperties to) {
+        to.add(new MqttProperties.IntegerProperty(type.value(), value));
+    }
+
+    private static void addString(MqttPropertyType type, @Nullable String value, MqttProperties to) {
+        if (value != null) {
+            to.add(new MqttProperties.StringProperty(type.value(), value));
+        }
+    }
+}

@@ -1,0 +1,244 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.engine;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.netty.handler.codec.mqtt.MqttConnectReturnCode;
+import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.netty.handler.codec.mqtt.MqttProperties;
+import io.netty.handler.codec.mqtt.MqttVersion;
+import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
+import io.quorummq.core.limit.ResourceLimit;
+import jakarta.jms.JMSException;
+import jakarta.jms.Session;
+import jakarta.jms.TextMessage;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Sends the texts that clients choose at their limits and far beyond, while another client keeps working. */
+@Timeout(120)
+final class ClientTextTest {
+    private static final int NAME_MAX = 2_048;
+    private static final int SELECTOR_MAX = 65_536;
+
+    /** Plain text, line breaks and combining marks. */
+    private static final List<String> FILLERS = List.of("x", "\u2028", "\u0301\u0323");
+
+    private static final String EXPENSIVE = "note LIKE '" + "%_".repeat(12) + "%z'";
+
+    @TempDir
+    Path home;
+
+    /** A text, its limit, and a request that carries it and throws if it is rejected. */
+    private record Case(String name, int limit, Request request) {
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
+
+    private interface Request {
+        void send(TestEngine engine, String text) throws Exception;
+    }
+
+    private interface SessionRequest {
+        void send(Session session, String text) throws JMSException;
+    }
+
+    static Stream<Case> cases() {
+        var cases = new ArrayList<Case>();
+        for (var protocol : List.of("core", "AMQP")) {
+            cases.add(named(
+                    protocol + " queue",
+                    jms(
+                            protocol,
+                            (session, text) -> session.createProducer(session.createQueue(text))
+                                    .send(session.createMessage()))));
+            cases.add(named(
+                    protocol + " anonymous producer",
+                    jms(
+                            protocol,
+                            (session, text) -> session.createProducer(null)
+                                    .send(session.createTopic(text), session.createMessage()))));
+            cases.add(named(
+                    protocol + " topic",
+                    jms(protocol, (session, text) -> session.createConsumer(session.createTopic(text)))));
+            cases.add(named(
+                    protocol + " subscription",
+                    jms(
+                            protocol,
+                            (session, text) ->
+                                    session.createSharedDurableConsumer(session.createTopic("news"), text))));
+            cases.add(new Case(
+                    protocol + " selector",
+                    SELECTOR_MAX,
+                    jms(
+                            protocol,
+                            (session, text) ->
+                                    session.createConsumer(session.createQueue("selected"), "a = '" + text + "'"))));
+        }
+        cases.add(named("STOMP destination", ClientTextTest::stompSend));
+        cases.add(named("MQTT client id", (engine, text) -> {
+            try (var client = new RawMqttClient(engine, RawMqttClient.clean(MqttVersion.MQTT_5, text))) {
+                requireThat(
+                        client.returnCode() == MqttConnectReturnCode.CONNECTION_ACCEPTED,
+                        client.connAckProperties().listAll());
+            }
+        }));
+        cases.add(named("MQTT topic", (engine, text) -> {
+            try (var client = new RawMqttClient(engine, RawMqttClient.clean(MqttVersion.MQTT_5, "client"))) {
+                client.send(RawMqttClient.message(text, 1, "body").build());
+                var response = client.read();
+                requireThat(response.fixedHeader().messageType() == MqttMessageType.PUBACK, response);
+            }
+        }));
+        return cases.stream();
+    }
+
+    private static Case named(String name, Request request) {
+        return new Case(name, NAME_MAX, request);
+    }
+
+    private static Request jms(String protocol, SessionRequest request) {
+        return (engine, text) -> {
+            try (var connection = protocol.equals("core") ? engine.core() : engine.amqp()) {
+                request.send(connection.createSession(), text);
+            }
+        };
+    }
+
+    private static void stompSend(TestEngine engine, String destination) throws IOException {
+        try (var client = new GatewayClient(engine.port()).login()) {
+            var frame = "SEND\ndestination:" + destination + "\nreceipt:1\n\nbody\0";
+            var response =
+                    client.write(new String(frame.getBytes(UTF_8), ISO_8859_1)).read();
+            requireThat(response.strip().startsWith("RECEIPT"), response);
+        }
+    }
+
+    private static void requireThat(boolean isAccepted, Object response) throws IOException {
+        if (!isAccepted) {
+            throw new IOException(response.toString());
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("cases")
+    void textIsAcceptedUpToItsLimit(Case sent) throws Exception {
+        try (var engine = TestEngine.withLimits(home)) {
+            engine.create();
+            for (var filler : FILLERS) {
+                // Clients add their own characters to some names, and an AMQP frame has at most 128 KB.
+                var repeats = Math.min((sent.limit() - 128) / filler.length(), 120_000 / filler.getBytes(UTF_8).length);
+                sent.request().send(engine, "a" + filler.repeat(repeats) + "z");
+                var queues = engine.used(ResourceLimit.QUEUES);
+
+                assertThatThrownBy(() -> sent.request()
+                                .send(engine, "a" + filler.repeat(10 * sent.limit() / filler.length()) + "z"))
+                        .isInstanceOf(Exception.class);
+
+                assertThat(engine.used(ResourceLimit.QUEUES)).isLessThanOrEqualTo(queues);
+                engine.send("served");
+                assertThat(engine.take("orders", 1)).containsExactly("served");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"x, 2049, name-length-max=2048", "a., 128, name-words-max=128", "#.a., 4, name-wildcards-max=3"})
+    void errorNamesTheLimit(String part, int count, String limit) throws Exception {
+        try (var engine = TestEngine.withLimits(home)) {
+            for (var protocol : List.of("core", "AMQP")) {
+                var subscribe = jms(protocol, (session, text) -> session.createConsumer(session.createTopic(text)));
+
+                assertThatThrownBy(() -> subscribe.send(engine, part.repeat(count) + "z"))
+                        .hasMessageContaining(limit);
+            }
+        }
+    }
+
+    @Test
+    void manyMqttUserPropertiesArriveInOrder() throws Exception {
+        var pairs = IntStream.range(0, 3_000)
+                .mapToObj(n -> new MqttProperties.StringPair("k" + n % 7, "" + n))
+                .toList();
+        var properties = new MqttProperties();
+        properties.add(new MqttProperties.UserProperties(pairs));
+        try (var engine = TestEngine.withLimits(home);
+                var client = new RawMqttClient(engine, RawMqttClient.clean(MqttVersion.MQTT_5, "client"))) {
+            client.subscribe("a/#", 1);
+
+            client.publish(RawMqttClient.message("a/b", 1, "body").properties(properties));
+
+            assertThat(client.receive()
+                            .variableHeader()
+                            .properties()
+                            .getProperty(MqttProperties.MqttPropertyType.USER_PROPERTY.value())
+                            .value())
+                    .isEqualTo(pairs);
+        }
+    }
+
+    @Test
+    void storedQueueWithALongerNameStillWorks() throws Exception {
+        var name = "q".repeat(10_000);
+        try (var engine = TestEngine.withLimits(home)) {
+            engine.engine().server().createQueue(QueueConfiguration.of(name).setRoutingType(RoutingType.ANYCAST));
+            engine.restart();
+
+            try (var clients = new ProtocolTestClients(engine)) {
+                clients.send(Protocol.AMQP, name, "kept");
+                assertThat(clients.receive(Protocol.CORE, name)).isEqualTo("kept");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CORE", "AMQP"})
+    void selectorWithManyWildcardsIsCheapWhereverItIsUsed(Protocol protocol) throws Exception {
+        try (var engine = TestEngine.withLimits(home)) {
+            try (var clients = new ProtocolTestClients(engine)) {
+                var session = clients.session(protocol);
+                session.createSharedDurableConsumer(session.createTopic("news"), "stored", EXPENSIVE)
+                        .close();
+            }
+            engine.restart();
+
+            try (var clients = new ProtocolTestClients(engine)) {
+                var session = clients.session(protocol);
+                var queue = session.createQueue("orders");
+                var topic = session.createTopic("news");
+                for (var last : List.of("y", "z")) {
+                    var message = session.createTextMessage(last);
+                    message.setStringProperty("note", "a".repeat(300) + last);
+                    session.createProducer(queue).send(message);
+                    session.createProducer(topic).send(message);
+                }
+
+                var browsed = session.createBrowser(queue, EXPENSIVE).getEnumeration();
+                assertThat(browsed.hasMoreElements()).isTrue();
+                assertThat(((TextMessage) browsed.nextElement()).getText()).isEqualTo("z");
+                for (var consumer : List.of(
+                        session.createConsumer(queue, EXPENSIVE),
+                        session.createSharedDurableConsumer(topic, "stored", EXPENSIVE))) {
+                    assertThat(consumer.receive(30_000).getBody(String.class)).isEqualTo("z");
+                }
+            }
+        }
+    }
+}

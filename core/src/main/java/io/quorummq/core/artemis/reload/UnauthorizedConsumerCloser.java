@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.reload;
 
+import io.quorummq.core.artemis.extension.ClientConnections;
 import io.quorummq.core.artemis.protocol.session.TenantSession;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
-import org.apache.activemq.artemis.api.core.ActiveMQDisconnectedException;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.security.CheckType;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -71,7 +71,6 @@ record UnauthorizedConsumerCloser(ActiveMQServer server) {
                 + (consumer.isBrowseOnly() ? "browse" : "consume from") + " queue "
                 + consumer.getQueue().getName();
         LOG.info("Closing the connection from {}, because {}", connection.getRemoteAddress(), reason);
-        server.getRemotingService().removeConnection(connection.getID());
-        connection.fail(new ActiveMQDisconnectedException(reason));
+        ClientConnections.fail(server, connection, reason);
     }
 }

@@ -2,11 +2,11 @@
 package io.quorummq.core.artemis.security;
 
 import io.quorummq.core.Audit;
+import io.quorummq.core.artemis.extension.ClientConnections;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.credential.LoginResult;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
-import org.apache.activemq.artemis.api.core.ActiveMQDisconnectedException;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,8 +74,7 @@ public final class ExternalLoginMonitor implements EnginePart {
         Audit.log(
                 login.id(),
                 "external login ended, closing the connection from " + connection.getRemoteAddress() + ": " + reason);
-        server.getRemotingService().removeConnection(connection.getID());
-        connection.fail(new ActiveMQDisconnectedException("the login of " + login.id() + " has expired or changed"));
+        ClientConnections.fail(server, connection, "the login of " + login.id() + " has expired or changed");
     }
 
     @Override

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.security;
 
+import io.quorummq.core.artemis.extension.ClientConnections;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.Credentials;
 import java.util.Optional;
-import org.apache.activemq.artemis.api.core.ActiveMQDisconnectedException;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.slf4j.Logger;
@@ -32,9 +32,7 @@ public final class RevokedConnectionCloser {
         var closed = 0;
         for (var connection : server.getRemotingService().getConnections()) {
             if (mustClose(connection, secretId, now)) {
-                server.getRemotingService().removeConnection(connection.getID());
-                connection.fail(
-                        new ActiveMQDisconnectedException("credential " + secretId + " was removed or changed"));
+                ClientConnections.fail(server, connection, "credential " + secretId + " was removed or changed");
                 closed++;
             }
         }

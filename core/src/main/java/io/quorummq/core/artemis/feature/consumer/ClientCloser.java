@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.consumer;
 
+import io.quorummq.core.artemis.extension.ClientConnections;
 import io.quorummq.core.artemis.protocol.convert.DeliveryAttemptTracker;
 import io.quorummq.core.thread.FutureExecutor;
 import java.util.concurrent.CompletableFuture;
-import org.apache.activemq.artemis.api.core.ActiveMQDisconnectedException;
 import org.apache.activemq.artemis.core.protocol.core.CoreRemotingConnection;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
@@ -24,9 +24,8 @@ public record ClientCloser(ActiveMQServer server) {
     public CompletableFuture<Void> closeConnection(RemotingConnection connection, String reason) {
         return new FutureExecutor(server.getThreadPool()).call(() -> {
             if (connection instanceof CoreRemotingConnection) {
-                // Artemis would keep the sessions and their messages, so that the client can reattach to them.
-                server.getRemotingService().removeConnection(connection.getID());
-                connection.fail(new ActiveMQDisconnectedException(reason));
+                // Artemis would keep the sessions and their messages until the connection's time to live ends.
+                ClientConnections.fail(server, connection, reason);
             } else {
                 connection.getTransportConnection().forceClose();
             }

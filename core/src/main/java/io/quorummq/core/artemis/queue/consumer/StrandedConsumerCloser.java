@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.consumer;
 
+import io.quorummq.core.artemis.extension.ClientConnections;
 import io.quorummq.core.artemis.extension.PrivateField;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.lang.invoke.VarHandle;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
-import org.apache.activemq.artemis.api.core.ActiveMQDisconnectedException;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.protocol.core.Channel;
 import org.apache.activemq.artemis.core.protocol.core.ServerSessionPacketHandler;
@@ -66,7 +66,6 @@ record StrandedConsumerCloser(ActiveMQServer server) {
                 user);
         // This packet keeps the client from reconnecting and restoring the consumer again.
         channel.sendAndFlush(new DisconnectConsumerWithKillMessage(server.getNodeID()));
-        server.getRemotingService().removeConnection(connection.getID());
-        connection.fail(new ActiveMQDisconnectedException(reason));
+        ClientConnections.fail(server, connection, reason);
     }
 }

@@ -38,6 +38,7 @@ import java.util.concurrent.Future;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -299,6 +300,27 @@ final class ExternalLoginsIT {
             clients.shutdownNow();
         }
         await().atMost(PATIENCE).until(() -> rest(node, user, "GET", "/queues").statusCode() == 200);
+    }
+
+    @Test
+    void tokenWithManyGroupsWorksOverEveryProtocol() throws Exception {
+        var groups = IntStream.range(0, 300)
+                .mapToObj(i -> "department-of-the-company-" + i + "\", \"")
+                .collect(Collectors.joining());
+        var claims = issuer.claims(
+                "gail",
+                groups + "writers",
+                MockOidcIssuer.AUDIENCE,
+                Instant.now().plusSeconds(600));
+        var login = Login.ofToken(issuer.signed(claims));
+        createQueue("large-tokens");
+
+        assertThat(login.password()).hasSizeGreaterThan(12_000);
+        for (var protocol : Protocol.values()) {
+            try (var connection = protocol.connect(follower(), login)) {
+                send(connection, "large-tokens");
+            }
+        }
     }
 
     @Test

@@ -20,6 +20,8 @@ import javax.naming.NamingException;
 import javax.naming.directory.BasicAttributes;
 import javax.naming.directory.DirContext;
 import javax.naming.directory.InitialDirContext;
+import javax.naming.ldap.LdapName;
+import javax.naming.ldap.Rdn;
 
 /** An OpenLDAP server with users and groups. It runs as a child process and listens on loopback. */
 @SuppressWarnings("BanJNDI") // The only server that it contacts is its own child process.
@@ -152,7 +154,7 @@ final class Slapd implements AutoCloseable {
     }
 
     private static String user(String name) {
-        return "cn=" + name + "," + USERS;
+        return "cn=" + Rdn.escapeValue(name) + "," + USERS;
     }
 
     private static String group(String name) {
@@ -162,7 +164,8 @@ final class Slapd implements AutoCloseable {
     private void add(String name, Map<String, String> values) throws NamingException {
         var attributes = new BasicAttributes(true);
         values.forEach(attributes::put);
-        change(context -> context.createSubcontext(name, attributes).close());
+        change(context ->
+                context.createSubcontext(new LdapName(name), attributes).close());
     }
 
     private void change(Change change) throws NamingException {

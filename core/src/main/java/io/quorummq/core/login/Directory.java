@@ -10,4 +10,9 @@ public interface Directory {
 
     /** Returns whether any login needs a password or a token. */
     boolean needsPasswords();
+
+    /** Returns whether a login module for bearer tokens is in use. */
+    default boolean acceptsTokens() {
+        return false;
+    }
 }

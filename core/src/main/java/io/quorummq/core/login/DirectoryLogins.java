@@ -85,6 +85,11 @@ public final class DirectoryLogins implements ExternalLogins, AutoCloseable {
     }
 
     @Override
+    public boolean acceptsTokens() {
+        return directory.acceptsTokens();
+    }
+
+    @Override
     public Duration cacheTime() {
         return settings.cacheTime();
     }

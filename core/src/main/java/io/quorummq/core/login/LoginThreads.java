@@ -16,7 +16,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.regex.Pattern;
 
 /** Runs the calls to a directory on a limited number of threads, with a limited queue and a timeout. */
 final class LoginThreads implements AutoCloseable {
@@ -34,14 +33,11 @@ final class LoginThreads implements AutoCloseable {
         TOKEN,
         CERTIFICATE;
 
-        private static final Pattern JWT = Pattern.compile("eyJ[\\w-]*\\.[\\w-]*\\.[\\w-]*");
-
         static Lane of(LoginRequest request) {
-            var password = request.password();
-            if (password == null) {
+            if (request.password() == null) {
                 return CERTIFICATE;
             }
-            return JWT.matcher(password).matches() ? TOKEN : PASSWORD;
+            return request.hasToken() ? TOKEN : PASSWORD;
         }
     }
 

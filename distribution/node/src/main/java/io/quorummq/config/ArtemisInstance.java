@@ -47,6 +47,11 @@ public record ArtemisInstance(Path directory) {
         if (!Files.exists(old.cluster())) {
             new DurableFile(home.etc().resolve(BrokerProperties.OPT_IN))
                     .write("# While this file exists, broker.properties is applied on top of broker.xml.\n");
+            if (new LoginModules(old).active().stream().anyMatch(files -> Files.exists(files.users()))) {
+                new DurableFile(home.etc().resolve(UserImport.MARKER))
+                        .write(
+                                "# The first leader imports the users of Artemis, even if external logins are enabled.\n");
+            }
         }
     }
 

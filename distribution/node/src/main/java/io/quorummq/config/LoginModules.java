@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,7 @@ final class LoginModules {
                     + "=true to broker.xml";
 
     private final InstanceDirectory home;
+    private final Predicate<Path> isImported;
     private final List<UserFiles> active = new ArrayList<>();
     private final Set<Path> named = new LinkedHashSet<>();
     private final List<ConfigFinding> findings = new ArrayList<>();
@@ -53,7 +55,13 @@ final class LoginModules {
 
     /** Reads the files in {@code etc/} of an instance of Artemis or QuorumMQ. */
     LoginModules(InstanceDirectory home) {
+        this(home, file -> true);
+    }
+
+    /** Works like the other constructor, but leaves the user files that are not imported to their modules. */
+    LoginModules(InstanceDirectory home, Predicate<Path> isImported) {
         this.home = home;
+        this.isImported = isImported;
         try {
             var read = BootstrapXml.beside(home.brokerXml(), home.directory());
             bootstrap = read;
@@ -184,11 +192,14 @@ final class LoginModules {
                             + ENABLE_EXTERNAL)));
             return;
         }
-        active.add(files);
+        var imports = isImported.test(files.users());
+        if (imports) {
+            active.add(files);
+        }
         for (var file : List.of(files.users(), files.roles())) {
             if (!Files.exists(file)) {
-                findings.add(ConfigFinding.warning(
-                        module.describe(file + " does not exist, so nothing is imported from it")));
+                findings.add(ConfigFinding.warning(module.describe(
+                        file + " does not exist" + (imports ? ", so nothing is imported from it" : ""))));
             }
         }
     }

@@ -3,6 +3,7 @@ package io.quorummq.config;
 
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.configuration.ConfigFinding;
+import io.quorummq.core.artemis.login.LoginFiles;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.core.credential.HashedKey;
@@ -10,7 +11,6 @@ import io.quorummq.core.file.PropertiesFile;
 import io.quorummq.core.file.PropertiesFile.Entry;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,10 +35,7 @@ record UserFiles(Path users, Path roles) {
 
     /** Returns the users listed in a line of the role file. */
     static List<String> members(Entry role) {
-        return Arrays.stream(role.value().split(",", -1))
-                .map(String::strip)
-                .filter(member -> !member.isEmpty())
-                .toList();
+        return LoginFiles.members(role.value());
     }
 
     /** Returns the effective lines of the role file. If a role is defined more than once, the last definition wins. */

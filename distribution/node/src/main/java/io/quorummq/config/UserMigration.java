@@ -44,8 +44,14 @@ public final class UserMigration {
      *     {@code artemis-roles.properties} has an invalid line
      */
     public UserMigration(InstanceDirectory home, SecureRandom random) {
+        this(home, random, false);
+    }
+
+    /** Works like the other constructor. With external logins, only the files that {@link UserImport} covers are read. */
+    public UserMigration(InstanceDirectory home, SecureRandom random, boolean hasExternalLogins) {
         this.home = home;
-        this.modules = new LoginModules(home);
+        this.modules = new LoginModules(
+                home, file -> !hasExternalLogins || UserImport.of(home).covers(file));
         for (var files : modules.active()) {
             var lines = files.roleLines(ofFiles::add);
             roleLines.addAll(lines);

@@ -222,7 +222,11 @@ public final class ClusterMember implements AutoCloseable {
                 () -> applied.current().isPresent() ? remainder : whole,
                 files,
                 credentials,
-                new UserMigration(home, node.random()).users(),
+                new UserMigration(
+                                home,
+                                node.random(),
+                                credentials.externalLogins().isEnabled())
+                        .users(),
                 level.maxSupported());
     }
 

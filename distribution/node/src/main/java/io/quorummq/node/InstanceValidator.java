@@ -5,6 +5,7 @@ import io.quorummq.admin.AdminPlugin;
 import io.quorummq.admin.AdminSettings;
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.UnusedFiles;
+import io.quorummq.config.UserImport;
 import io.quorummq.config.UserMigration;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.LoginPlugin;
@@ -51,7 +52,7 @@ public final class InstanceValidator {
     public InstanceValidator(InstanceDirectory home) {
         this.home = home;
         collectErrors(this::readBroker);
-        collectErrors(() -> users = new UserMigration(home, new SecureRandom()));
+        collectErrors(() -> users = new UserMigration(home, new SecureRandom(), hasExternalLogins));
         if (isQuorumMqInstance()) {
             collectErrors(() -> ClusterConfiguration.read(home.cluster()));
             collectErrors(this::readTls);
@@ -110,10 +111,9 @@ public final class InstanceValidator {
     /** Returns the findings that a starting node logs as warnings. */
     static List<ConfigFinding> findingsAtStart(
             InstanceDirectory home, BrokerConfiguration configuration, SecureRandom random) {
-        var ofUsers = new UserMigration(home, random)
-                .findings(
-                        configuration.hasPermissions(),
-                        loginSettings(configuration).isEnabled());
+        var hasExternalLogins = loginSettings(configuration).isEnabled();
+        var ofUsers = new UserMigration(home, random, hasExternalLogins)
+                .findings(configuration.hasPermissions(), hasExternalLogins);
         return Stream.concat(
                         configuration.findings().stream(),
                         ofUsers.stream().filter(finding -> finding.severity() != ConfigFinding.Severity.IGNORED))
@@ -132,7 +132,7 @@ public final class InstanceValidator {
         if (!hasExternalLogins) {
             return;
         }
-        var domains = new JaasDomains(configuration, home.directory());
+        var domains = UserImport.of(home).domainsOf(configuration);
         // The command 'create --from' supplies the jars of the new instance in this class loader.
         var loader = Thread.currentThread().getContextClassLoader();
         for (var module : domains.modules()) {

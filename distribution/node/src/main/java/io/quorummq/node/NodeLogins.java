@@ -4,12 +4,11 @@ package io.quorummq.node;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.quorummq.config.ArtemisUsers;
+import io.quorummq.config.UserImport;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.LoginPlugin;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.login.JaasDirectory;
-import io.quorummq.core.artemis.login.JaasDomains;
 import io.quorummq.core.credential.LoginResult;
 import io.quorummq.core.login.ConfiguredRoles;
 import io.quorummq.core.login.DirectoryLogins;
@@ -50,14 +49,11 @@ final class NodeLogins implements AutoCloseable {
             logins = null;
             return;
         }
-        var domains = new JaasDomains(
-                configuration,
-                node.home().directory(),
-                file -> credentials.hasImported(ArtemisUsers.nameOf(file, node.home())));
+        var domains = new UserImport(node.home(), credentials::text).domainsOf(configuration);
         var hasSecurityPlugin = JaasDirectory.rolesIn(configuration).isOpenEnded();
         var enabled = new DirectoryLogins(
                 settings,
-                new JaasDirectory(domains, settings.timeout()),
+                new JaasDirectory(domains, settings.timeout(), node.wall()),
                 () -> new ConfiguredRoles(JaasDirectory.rolesIn(current.get()).names(), hasSecurityPlugin),
                 credentials,
                 level,

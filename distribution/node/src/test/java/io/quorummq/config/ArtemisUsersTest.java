@@ -43,6 +43,32 @@ final class ArtemisUsersTest {
         assertThat(read()).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            false | ''                                                                         | false
+            true  | ''                                                                         | true
+            false | '# taken over from artemis-users.properties'                               | true
+            false | '# taken over from artemis-users.properties; files: etc/artemis-users.properties' | true
+            true  | '# taken over from artemis-users.properties; files: etc/earlier.properties'       | false
+            """)
+    void withExternalLoginsOnlyTheUsersOfAMigrationAreImported(boolean isMigrated, String record, boolean isImported)
+            throws IOException {
+        write("users", "admin = admin", UTF_8);
+        Files.writeString(home.etc().resolve("login.config"), """
+                activemq { org.apache.activemq.artemis.spi.core.security.jaas.PropertiesLoginModule required
+                    org.apache.activemq.jaas.properties.user="artemis-users.properties"; };
+                """);
+        Files.writeString(home.cluster(), "");
+        Files.writeString(home.credentials(), record);
+        if (isMigrated) {
+            Files.createFile(home.etc().resolve(UserImport.MARKER));
+        }
+
+        assertThat(new UserMigration(home, new SecureRandom(), true).users().credentials())
+                .hasSize(isImported ? 1 : 0);
+        assertThat(read()).hasSize(1);
+    }
+
     @Test
     void namesUserFilesInOneWordAndRelativeToTheInstanceDirectory() {
         assertThat(new UserMigration(home, new SecureRandom()).users().files())

@@ -10,17 +10,22 @@ import io.quorummq.core.login.DirectoryException;
 import io.quorummq.core.login.DirectoryUser;
 import io.quorummq.core.thread.CauseChain;
 import java.io.IOException;
+import java.security.Principal;
 import java.text.ParseException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import javax.naming.AuthenticationException;
 import javax.naming.CommunicationException;
 import javax.naming.InterruptedNamingException;
 import javax.naming.NamingException;
@@ -28,13 +33,14 @@ import javax.naming.ServiceUnavailableException;
 import javax.naming.TimeLimitExceededException;
 import javax.security.auth.Subject;
 import javax.security.auth.login.AppConfigurationEntry;
+import javax.security.auth.login.AppConfigurationEntry.LoginModuleControlFlag;
 import javax.security.auth.login.Configuration;
+import javax.security.auth.login.FailedLoginException;
 import javax.security.auth.login.LoginContext;
 import javax.security.auth.login.LoginException;
 import org.apache.activemq.artemis.core.security.Role;
 import org.apache.activemq.artemis.spi.core.security.jaas.CertificateLoginModule;
 import org.apache.activemq.artemis.spi.core.security.jaas.ExternalCertificateLoginModule;
-import org.apache.activemq.artemis.spi.core.security.jaas.LDAPLoginModule;
 import org.apache.activemq.artemis.spi.core.security.jaas.NoCacheLoginException;
 import org.apache.activemq.artemis.spi.core.security.jaas.RolePrincipal;
 import org.apache.activemq.artemis.spi.core.security.jaas.UserPrincipal;
@@ -59,7 +65,9 @@ public final class JaasDirectory implements Directory {
 
     private final JaasDomains domains;
     private final Duration timeout;
+    private final InstantSource clock;
     private final boolean needsPasswords;
+    private final Map<LoginModuleEntry, ModuleFactory> factories = new ConcurrentHashMap<>();
 
     /**
      * Creates the directory without contacting any server.
@@ -68,13 +76,23 @@ public final class JaasDirectory implements Directory {
      * @throws ConfigurationException if the class of a module cannot be loaded
      */
     public JaasDirectory(JaasDomains domains, Duration timeout) {
+        this(domains, timeout, InstantSource.system());
+    }
+
+    /** Creates a directory that caches signing keys by the given clock. */
+    public JaasDirectory(JaasDomains domains, Duration timeout, InstantSource clock) {
         this.domains = domains;
+        this.clock = clock;
         this.timeout = timeout;
         var active = domains.modules().stream()
                 .filter(module -> domains.whySkipped(module).isEmpty())
                 .toList();
-        active.forEach(JaasDomains::classOf);
+        active.forEach(this::factoryOf);
         needsPasswords = active.stream().anyMatch(JaasDirectory::readsPassword);
+    }
+
+    private ModuleFactory factoryOf(LoginModuleEntry module) {
+        return factories.computeIfAbsent(module, any -> new ModuleFactory(module, clock));
     }
 
     private static boolean readsPassword(LoginModuleEntry module) {
@@ -105,12 +123,20 @@ public final class JaasDirectory implements Directory {
     }
 
     @Override
+    public boolean acceptsTokens() {
+        return hasTokenModule(domains.modules());
+    }
+
+    @Override
     public DirectoryUser authenticate(LoginRequest request) throws DirectoryException {
         var failures = new ArrayList<Failure>();
         var subject = new Subject();
         var entries = domains.modulesFor(request).stream()
-                .map(module ->
-                        entryFor(module, cause -> failures.add(new Failure(module.name(), cause, hasUser(subject)))))
+                .map(module -> entryFor(
+                        module,
+                        request,
+                        cause -> failures.add(new Failure(
+                                module.name(), cause, factoryOf(module).isLdap(), hasUser(subject)))))
                 .toList();
         var configuration = new Configuration() {
             @Override
@@ -139,14 +165,23 @@ public final class JaasDirectory implements Directory {
         return !subject.getPrincipals(UserPrincipal.class).isEmpty();
     }
 
-    private AppConfigurationEntry entryFor(LoginModuleEntry module, Consumer<Exception> onFailure) {
+    private AppConfigurationEntry entryFor(
+            LoginModuleEntry module, LoginRequest request, Consumer<Exception> onFailure) {
         var flag = module.entry().getControlFlag();
         if (domains.whySkipped(module).isPresent()) {
             return RecordingLoginModule.rejectingEntry(flag);
         }
-        var type = JaasDomains.classOf(module);
+        var factory = factoryOf(module);
         var options = new HashMap<String, Object>(module.entry().getOptions());
-        if (LDAPLoginModule.class.isAssignableFrom(type)) {
+        if (factory.isLdap()) {
+            if (wouldSeeToken(module, request)) {
+                // The server must not see the token, and would count it as a wrong password toward a lockout.
+                if (flag.equals(LoginModuleControlFlag.REQUIRED) || flag.equals(LoginModuleControlFlag.REQUISITE)) {
+                    onFailure.accept(new FailedLoginException("a token is not an LDAP password"));
+                    return RecordingLoginModule.rejectingEntry(flag);
+                }
+                options.put("authenticateUser", "false");
+            }
             // An interrupt does not end a connection attempt or a TLS handshake.
             options.putIfAbsent("connectionTimeout", Long.toString(timeout.toMillis()));
             options.putIfAbsent("readTimeout", Long.toString(timeout.toMillis()));
@@ -154,7 +189,20 @@ public final class JaasDirectory implements Directory {
             // Artemis' modules would look for their files beside the process-wide login.config.
             options.put("baseDir", module.baseDirectory(domains.home()).toString());
         }
-        return RecordingLoginModule.entryFor(type, flag, options, onFailure);
+        return RecordingLoginModule.entryFor(() -> factory.create(request), flag, options, onFailure);
+    }
+
+    private boolean wouldSeeToken(LoginModuleEntry ldap, LoginRequest request) {
+        var checksPasswords = Objects.toString(ldap.entry().getOptions().get("authenticateUser"), "");
+        return request.user() != null
+                && request.hasToken()
+                && (checksPasswords.isEmpty() || Boolean.parseBoolean(checksPasswords))
+                && hasTokenModule(domains.modulesFor(request));
+    }
+
+    private boolean hasTokenModule(List<LoginModuleEntry> modules) {
+        // Only the modules that are in use have a factory.
+        return modules.stream().map(factories::get).anyMatch(factory -> factory != null && factory.isOidc());
     }
 
     private static DirectoryException errorOf(List<Failure> failures, LoginRequest request) {
@@ -168,8 +216,10 @@ public final class JaasDirectory implements Directory {
     }
 
     private static DirectoryUser userOf(Subject subject) throws DirectoryException {
-        var name = subject.getPrincipals(UserPrincipal.class).stream()
-                .map(UserPrincipal::getName)
+        // Only the set of all principals keeps the order in which they were added.
+        var name = subject.getPrincipals().stream()
+                .filter(UserPrincipal.class::isInstance)
+                .map(Principal::getName)
                 .findFirst()
                 .orElseThrow(() -> new DirectoryException("no login module has added a UserPrincipal", false));
         var groups = subject.getPrincipals(RolePrincipal.class).stream()
@@ -198,17 +248,21 @@ public final class JaasDirectory implements Directory {
      *
      * @param isRoleLookup whether the user had already been authenticated, so that the module could only have added roles
      */
-    private record Failure(String module, Exception cause, boolean isRoleLookup) {
+    private record Failure(String module, Exception cause, boolean isLdap, boolean isRoleLookup) {
         String describe() {
             var root = CauseChain.root(cause);
             return module + ": " + Objects.toString(cause.getMessage(), cause.toString())
                     + (cause.getCause() == null ? "" : " (" + root + ")");
         }
 
-        /** JNDI reports a read timeout and a lost connection with the base class of its exceptions. */
+        /**
+         * JNDI reports a read timeout and a lost connection with the base class of its exceptions. Artemis' LDAP module
+         * handles the user's failed bind itself, so a failed authentication is that of the service account.
+         */
         boolean isOutage() {
             return CauseChain.of(cause).stream()
                     .anyMatch(one -> one.getClass().equals(NamingException.class)
+                            || (isLdap && one instanceof AuthenticationException)
                             || OUTAGES.stream().anyMatch(kind -> kind.isInstance(one)));
         }
     }

@@ -43,6 +43,19 @@ public final class JaasDomains {
      * @throws ConfigurationException if a file is invalid, or a domain that is in use has no module
      */
     public JaasDomains(BrokerConfiguration configuration, Path home, Predicate<Path> wasImported) {
+        this(configuration, home, wasImported, file -> true);
+    }
+
+    /**
+     * Reads the domains of an instance whose main domain may name files that are not imported.
+     *
+     * @param importsFromMainDomain tells whether a user file that the main domain names is or will be imported
+     */
+    public JaasDomains(
+            BrokerConfiguration configuration,
+            Path home,
+            Predicate<Path> wasImported,
+            Predicate<Path> importsFromMainDomain) {
         this.home = home;
         var brokerXml = configuration.file();
         var bootstrap = BootstrapXml.beside(brokerXml, home);
@@ -63,7 +76,7 @@ public final class JaasDomains {
             modules.put(name, read(name, brokerXml, home));
         }
         var ofMainDomain = importedFiles(modules.getOrDefault(domain, List.of()), home);
-        isImported = wasImported.or(ofMainDomain::contains);
+        isImported = wasImported.or(importsFromMainDomain.and(ofMainDomain::contains));
     }
 
     private static List<LoginModuleEntry> read(String domain, Path brokerXml, Path home) {

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.login;
 
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import javax.security.auth.Subject;
 import javax.security.auth.callback.CallbackHandler;
@@ -26,12 +27,12 @@ public final class RecordingLoginModule implements LoginModule {
 
     /** Returns an entry that runs the given module with the given flag. */
     static AppConfigurationEntry entryFor(
-            Class<? extends LoginModule> type,
+            Callable<LoginModule> factory,
             LoginModuleControlFlag flag,
             Map<String, ?> options,
             Consumer<Exception> onFailure) {
         return new AppConfigurationEntry(
-                RecordingLoginModule.class.getName(), flag, Map.of(TARGET, new Target(type, options, onFailure)));
+                RecordingLoginModule.class.getName(), flag, Map.of(TARGET, new Target(factory, options, onFailure)));
     }
 
     /** Returns an entry that rejects every login. Leaving out a required module would instead admit more users. */
@@ -45,10 +46,10 @@ public final class RecordingLoginModule implements LoginModule {
         if (options.get(TARGET) instanceof Target target) {
             onFailure = target.onFailure();
             try {
-                var created = target.type().getConstructor().newInstance();
+                var created = target.factory().call();
                 created.initialize(subject, handler, sharedState, target.options());
                 module = created;
-            } catch (ReflectiveOperationException | RuntimeException e) {
+            } catch (Exception e) {
                 onFailure.accept(e);
             }
         }
@@ -90,5 +91,5 @@ public final class RecordingLoginModule implements LoginModule {
         boolean runOn(LoginModule module) throws LoginException;
     }
 
-    private record Target(Class<? extends LoginModule> type, Map<String, ?> options, Consumer<Exception> onFailure) {}
+    private record Target(Callable<LoginModule> factory, Map<String, ?> options, Consumer<Exception> onFailure) {}
 }

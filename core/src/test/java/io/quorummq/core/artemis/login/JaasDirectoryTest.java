@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.login;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.handler.ssl.util.SelfSignedCertificate;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.credential.LoginRequest;
@@ -12,15 +13,19 @@ import io.quorummq.core.login.DirectoryUser;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests Artemis' own login modules with the files of an instance. */
 final class JaasDirectoryTest {
@@ -140,6 +145,58 @@ final class JaasDirectoryTest {
             assertThat(directory(company + domain("partners", fallback)).authenticate(partner))
                     .isEqualTo(new DirectoryUser("alice", Set.of("shop"), Instant.MAX));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            UTF-8      | false | shöp = dora,alice
+            UTF-8      | true  | shöp = alice
+            UTF-16LE   | true  | shöp = alice
+            UTF-16BE   | false | shöp = alice
+            ISO-8859-1 | false | shöp = alice
+            UTF-8      | false | shöp = dora, alice
+            UTF-8      | false | `shöp = alice `
+            UTF-8      | false | shöp = "dora, alice"
+            UTF-8      | false | shöp = "dora", "alice"
+            """)
+    void filesAreReadAsPeopleSaveThem(String charset, boolean hasMark, String roles) throws Exception {
+        var byCertificate = MODULES + "TextFileCertificateLoginModule required normalise=true"
+                + " org.apache.activemq.jaas.textfiledn.user=\"subjects.properties\""
+                + " org.apache.activemq.jaas.textfiledn.role=\"roles.properties\";\n";
+        var directory = directory(
+                domain("company", byCertificate) + domain("partners", FILES.formatted("required", "partners")));
+        var certificate = new SelfSignedCertificate("alice").cert();
+        var files = Map.of(
+                "roles",
+                roles,
+                "partners",
+                "alice = password-of-alice",
+                "subjects",
+                "alice = \"" + certificate.getSubjectX500Principal() + "\" ");
+        for (var file : files.entrySet()) {
+            Files.writeString(
+                    home.resolve("etc/" + file.getKey() + ".properties"),
+                    (hasMark ? "\uFEFF" : "") + file.getValue() + "\r\n",
+                    Charset.forName(charset));
+        }
+
+        var alice = new DirectoryUser("alice", Set.of("shöp"), Instant.MAX);
+        assertThat(directory.authenticate(LoginRequest.ofCertificates(List.of(certificate))))
+                .isEqualTo(alice);
+        assertThat(directory.authenticate(new LoginRequest(ALICE.user(), ALICE.password(), List.of(), "partners")))
+                .isEqualTo(alice);
+    }
+
+    @Test
+    void userWhoIsRemovedFromAReloadedFileIsRejected() throws Exception {
+        var directory = directory(domain("company", FILES.formatted("required", "users"))
+                + domain("partners", FILES.formatted("required reload=true", "partners")));
+        var partner = new LoginRequest(ALICE.user(), ALICE.password(), List.of(), "partners");
+        directory.authenticate(partner);
+
+        Files.writeString(home.resolve("etc/partners.properties"), "");
+
+        requireRejected(directory, partner);
     }
 
     @Test

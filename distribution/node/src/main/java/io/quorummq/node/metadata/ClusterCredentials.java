@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node.metadata;
 
+import io.quorummq.config.UserImport;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.credential.ClusterCredentialStore;
 import io.quorummq.core.credential.Credential;
@@ -28,13 +29,6 @@ public final class ClusterCredentials implements Credentials {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterCredentials.class);
 
     private static final int NAMED_MAX = 20;
-    /** The comment in the replicated credential file that records that the Artemis users have been imported. */
-    private static final String TAKEN_OVER = "taken over from artemis-users.properties";
-    /** Follows {@link #TAKEN_OVER} and precedes the names of the imported files. */
-    private static final String FILES = "; files: ";
-    /** The file that was imported if the comment names none. Earlier versions imported no other. */
-    private static final String DEFAULT_FILE = "etc/artemis-users.properties";
-
     private final ClusterFiles files;
     private final ClusterCredentialStore book;
     private final DurableFile copy;
@@ -110,7 +104,7 @@ public final class ClusterCredentials implements Credentials {
             return false;
         }
         var ids = added.stream().map(Credential::secretId).collect(Collectors.joining(", "));
-        if (book.text().contains(TAKEN_OVER)) {
+        if (book.text().contains(UserImport.TAKEN_OVER)) {
             LOG.warn(
                     "The Artemis user files contain users that the cluster does not know, but these"
                             + " files are imported only once. Add the users with 'quorummq credential add', or"
@@ -118,7 +112,8 @@ public final class ClusterCredentials implements Credentials {
                     ids);
             return false;
         }
-        var comment = userFiles.isEmpty() ? TAKEN_OVER : TAKEN_OVER + FILES + String.join(" ", userFiles);
+        var comment =
+                UserImport.TAKEN_OVER + (userFiles.isEmpty() ? "" : UserImport.FILES + String.join(" ", userFiles));
         // Apply the change locally right away, for clients that connect before it is replicated.
         book.replaceBy(book.withAll(comment, added));
         findHashes();
@@ -132,10 +127,7 @@ public final class ClusterCredentials implements Credentials {
      * @param userFile the result of {@code ArtemisUsers.nameOf}
      */
     public boolean hasImported(String userFile) {
-        return text().lines()
-                .filter(line -> line.contains(TAKEN_OVER))
-                .map(line -> line.contains(FILES) ? line.substring(line.indexOf(FILES) + FILES.length()) : DEFAULT_FILE)
-                .anyMatch(names -> List.of(names.split(" ", -1)).contains(userFile));
+        return UserImport.isRecorded(userFile, text());
     }
 
     /** Returns all current credentials. */
@@ -164,7 +156,7 @@ public final class ClusterCredentials implements Credentials {
     }
 
     /** Returns the serialized credentials, which the first leader writes to the replicated file. */
-    String text() {
+    public String text() {
         refresh();
         return book.text();
     }

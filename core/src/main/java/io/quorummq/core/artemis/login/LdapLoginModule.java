@@ -1,0 +1,62 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.login;
+
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import javax.naming.CompositeName;
+import javax.naming.NamingEnumeration;
+import javax.naming.directory.DirContext;
+import javax.naming.directory.SearchResult;
+import org.apache.activemq.artemis.spi.core.security.jaas.LDAPLoginModule;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Extends Artemis' {@code LDAPLoginModule} for users whose distinguished name has a slash or a quotation mark. JNDI takes
+ * and returns composite names, in which these characters are escaped, whereas the module expects distinguished names.
+ */
+final class LdapLoginModule extends LDAPLoginModule {
+    @Override
+    protected void openContext() throws Exception {
+        if (context == null) {
+            super.openContext();
+            context = withDistinguishedNames(context);
+        }
+    }
+
+    private static DirContext withDistinguishedNames(DirContext directory) {
+        return proxy(DirContext.class, (self, method, arguments) -> {
+            if (method.getName().equals("getAttributes") && arguments[0] instanceof String name) {
+                arguments[0] = new CompositeName().add(name).toString();
+            }
+            var result = call(directory, method, arguments);
+            return result instanceof NamingEnumeration<?> found ? withDistinguishedNames(found) : result;
+        });
+    }
+
+    private static NamingEnumeration<?> withDistinguishedNames(NamingEnumeration<?> results) {
+        return proxy(NamingEnumeration.class, (self, method, arguments) -> {
+            var result = call(results, method, arguments);
+            if (result instanceof SearchResult entry
+                    && entry.isRelative()
+                    && !entry.getName().isEmpty()) {
+                entry.setName(new CompositeName(entry.getName()).get(0));
+            }
+            return result;
+        });
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(
+                Proxy.newProxyInstance(LdapLoginModule.class.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+
+    private static @Nullable Object call(Object target, Method method, Object @Nullable [] arguments) throws Throwable {
+        try {
+            return method.invoke(target, arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getTargetException();
+        }
+    }
+}

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.cli.cluster.ConfigCommand;
 import io.quorummq.cluster.ClusterException;
 import io.quorummq.cluster.ClusterRequest;
 import io.quorummq.cluster.ConfigHistory;
@@ -18,9 +19,13 @@ import jakarta.jms.JMSException;
 import jakarta.jms.JMSSecurityException;
 import jakarta.jms.Session;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -120,6 +125,55 @@ final class ConfigCommandTest {
         assertThat(result.output()).contains(file + " line " + line + ": ", "many");
         assertThat(history().revisions()).isEmpty();
         assertThat(cluster.command("queue", "list")).doesNotContain("never");
+    }
+
+    @Test
+    @Order(2)
+    void partialFileAndPaddedMatchGetWarnings() throws IOException {
+        var partial = file(xml -> "<configuration xmlns='urn:activemq'><core xmlns='urn:activemq:core'>"
+                + PERMISSIONS.replace("*.open", "billing ") + "</core></configuration>");
+
+        assertThat(cluster.command("config", "diff", partial))
+                .contains(
+                        "warning: the file removes all entries of <address-settings>",
+                        "match 'billing ' begins or ends with a space");
+    }
+
+    @Test
+    @Order(2)
+    void applyAsksBeforeItEmptiesASection() throws IOException {
+        var emptied = file(xml -> xml.replaceFirst("(?s)<address-settings>.*</address-settings>", ""));
+        var asked = new ArrayList<String>();
+        var command = RootCommand.commandLine(new ConfigCommand(new PeerConnector(), question -> {
+            asked.add(question);
+            return Optional.of(false);
+        }));
+
+        var exitCode = command.setOut(new PrintWriter(Writer.nullWriter()))
+                .setErr(new PrintWriter(Writer.nullWriter()))
+                .execute(
+                        "config",
+                        "apply",
+                        emptied,
+                        "--home=" + cluster.home("n1").directory());
+
+        assertThat(asked).containsExactly("Remove these settings?");
+        assertThat(exitCode).isNotZero();
+        assertThat(history().revisions()).isEmpty();
+    }
+
+    @Test
+    @Order(2)
+    void errorShowsNoValueOfAPlaceholderAndDeepNestingIsRejected() throws IOException {
+        var filtered = file(xml -> withQueue(xml, "secret")
+                .replace("<queue name='secret'/>", "<queue name='secret'><filter string='(${java.home}'/></queue>"));
+        assertThat(cluster.commandOn("n1", "config", "diff", filtered).output())
+                .contains("filter '(${java.home}' is invalid")
+                .doesNotContain(System.getProperty("java.home"));
+
+        var nested =
+                file(xml -> xml.replace("<addresses>", "<a>".repeat(20_000) + "</a>".repeat(20_000) + "<addresses>"));
+        assertThat(cluster.commandOn("n1", "config", "diff", nested).output()).contains("maxElementDepth");
     }
 
     @Test

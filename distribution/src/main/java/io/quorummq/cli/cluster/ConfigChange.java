@@ -8,6 +8,7 @@ import io.quorummq.cluster.ClusterConnector;
 import io.quorummq.cluster.ClusterRequest;
 import io.quorummq.cluster.ConfigReport;
 import io.quorummq.core.artemis.configuration.BrokerDocument;
+import io.quorummq.core.artemis.configuration.SettingsWarnings;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine;
@@ -27,6 +28,13 @@ record ConfigChange(ClusterConnector.Session session, BrokerDocument document, C
 
     int apply(ConfirmationPrompt consent) {
         var report = preview();
+        // Destructive changes get their own question. Without a terminal, the warning is all.
+        if (report.faults().isEmpty()
+                && report.risks().isEmpty()
+                && report.warnings().stream().anyMatch(warning -> warning.startsWith(SettingsWarnings.EMPTIED))
+                && !consent.confirm("Remove these settings?").orElse(true)) {
+            throw new IllegalStateException("nothing was changed, because the removal was not confirmed");
+        }
         return apply(request(ClusterRequest.CONFIG_APPLY), report.revision(), report, consent);
     }
 

@@ -32,6 +32,9 @@ import org.xml.sax.ext.DefaultHandler2;
  * support would report the location of the include for everything in the included file.
  */
 final class ElementReader extends DefaultHandler2 {
+    /** The schema needs about ten levels, and the code that reads the elements is recursive. */
+    private static final String DEPTH_MAX = "100";
+
     private static final String XINCLUDE = "http://www.w3.org/2001/XInclude";
     private static final int INCLUDES_MAX = 20;
 
@@ -98,6 +101,7 @@ final class ElementReader extends DefaultHandler2 {
             factory.setNamespaceAware(true);
             factory.setFeature("http://apache.org/xml/features/disallow-doctype-decl", !mayInclude);
             var reader = factory.newSAXParser().getXMLReader();
+            reader.setProperty("jdk.xml.maxElementDepth", DEPTH_MAX);
             reader.setContentHandler(this);
             reader.setEntityResolver(this);
             reader.setErrorHandler(this);

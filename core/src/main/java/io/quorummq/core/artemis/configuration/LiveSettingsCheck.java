@@ -31,6 +31,7 @@ public final class LiveSettingsCheck {
 
     private final BrokerConfiguration running;
     private final List<String> faults = new ArrayList<>();
+    private final List<String> writtenFilters = new ArrayList<>();
 
     private LiveSettingsCheck(BrokerConfiguration running) {
         this.running = running;
@@ -82,7 +83,9 @@ public final class LiveSettingsCheck {
 
     /** Runs the stages in order, each of which needs the previous ones to have passed. */
     private void run(String text) {
-        checkPlaceholders(BrokerDocument.parse(text));
+        var written = BrokerDocument.parse(text);
+        written.core().descendants("filter").forEach(filter -> writtenFilters.add(filter.attribute("string")));
+        checkPlaceholders(written);
         if (!faults.isEmpty()) {
             return;
         }
@@ -190,8 +193,16 @@ public final class LiveSettingsCheck {
         try {
             FilterImpl.createFilter(isOfQueue ? SelectorRewriter.quoted(selector) : selector);
         } catch (ActiveMQException e) {
-            require(false, filter, "filter '" + selector + "' is invalid; allowed: a message selector");
+            require(false, filter, "filter '" + asWritten(filter) + "' is invalid; allowed: a message selector");
         }
+    }
+
+    /** Returns the filter with its placeholders, whose values may be secret. */
+    private String asWritten(XmlElement filter) {
+        return writtenFilters.stream()
+                .filter(text -> new Placeholders(running.home()).fill(text).equals(filter.attribute("string")))
+                .findFirst()
+                .orElse("");
     }
 
     private static List<XmlElement> transformerClasses(XmlElement live) {

@@ -6,6 +6,7 @@ import io.quorummq.core.file.PropertiesFile.Entry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.apache.activemq.artemis.api.core.TransportConfiguration;
 import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.config.amqpBrokerConnectivity.AMQPBrokerConnectConfiguration;
@@ -30,6 +31,10 @@ public final class SecurityReview {
 
     private static final List<String> DEPRECATED_PERMISSIONS = List.of("createTempQueue", "deleteTempQueue");
 
+    static final List<String> MATCHING_SETTINGS = List.of("security-setting", "address-setting");
+
+    private static final Pattern PADDED = Pattern.compile("^\\p{IsWhite_Space}|\\p{IsWhite_Space}$");
+
     private final BrokerXml xml;
     private final List<Entry> properties;
     private final List<ConfigFinding> findings = new ArrayList<>();
@@ -51,6 +56,7 @@ public final class SecurityReview {
                 .forEach((name, connector) -> review.tlsOptions(new Transport(Kind.CONNECTOR, name), connector));
         artemis.getAMQPConnection().forEach(review::brokerConnection);
         review.permissions();
+        review.matches();
         return List.copyOf(review.findings);
     }
 
@@ -108,6 +114,24 @@ public final class SecurityReview {
     private void tlsOptions(Transport transport, TransportConfiguration configuration) {
         TlsOptions.mistakesIn(configuration)
                 .forEach((option, text) -> findings.add(ConfigFinding.mistake(describe(transport, option, text))));
+    }
+
+    private void matches() {
+        for (var kind : MATCHING_SETTINGS) {
+            for (var setting : xml.elements(kind)) {
+                paddedMatch(kind, setting.getAttribute("match"))
+                        .ifPresent(
+                                text -> findings.add(ConfigFinding.warning(SourceLocation.of(setting) + ": " + text)));
+            }
+        }
+    }
+
+    /** Returns a warning if the match begins or ends with a space, which Artemis takes as a part of the address. */
+    static Optional<String> paddedMatch(String kind, String match) {
+        return PADDED.matcher(match).find()
+                ? Optional.of(kind + " match '" + match + "' begins or ends with a space, so it applies only to"
+                        + " addresses that have this space")
+                : Optional.empty();
     }
 
     private void permissions() {

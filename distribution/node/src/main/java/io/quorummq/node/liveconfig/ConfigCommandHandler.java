@@ -13,6 +13,7 @@ import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.artemis.configuration.BrokerDocument;
 import io.quorummq.core.artemis.configuration.SettingsDiff;
+import io.quorummq.core.artemis.configuration.SettingsWarnings;
 import io.quorummq.core.thread.FutureExecutor;
 import io.quorummq.node.shard.LeaderBrokerLifecycle.LeaderContext;
 import io.quorummq.node.shard.ShardCommands;
@@ -22,6 +23,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** Executes the {@code config} commands on shard 0's leader. A {@link PeerRejectedException} means that nothing changed. */
 final class ConfigCommandHandler {
@@ -108,9 +110,15 @@ final class ConfigCommandHandler {
                     "the live settings have " + bytes + " bytes; allowed: up to " + ConfigRevision.XML_BYTES_MAX);
         }
         var current = current(leader);
-        var diff = SettingsDiff.between(parse(current.xml()), document);
+        var before = parse(current.xml());
+        var diff = SettingsDiff.between(before, document);
+        var ofChange = SettingsWarnings.between(before, document).stream()
+                .map(ConfigReport::ofWarning)
+                .toList();
         return cluster.checkOnNodes(text, request.argument(ClusterRequest.NODE))
                 .thenCompose(ofNodes -> withShards(ofNodes, xml))
+                .thenApply(reports ->
+                        Stream.concat(ofChange.stream(), reports.stream()).toList())
                 .thenApply(reports ->
                         new Proposal(current, xml, diff, ConfigReport.merge(current.number(), diff.lines(), reports)));
     }

@@ -246,6 +246,18 @@ final class RestApiTest {
     }
 
     @Test
+    void textIsLabeledWithTheCharsetInWhichItIsReturned() throws Exception {
+        call("PUT /queues/latin");
+        var batch = "{\"messages\": [{\"body\": \"Grüße\", \"contentType\": \"text/plain; charset=iso-8859-1\"}]}";
+        checked("POST /queues/latin/batch-send", batch.getBytes(UTF_8));
+
+        var received = checked("POST /queues/latin/receive-raw?waitSeconds=20", new byte[0]);
+
+        assertThat(received.body()).asString(UTF_8).isEqualTo("Grüße");
+        assertThat(received.headers().firstValue("Content-Type")).hasValue("text/plain; charset=utf-8");
+    }
+
+    @Test
     void rawMessageKeepsItsBytesAndHeaders() throws Exception {
         var bytes = new byte[] {0, -1, 10, 13};
         var headers = Map.of(

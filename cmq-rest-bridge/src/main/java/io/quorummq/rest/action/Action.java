@@ -61,7 +61,7 @@ public interface Action {
 
     /**
      * Returns whether the action is recorded in the audit log. This applies to actions that delete or move messages
-     * that the caller has not received.
+     * that the caller has not received, or that change where messages go or how long they are kept.
      */
     default boolean isAudited() {
         return false;

@@ -54,6 +54,9 @@ final class Problem extends RuntimeException {
         if (type == ProblemType.INVALID_TOKEN) {
             headers.put("WWW-Authenticate", "Bearer realm=\"QuorumMQ\", error=\"invalid_token\"");
         }
+        if (type == ProblemType.UNSUPPORTED_ENCODING) {
+            headers.put("Accept-Encoding", "identity");
+        }
         if (type.retryAfterSeconds() > 0) {
             headers.put("Retry-After", Long.toString(type.retryAfterSeconds()));
         }

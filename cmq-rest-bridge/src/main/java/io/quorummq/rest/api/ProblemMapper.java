@@ -56,8 +56,11 @@ final class ProblemMapper implements ExceptionMapper<Throwable> {
     }
 
     private static String allowedMethods(Throwable failure) {
-        return String.join(
-                ", ",
-                new TreeSet<>(((WebApplicationException) failure).getResponse().getAllowedMethods()));
+        var methods =
+                new TreeSet<>(((WebApplicationException) failure).getResponse().getAllowedMethods());
+        if (methods.contains("GET")) {
+            methods.add("HEAD");
+        }
+        return String.join(", ", methods);
     }
 }

@@ -22,6 +22,7 @@ enum ProblemType {
     CONFLICT(409, "Conflict with the current state"),
     NO_MATCHING_SUBSCRIPTION(409, "No matching subscription"),
     LEASE_ENDED(410, "Lease ended"),
+    PRECONDITION_FAILED(412, "Precondition failed"),
     TOO_LARGE(413, "Content too large"),
     URI_TOO_LONG(414, "URI too long"),
     UNSUPPORTED_ENCODING(415, "Unsupported content encoding"),
@@ -29,6 +30,7 @@ enum ProblemType {
     TOO_MANY_FAILED_LOGINS(429, "Too many failed logins", FailedLogins.WINDOW.toSeconds()),
     HEADERS_TOO_LARGE(431, "Request headers too large"),
     INTERNAL_ERROR(500, "Internal error; outcome unknown"),
+    NOT_IMPLEMENTED(501, "Not implemented"),
     UNAVAILABLE(503, "Service unavailable", 1),
     OUTCOME_UNKNOWN(504, "Outcome unknown"),
     STORAGE_FULL(507, "Storage full", 5);

@@ -112,6 +112,7 @@ final class RawMessage {
         headers.put(HttpHeader.CONTENT_TYPE, isBinary ? "application/octet-stream" : "text/plain;charset=utf-8");
         headers.put("Content-Disposition", "attachment");
         MessageHeaders.of(message, FIELD_HEADER_BYTES_MAX).forEach(headers::put);
+        headers.put(HttpHeader.CONTENT_TYPE, MessageHeaders.asSent(headers.get(HttpHeader.CONTENT_TYPE), isBinary));
         DELIVERY_HEADERS.forEach((member, header) -> {
             if (message.containsKey(member)) {
                 headers.put(header, PercentEncoding.encode(shortened(String.valueOf(message.get(member)))));

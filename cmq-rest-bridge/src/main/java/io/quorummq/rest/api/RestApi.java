@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Semaphore;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
@@ -46,9 +45,7 @@ public final class RestApi {
     private final RequestRouter requests;
     private final RestAuthenticator authenticator;
     private final int bodyBytesMax;
-
-    /** The share of the body memory that requests may hold while they wait for a directory, which may be down. */
-    private final Semaphore waitingBodyBytes;
+    private final Credentials credentials;
 
     public RestApi(
             RestSettings settings,
@@ -59,7 +56,7 @@ public final class RestApi {
         this.requests = requests;
         this.authenticator = new RestAuthenticator(credentials, settings.restAllowsPlaintext(), clock, random);
         this.bodyBytesMax = settings.maxRequestBytes();
-        this.waitingBodyBytes = new Semaphore((int) (settings.maxBodyMemoryBytes() / 4));
+        this.credentials = credentials;
     }
 
     /** Returns whether the request is addressed to this API. */
@@ -87,15 +84,17 @@ public final class RestApi {
     }
 
     /**
-     * Checks and authenticates a request without blocking. If it is rejected, sends the error and completes with an
+     * Checks and authenticates a request by its headers, without blocking. If it is rejected, sends the error and completes with an
      * empty result. The future completes on one of the server's threads.
      */
-    public CompletableFuture<Optional<Admitted>> admit(
-            Request request, byte[] body, Response response, Callback callback) {
+    public CompletableFuture<Optional<Login>> admit(Request request, Response response, Callback callback) {
         try {
             var path = RequestTarget.canonicalPath(request.getHttpURI());
-            var login = path.equals(OPENAPI) ? CompletableFuture.completedFuture("") : authenticate(request, body);
-            return login.thenApply(account -> Optional.of(startCall(path, account, request, body, response)))
+            var login = path.equals(OPENAPI) ? CompletableFuture.completedFuture("") : authenticate(request);
+            return login.thenApply(account -> {
+                        checkHeaders(request.getHeaders());
+                        return Optional.of(new Login(path, account));
+                    })
                     .exceptionally(failure -> {
                         if (!(FutureFailure.cause(failure) instanceof Problem problem)) {
                             throw new CompletionException(failure);
@@ -109,7 +108,7 @@ public final class RestApi {
         }
     }
 
-    private CompletableFuture<String> authenticate(Request request, byte[] body) {
+    private CompletableFuture<String> authenticate(Request request) {
         var connection = request.getConnectionMetaData();
         if (!(connection.getRemoteSocketAddress() instanceof InetSocketAddress client)) {
             throw ProblemType.UNAVAILABLE.because("The connection has been closed");
@@ -118,25 +117,35 @@ public final class RestApi {
         var isTls = connection.getConnection().getEndPoint().isSecure();
         var login = authenticator.authenticate(
                 request.getHeaders(), client.getAddress(), isTls, HttpsTls.clientCertificates(request));
-        if (login.isDone()) {
-            return login;
-        }
-        if (!waitingBodyBytes.tryAcquire(body.length)) {
-            throw RestAuthenticator.loginUnavailable();
-        }
-        return login.whenCompleteAsync(
-                (account, failure) -> waitingBodyBytes.release(body.length), request.getContext());
+        return login.isDone() ? login : login.whenCompleteAsync((account, failure) -> {}, request.getContext());
     }
 
-    private Admitted startCall(String path, String account, Request request, byte[] body, Response response) {
-        var encoding = request.getHeaders().get(HttpHeader.CONTENT_ENCODING);
-        if (encoding != null) {
-            throw ProblemType.UNSUPPORTED_ENCODING.because(
-                    "The body must not be compressed (Content-Encoding: " + Problem.shown(encoding) + ")");
+    /** Rejects the headers whose meaning would otherwise be ignored. */
+    private static void checkHeaders(HttpFields headers) {
+        for (var encoding : headers.getCSV(HttpHeader.CONTENT_ENCODING, false)) {
+            if (!encoding.equalsIgnoreCase("identity")) {
+                throw ProblemType.UNSUPPORTED_ENCODING.because(
+                        "The body must not be compressed (Content-Encoding: " + Problem.shown(encoding) + ")");
+            }
         }
+        for (var coding : headers.getCSV(HttpHeader.TRANSFER_ENCODING, false)) {
+            if (!coding.equalsIgnoreCase("chunked")) {
+                throw ProblemType.NOT_IMPLEMENTED.because("The transfer coding is not supported (Transfer-Encoding: "
+                        + Problem.shown(coding) + ", allowed: chunked)");
+            }
+        }
+        var condition = headers.get(HttpHeader.IF_MATCH);
+        if (condition != null && !condition.equals("*")) {
+            throw ProblemType.PRECONDITION_FAILED.because(
+                    "No resource has an entity tag (If-Match: " + Problem.shown(condition) + ", allowed: *)");
+        }
+    }
+
+    /** Prepares an admitted request, whose body has arrived, for the resources. */
+    public Admitted startCall(Login login, Request request, byte[] body, Response response) {
         response.getHeaders().add(SECURITY_HEADERS);
-        var call = new RestCall(requests, account, request, response.getHeaders(), body);
-        return new Admitted(path, Map.of(RestCall.class.getName(), call));
+        var call = new RestCall(requests, login.account(), request, response.getHeaders(), body);
+        return new Admitted(login.path(), Map.of(RestCall.class.getName(), call));
     }
 
     /** Reports that the body of a request is too large, or that there is no memory for it at the moment. */
@@ -171,8 +180,19 @@ public final class RestApi {
         response.setStatus(problem.type().status());
         SECURITY_HEADERS.forEach(response.getHeaders()::put);
         problem.headers().forEach(response.getHeaders()::put);
+        if (problem.type() == ProblemType.UNAUTHENTICATED
+                && credentials.externalLogins().acceptsTokens()) {
+            response.getHeaders().add(HttpHeader.WWW_AUTHENTICATE, "Bearer realm=\"QuorumMQ\"");
+        }
         response.write(true, ByteBuffer.wrap(problem.body(requests.nextId())), callback);
     }
+
+    /**
+     * The result of checking a request's headers.
+     *
+     * @param account empty for a path that needs no login
+     */
+    public record Login(String path, String account) {}
 
     /** A request that may be dispatched to the resources, with this encoded path and these request properties. */
     public record Admitted(String path, Map<String, Object> properties) {}

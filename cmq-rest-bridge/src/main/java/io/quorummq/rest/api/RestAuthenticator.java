@@ -135,7 +135,7 @@ final class RestAuthenticator {
         });
     }
 
-    static Problem loginUnavailable() {
+    private static Problem loginUnavailable() {
         return ProblemType.UNAVAILABLE.because("The login cannot be verified at the moment. Nothing was done.");
     }
 

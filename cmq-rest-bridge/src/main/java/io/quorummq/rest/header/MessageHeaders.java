@@ -40,6 +40,9 @@ public final class MessageHeaders {
     private static final Pattern MEDIA_TYPE =
             Pattern.compile(TOKEN + "/" + TOKEN + "( *; *" + TOKEN + "=(" + TOKEN + "|\"[ !#-\\[\\]-~]*\"))*");
 
+    private static final Pattern OTHER_CHARSET =
+            Pattern.compile("(?i)(; *charset=)(?!\"?(?:utf-?8|us-ascii)\\b)[^; ]+");
+
     private final Map<String, String> headers = new LinkedHashMap<>();
     private final List<String> omitted = new ArrayList<>();
     private int bytesLeft;
@@ -82,6 +85,11 @@ public final class MessageHeaders {
                         && MEDIA_TYPE.matcher(type).matches()
                 ? Optional.of(type)
                 : Optional.empty();
+    }
+
+    /** Returns the media type for a body. A text is sent as UTF-8, whichever charset its producer has named. */
+    public static String asSent(String type, boolean isBinary) {
+        return isBinary ? type : OTHER_CHARSET.matcher(type).replaceAll("$1utf-8");
     }
 
     /**

@@ -3,6 +3,7 @@ package io.quorummq.rest.header;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +21,7 @@ public final class TraceHeaders {
 
     /** Only versions after 00 may append fields. */
     private static final Pattern PARENT = Pattern.compile(
-            "(?!ff|00.{54})[0-9a-f]{2}" + "(-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2})(-.*)?");
+            "(?!ff|00.{54})[0-9a-f]{2}" + "(-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-)([0-9a-f]{2})(-.*)?");
 
     private static final Pattern STATE_ENTRY = Pattern.compile("[a-z0-9][a-z0-9_*/@-]{0,255}=[ -~&&[^,=]]{1,256}");
     private static final int STATE_ENTRIES_MAX = 32;
@@ -75,7 +76,9 @@ public final class TraceHeaders {
             return Map.of();
         }
         var context = new LinkedHashMap<String, String>();
-        context.put(TRACEPARENT, "00" + matcher.group(1)); // The fields that later versions add are unknown.
+        // Of a later version, only the fields of version 00 and the flag "sampled" have a known meaning.
+        var flags = parent.startsWith("00") ? matcher.group(2) : "0" + (HexFormat.fromHexDigits(matcher.group(2)) & 1);
+        context.put(TRACEPARENT, "00" + matcher.group(1) + flags);
         validState(state).ifPresent(valid -> context.put(TRACESTATE, valid));
         return context;
     }

@@ -13,6 +13,7 @@ import io.quorummq.rest.transport.RestSettings;
 import java.nio.ByteBuffer;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpURI;
@@ -80,7 +81,7 @@ final class ApiHandler extends Handler.Abstract {
         var method = request.getMethod();
         var encoding = request.getHeaders().get(HttpHeader.CONTENT_ENCODING);
         if (RestApi.serves(request)) {
-            readBody(request, response, done);
+            serveRest(request, response, done);
         } else if (isAmbiguous(request.getHttpURI())) {
             response.getHeaders().put(CLOSE);
             Response.writeError(request, response, done, 400);
@@ -91,9 +92,14 @@ final class ApiHandler extends Handler.Abstract {
         } else if (encoding != null) {
             rejectAndClose(response, done, CmqError.CANNOT_PARSE.because("body", encoding, "no Content-Encoding"));
         } else if ("GET".equals(method)) {
-            dispatch(request, NO_BODY, response, done);
+            serveCmq(request, NO_BODY, timed(request, response), done);
         } else {
-            readBody(request, response, done);
+            readBody(
+                    request,
+                    response,
+                    done,
+                    false,
+                    (body, end) -> serveCmq(request, body, timed(request, response), end));
         }
         return true;
     }
@@ -102,13 +108,34 @@ final class ApiHandler extends Handler.Abstract {
         return uri.hasViolations() && !uri.getViolations().stream().allMatch(UriCompliance.DEFAULT::allows);
     }
 
-    private void readBody(Request request, Response response, Callback callback) {
-        var body = RequestBody.read(request, bounds, scheduler);
+    /** Reads the body only after the request has been authenticated by its headers. */
+    private void serveRest(Request request, Response response, Callback callback) {
+        var afterRejection = Callback.from(
+                () -> RequestBody.discard(request, bounds, scheduler, callback::succeeded), callback::failed);
+        rest.admit(
+                request,
+                response,
+                afterRejection,
+                login -> readBody(
+                        request,
+                        response,
+                        callback,
+                        !login.account().isEmpty(),
+                        (body, end) -> rest.dispatch(request, login, body, timed(request, response), end)));
+    }
+
+    private void readBody(
+            Request request,
+            Response response,
+            Callback callback,
+            boolean isAuthenticated,
+            BiConsumer<byte[], Callback> serve) {
+        var body = RequestBody.read(request, bounds, scheduler, isAuthenticated);
         var done = Callback.from(callback, body::release);
         CompletionStage<byte[]> whole = body;
         whole.whenComplete((bytes, failure) -> {
             if (failure == null) {
-                dispatch(request, bytes, response, done);
+                serve.accept(bytes, done);
             } else if (failure instanceof CmqException refusal) {
                 rejectAndClose(response, done, refusal);
             } else {
@@ -117,13 +144,8 @@ final class ApiHandler extends Handler.Abstract {
         });
     }
 
-    private void dispatch(Request request, byte[] body, Response response, Callback callback) {
-        var timed = new TimedResponse(request, response, responseMemory, scheduler, millisPerMegabyte);
-        if (RestApi.serves(request)) {
-            rest.dispatch(request, body, timed, callback);
-        } else {
-            serveCmq(request, body, timed, callback);
-        }
+    private Response timed(Request request, Response response) {
+        return new TimedResponse(request, response, responseMemory, scheduler, millisPerMegabyte);
     }
 
     private void serveCmq(Request request, byte[] body, Response response, Callback callback) {

@@ -2,6 +2,7 @@
 package io.quorummq.rest.http;
 
 import io.quorummq.rest.api.RestApi;
+import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.server.handler.ErrorHandler;
@@ -12,7 +13,8 @@ import org.eclipse.jetty.util.Callback;
 record HttpErrorHandler(RestApi rest) implements Request.Handler {
     @Override
     public boolean handle(Request request, Response response, Callback callback) {
-        if (RestApi.serves(request)) {
+        // The path of a request line that is too long is unknown.
+        if (RestApi.serves(request) || response.getStatus() == HttpStatus.URI_TOO_LONG_414) {
             rest.reportHttpError(response, callback);
         } else if (hasUndecodablePath(request)) {
             rest.rejectPath(response, callback);

@@ -3,6 +3,7 @@ package io.quorummq.rest.http;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
+import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.rest.transport.RestSettings;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -19,20 +20,27 @@ import org.jspecify.annotations.Nullable;
  * Reads the body of one request without blocking, subject to a size limit, a timeout, and a memory limit shared by all
  * requests. A moderately oversized body is read to its end and discarded, because a client that is still sending would
  * not see the error response.
+ *
+ * <p>Memory is reserved as the bytes arrive. A small body needs no reservation, because the number of connections bounds
+ * those. A CMQ request proves its sender only with its whole body, so such bodies leave a share to the other ones.
  */
 final class RequestBody extends CompletableFuture<byte[]> implements Runnable {
     private static final int FIRST_BYTES = 4096;
+    private static final int UNRESERVED_BYTES_MAX = 8192;
 
     private final Request request;
     private final BodyLimits bounds;
     private final Scheduler scheduler;
+    private final long allBodiesBytesMax;
     private byte[] bytes = {};
     private int length;
+    private boolean isDiscarding;
     private long discarded;
     private long reserved;
     private Scheduler.@Nullable Task timeout;
 
-    private RequestBody(Request request, BodyLimits bounds, Scheduler scheduler) {
+    private RequestBody(Request request, BodyLimits bounds, Scheduler scheduler, long allBodiesBytesMax) {
+        this.allBodiesBytesMax = allBodiesBytesMax;
         this.request = request;
         this.bounds = bounds;
         this.scheduler = scheduler;
@@ -43,10 +51,19 @@ final class RequestBody extends CompletableFuture<byte[]> implements Runnable {
      * is too large (4000/10420) or no memory is currently available (4480/10460), and otherwise with the connection's
      * error.
      */
-    static RequestBody read(Request request, BodyLimits bounds, Scheduler scheduler) {
-        var body = new RequestBody(request, bounds, scheduler);
+    static RequestBody read(Request request, BodyLimits bounds, Scheduler scheduler, boolean isAuthenticated) {
+        var body = new RequestBody(
+                request, bounds, scheduler, isAuthenticated ? bounds.allBodiesBytes : bounds.anonymousBytes);
         body.begin();
         return body;
+    }
+
+    /** Discards the body of a rejected request. Closing the connection instead could keep the client from seeing why. */
+    static void discard(Request request, BodyLimits bounds, Scheduler scheduler, Runnable afterward) {
+        var body = new RequestBody(request, bounds, scheduler, 0);
+        body.isDiscarding = true;
+        BackgroundTasks.whenDone(body, (ignored, failure) -> afterward.run());
+        body.begin();
     }
 
     /** Releases the reserved memory. Must be called once the body is no longer needed. */
@@ -59,7 +76,8 @@ final class RequestBody extends CompletableFuture<byte[]> implements Runnable {
         var announced = request.getLength();
         if (announced > (long) bounds.bodyBytes + bounds.discardedBytes) {
             completeExceptionally(tooLarge());
-        } else if (announced > bounds.bodyBytes || reserve((int) Math.max(announced, 0))) {
+        } else {
+            isDiscarding |= announced > bounds.bodyBytes;
             run();
         }
     }
@@ -96,7 +114,8 @@ final class RequestBody extends CompletableFuture<byte[]> implements Runnable {
     /** Appends or discards a chunk of the body, and returns whether reading should continue. */
     private boolean append(ByteBuffer content) {
         var more = content.remaining();
-        if (discarded > 0 || more > bounds.bodyBytes - length) {
+        if (isDiscarding || more > bounds.bodyBytes - length) {
+            isDiscarding = true;
             discarded += more;
             bytes = new byte[0];
             if (discarded > bounds.discardedBytes) {
@@ -105,7 +124,7 @@ final class RequestBody extends CompletableFuture<byte[]> implements Runnable {
             }
             return true;
         }
-        if (more > bytes.length - length && !reserve(Math.max(length + more, Math.max(FIRST_BYTES, 2 * length)))) {
+        if (more > bytes.length - length && !reserve(Math.max(length + more, grownSize()))) {
             return false;
         }
         content.get(bytes, length, more);
@@ -113,9 +132,14 @@ final class RequestBody extends CompletableFuture<byte[]> implements Runnable {
         return true;
     }
 
+    private int grownSize() {
+        var expected = request.getLength() < 0 ? bounds.bodyBytes : request.getLength();
+        return (int) Math.min(expected, Math.max(FIRST_BYTES, 2L * length));
+    }
+
     private boolean reserve(int size) {
-        var more = size - bytes.length;
-        if (bounds.reservedBytes.addAndGet(more) > bounds.allBodiesBytes) {
+        var more = size <= UNRESERVED_BYTES_MAX ? 0 : size - reserved;
+        if (more > 0 && bounds.reservedBytes.addAndGet(more) > allBodiesBytesMax) {
             bounds.reservedBytes.addAndGet(-more);
             completeExceptionally(CmqError.INTERFACE_FREQUENCY.naming("too many concurrent large requests"));
             return false;
@@ -126,7 +150,7 @@ final class RequestBody extends CompletableFuture<byte[]> implements Runnable {
     }
 
     private void finish() {
-        if (discarded > 0) {
+        if (isDiscarding) {
             completeExceptionally(tooLarge());
         } else {
             complete(bytes.length == length ? bytes : Arrays.copyOf(bytes, length));
@@ -159,6 +183,7 @@ final class RequestBody extends CompletableFuture<byte[]> implements Runnable {
         private final int bodyBytes;
         private final long discardedBytes;
         private final long allBodiesBytes;
+        private final long anonymousBytes;
         private final long timeoutMillis;
         private final AtomicLong reservedBytes = new AtomicLong();
 
@@ -166,6 +191,7 @@ final class RequestBody extends CompletableFuture<byte[]> implements Runnable {
             this.bodyBytes = settings.maxRequestBytes();
             this.discardedBytes = 8L * settings.maxRequestBytes();
             this.allBodiesBytes = settings.maxBodyMemoryBytes();
+            this.anonymousBytes = Math.min(allBodiesBytes, Math.max(bodyBytes, allBodiesBytes / 4 * 3));
             this.timeoutMillis = settings.requestTimeout().toMillis();
         }
     }

@@ -6,6 +6,7 @@ import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.rest.api.RestApi;
 import java.util.List;
+import java.util.function.Consumer;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
@@ -23,16 +24,28 @@ final class RestDispatcher {
         this.api = api;
     }
 
-    void dispatch(Request request, byte[] body, Response response, Callback callback) {
+    /**
+     * Checks the headers of a request without blocking, and continues with it unless it is rejected.
+     *
+     * @param afterRejection completed when the error has been sent
+     */
+    void admit(Request request, Response response, Callback afterRejection, Consumer<RestApi.Login> next) {
         try {
-            var dispatched = api.admit(request, body, response, callback)
-                    .thenAccept(result -> result.ifPresent(admitted ->
-                            resources().dispatch(request, admitted.path(), admitted.properties(), response, callback)));
-            BackgroundTasks.whenDone(dispatched, (done, bug) -> {
+            var admitted = api.admit(request, response, afterRejection).thenAccept(login -> login.ifPresent(next));
+            BackgroundTasks.whenDone(admitted, (done, bug) -> {
                 if (bug != null) {
-                    Response.writeError(request, response, callback, FutureFailure.cause(bug));
+                    Response.writeError(request, response, afterRejection, FutureFailure.cause(bug));
                 }
             });
+        } catch (RuntimeException | Error bug) {
+            Response.writeError(request, response, afterRejection, bug);
+        }
+    }
+
+    void dispatch(Request request, RestApi.Login login, byte[] body, Response response, Callback callback) {
+        try {
+            var call = api.startCall(login, request, body, response);
+            resources().dispatch(request, call.path(), call.properties(), response, callback);
         } catch (RuntimeException | Error bug) {
             Response.writeError(request, response, callback, bug);
         }

@@ -30,7 +30,7 @@ import java.util.regex.Pattern;
  */
 record CloudEvent(
         PushMessage.Body body, Map<String, String> attributes, Map<String, Object> metadata, String dataType) {
-    static final String MEDIA_TYPE = "application/cloudevents+json; charset=UTF-8";
+    static final String MEDIA_TYPE = "application/cloudevents+json; charset=utf-8";
 
     /** The attributes whose length the producer controls. */
     static final Set<String> FROM_PRODUCER = Set.of("tags", "routingkey", "tracestate");
@@ -72,7 +72,9 @@ record CloudEvent(
         }
         message.routingKey().ifPresent(key -> attributes.put("routingkey", key));
         attributes.putAll(TraceHeaders.of(metadata));
-        var dataType = MessageHeaders.mediaType(metadata).orElseGet(() -> dataType(body));
+        var dataType = MessageHeaders.mediaType(metadata)
+                .map(type -> MessageHeaders.asSent(type, body.isBase64()))
+                .orElseGet(() -> dataType(body));
         return new CloudEvent(body, attributes, metadata, dataType);
     }
 

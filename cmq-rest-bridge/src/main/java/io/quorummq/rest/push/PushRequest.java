@@ -85,6 +85,7 @@ final class PushRequest {
     private static String rawContentType(
             SubscriptionTarget.HttpTarget target, PushMessage.Body body, Map<String, Object> metadata) {
         return MessageHeaders.mediaType(metadata)
+                .map(type -> MessageHeaders.asSent(type, body.isBase64()))
                 .orElse(target.includeMetadata() && body.isBase64() ? "application/octet-stream" : "text/plain");
     }
 

@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -39,6 +40,9 @@ public record AuthenticatedRequest(
         String host,
         Duration waited,
         boolean isFromShard) {
+    /** Captures the scheme, and the host with its port. */
+    private static final Pattern ORIGIN = Pattern.compile("(?i)(https?://)(?:[^/?#@]*+@)*+([^/?#]*+)");
+
     /** The parameter with the offset, limit and stride of a {@link Page.Window}, in a request from a shard. */
     private static final String WINDOW = "Window";
 
@@ -116,8 +120,17 @@ public record AuthenticatedRequest(
                 .sorted(Comparator.comparing((Map.Entry<String, String> parameter) ->
                                 !parameter.getKey().matches("(queue|topic|subscription)Name|targetQueue"))
                         .thenComparing(Map.Entry::getKey))
-                .map(parameter -> parameter.getKey() + "=" + parameter.getValue())
+                .map(parameter -> parameter.getKey() + "=" + withoutSecrets(parameter.getKey(), parameter.getValue()))
                 .collect(Collectors.joining(" "));
+    }
+
+    /** The user, path and query of a webhook's URL often serve as its password. */
+    private static String withoutSecrets(String name, String value) {
+        var url = ORIGIN.matcher(value);
+        if (name.equalsIgnoreCase("endpoint") && url.lookingAt()) {
+            return url.group(1) + url.group(2) + (url.end() < value.length() ? "/****" : "");
+        }
+        return name.equalsIgnoreCase("signatureKey") ? "****" : value;
     }
 
     AuthenticatedRequest afterWaiting(Duration time) {

@@ -14,4 +14,9 @@ public interface ClientConnection {
 
     /** Unregisters the given task. */
     void stopWatching(Runnable whenClosed);
+
+    /** Returns the client's host and port, or an empty string if its requests carry no login. */
+    default String remoteAddress() {
+        return "";
+    }
 }

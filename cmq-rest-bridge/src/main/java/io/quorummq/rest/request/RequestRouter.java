@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.credential.FailedLoginPacer;
 import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.queue.ShardLeader;
 import io.quorummq.core.tenant.NameRanges;
@@ -46,6 +47,7 @@ public final class RequestRouter implements AutoCloseable {
     private final AtomicLong lastId;
     private final InFlightRequests inFlight = new InFlightRequests();
     private final ThrottleDelays throttled = new ThrottleDelays(System::nanoTime);
+    private final FailedLoginPacer failedLogins = new FailedLoginPacer(System::nanoTime);
     private final ScheduledThreadPoolExecutor threads;
     private final LongPolls longPolls;
     private final ShardTable shards;
@@ -158,8 +160,22 @@ public final class RequestRouter implements AutoCloseable {
         } catch (RuntimeException | Error failure) {
             var refusal = errorResponse(id, failure, CmqError.INTERNAL_ERROR);
             meters.count(RequestMeters.NO_ACTION, refusal.code(), begun);
-            return CompletableFuture.completedFuture(refusal);
+            return failure instanceof CmqException reason
+                    ? delayIfLoginFailed(refusal, reason, connection.remoteAddress())
+                    : CompletableFuture.completedFuture(refusal);
         }
+    }
+
+    /** Returns the response to a rejected request, after a delay if it is one of many failed logins of its address. */
+    public <T> CompletableFuture<T> delayIfLoginFailed(T response, CmqException reason, String address) {
+        var isLogin = reason.error() == CmqError.AUTHENTICATION_FAILED || reason.error() == CmqError.SECRET_ID_UNKNOWN;
+        var delay = isLogin ? failedLogins.failed(address) : Duration.ZERO;
+        if (delay.isZero()) {
+            return CompletableFuture.completedFuture(response);
+        }
+        var late = new CompletableFuture<T>();
+        schedule(delay, () -> late.complete(response));
+        return late;
     }
 
     /** Handles a request and returns the response in decoded form, regardless of which node produced it. */

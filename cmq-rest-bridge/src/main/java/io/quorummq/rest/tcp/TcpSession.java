@@ -82,8 +82,8 @@ public final class TcpSession implements ClientConnection {
         try {
             return perform(frame, id, answer).thenApply(ProtoWriter::toBytes);
         } catch (CmqException refusal) {
-            return CompletableFuture.completedFuture(
-                    withOutcome(answer, Reply.error(refusal)).toBytes());
+            return requests.delayIfLoginFailed(
+                    withOutcome(answer, Reply.error(refusal)).toBytes(), refusal, from);
         }
     }
 

@@ -103,6 +103,7 @@ public final class CmqEndPoint extends SocketChannelEndPoint implements ClientCo
     }
 
     /** Returns the client's IP address and port, for logging. */
+    @Override
     public String remoteAddress() {
         return getRemoteSocketAddress() instanceof InetSocketAddress client && client.getAddress() != null
                 ? client.getAddress().getHostAddress() + ":" + client.getPort()

@@ -3,14 +3,13 @@ package io.quorummq.rest.transport;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorummq.core.credential.ExternalAccount;
 import io.quorummq.core.credential.LoginRequest;
 import java.security.cert.X509Certificate;
-import java.text.Normalizer;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 
@@ -18,7 +17,6 @@ import org.eclipse.jetty.http.HttpHeader;
 public final class HttpLogins {
     private static final String BASIC = "Basic ";
     private static final String BEARER = "Bearer ";
-    private static final Pattern INVISIBLE = Pattern.compile("[\\p{Z}\\p{C}]");
     private static final int THROTTLED_NAME_CHARACTERS_MAX = 100;
 
     private HttpLogins() {}
@@ -42,14 +40,11 @@ public final class HttpLogins {
     }
 
     /**
-     * Returns the name under which the failed logins of an external user are counted. A directory ignores letter case
-     * and spaces, so another spelling must not allow more guesses. No built-in credential has such a name.
+     * Returns the name under which the failed logins of an external user are counted. A directory ignores letter case,
+     * accents and spaces, so another spelling must not allow more guesses. No built-in credential has such a name.
      */
     public static String throttledName(String user) {
-        var name = INVISIBLE
-                .matcher(Normalizer.normalize(user, Normalizer.Form.NFKC))
-                .replaceAll("")
-                .toLowerCase(Locale.ROOT);
+        var name = ExternalAccount.fold(user).toLowerCase(Locale.ROOT);
         return "external:" + name.substring(0, Math.min(name.length(), THROTTLED_NAME_CHARACTERS_MAX));
     }
 

@@ -25,6 +25,7 @@ final class TraceHeadersTest {
     @Test
     void laterVersionIsReducedToKnownFields() {
         assertThat(add(SEND, List.of("01" + IDS + "-more"))).containsEntry("traceparent", PARENT);
+        assertThat(add(SEND, List.of("01" + IDS.replace("-01", "-ff")))).containsEntry("traceparent", PARENT);
     }
 
     @ParameterizedTest

@@ -75,6 +75,36 @@ final class HttpMemoryTest {
                         cmq.get("/v2/index.php", "ListQueue", "padding", name).containsKey("code"));
     }
 
+    @Test
+    void announcedBodiesTakeNoMemory() throws IOException {
+        cmq.call("CreateQueue", "queueName", "orders", "maxMsgSize", MEGABYTE);
+        var head = " HTTP/1.1\r\nHost: x\r\nContent-Length: 1000000\r\n\r\n";
+        for (var i = 0; i < 16; i++) {
+            send("POST /v2/index.php" + head);
+            var status = send("POST /api/v1/queues/orders/messages" + head)
+                    .getInputStream()
+                    .readNBytes(12);
+            assertThat(new String(status, ISO_8859_1)).isEqualTo("HTTP/1.1 401");
+        }
+
+        assertThat(cmq.call("SendMessage", "queueName", "orders", "msgBody", "x".repeat(100_000)))
+                .containsEntry("code", 0L);
+    }
+
+    @Test
+    void smallBodiesAreServedWhileStalledOnesFillTheMemory() throws IOException {
+        cmq.call("CreateQueue", "queueName", "orders");
+        await().atMost(Duration.ofSeconds(30)).until(() -> {
+            send("POST /v2/index.php HTTP/1.1\r\nHost: x\r\nContent-Length: 65536\r\n\r\n" + "x".repeat(65_535));
+            return cmq.call("ListQueue", "padding", "x".repeat(60_000))
+                    .get("code")
+                    .equals(4480L);
+        });
+
+        assertThat(cmq.call("SendMessage", "queueName", "orders", "msgBody", "hello"))
+                .containsEntry("code", 0L);
+    }
+
     private Socket send(String bytes) throws IOException {
         var endpoint = fixture.server.endpoints().get(0);
         var socket = new Socket();

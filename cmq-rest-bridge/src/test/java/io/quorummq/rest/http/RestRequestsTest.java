@@ -110,6 +110,22 @@ final class RestRequestsTest {
     }
 
     @Test
+    void headersThatWouldBeIgnoredAreRejected() throws Exception {
+        rest.call("DELETE /queues/orders", "", "If-Match", "\"nope\"").problem(412, "precondition-failed");
+        var chunks = "Transfer-Encoding: gzip, chunked\r\n\r\n1\r\nx\r\n0\r\n\r\n";
+        assertThat(RawHttp.exchange(fixture, rest.head("POST /queues/orders/messages") + chunks))
+                .contains("HTTP/1.1 501", "not-implemented");
+        assertThat(RawHttp.exchange(fixture, rest.head("GET /queues") + "Content-Encoding: br\r\n\r\n"))
+                .contains("HTTP/1.1 415", "Accept-Encoding: identity");
+        assertThat(RawHttp.exchange(fixture, rest.head("GET /queues") + "Content-Encoding: identity\r\n\r\n"))
+                .startsWith("HTTP/1.1 200");
+        assertThat(RawHttp.exchange(fixture, rest.head("POST /queues") + "\r\n"))
+                .contains("Allow: GET, HEAD");
+        rest.call("GET /queues/" + "x".repeat(9000)).problem(414, "uri-too-long");
+        assertOrdersIsEmpty();
+    }
+
+    @Test
     void errorsHaveTheirOwnStatusAndType() throws Exception {
         rest.call("GET /queues/missing").problem(404, "queue-not-found");
         rest.call("PUT /queues/orders").problem(409, "already-exists");

@@ -111,17 +111,18 @@ final class ShardRoutingTest {
         var large = "x".repeat(200_000);
         directory.freeze();
 
-        var external = IntStream.range(0, 2)
+        var external = IntStream.range(0, 8)
                 .mapToObj(i -> rest("alice:wonder", "POST", path, large))
                 .toList();
 
-        assertThat(CompletableFuture.anyOf(external.get(0), external.get(1)))
-                .succeedsWithin(PATIENCE)
-                .isEqualTo(503);
-        assertThat(rest(OF_A + ":" + CmqFixture.CREDENTIAL.secretKey(), "POST", path, "small"))
+        assertThat(rest(OF_A + ":" + CmqFixture.CREDENTIAL.secretKey(), "POST", path, "x".repeat(60_000)))
                 .succeedsWithin(PATIENCE)
                 .isEqualTo(201);
-        directory.timeOut();
+        assertThat(external).noneMatch(CompletableFuture::isDone);
+        await().until(() -> {
+            directory.timeOut();
+            return external.stream().allMatch(CompletableFuture::isDone);
+        });
         assertThat(external.stream().map(CompletableFuture::join)).containsOnly(503);
     }
 

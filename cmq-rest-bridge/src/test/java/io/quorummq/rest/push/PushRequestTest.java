@@ -103,7 +103,7 @@ final class PushRequestTest {
     void structuredCloudEventEmbedsJsonDocumentsAndQuotesOtherText(String body, String type, String data) {
         var request = request(ContentFormat.CLOUDEVENTS_STRUCTURED, message(body, false));
 
-        assertThat(request.contentType()).isEqualTo("application/cloudevents+json; charset=UTF-8");
+        assertThat(request.contentType()).isEqualTo("application/cloudevents+json; charset=utf-8");
         assertThat(text(request))
                 .isEqualTo("{\"specversion\":\"1.0\",\"id\":\"77\",\"source\":\"/topics/news\","
                         + "\"type\":\"io.quorummq.message\",\"time\":\"2026-05-04T03:02:01.250Z\","

@@ -28,4 +28,9 @@ public final class UnsubscribeQueue implements Action {
     public Route route(RequestParams params) {
         return Route.home();
     }
+
+    @Override
+    public boolean isAudited() {
+        return true;
+    }
 }

@@ -28,4 +28,9 @@ public final class ClearSubscriptionFilterTags implements Action {
     public Route route(RequestParams params) {
         return Route.toTopic(params);
     }
+
+    @Override
+    public boolean isAudited() {
+        return true;
+    }
 }

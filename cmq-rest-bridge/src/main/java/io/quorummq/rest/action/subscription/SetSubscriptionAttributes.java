@@ -30,4 +30,9 @@ public final class SetSubscriptionAttributes implements Action {
     public Route route(RequestParams params) {
         return Route.toTopic(params);
     }
+
+    @Override
+    public boolean isAudited() {
+        return true;
+    }
 }

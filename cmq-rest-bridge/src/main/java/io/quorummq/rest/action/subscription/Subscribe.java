@@ -26,4 +26,9 @@ public final class Subscribe implements Action {
     public Route route(RequestParams params) {
         return Route.toTopic(params);
     }
+
+    @Override
+    public boolean isAudited() {
+        return true;
+    }
 }

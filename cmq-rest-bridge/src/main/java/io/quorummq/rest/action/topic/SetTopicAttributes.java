@@ -22,4 +22,9 @@ public final class SetTopicAttributes implements Action {
     public Route route(RequestParams params) {
         return Route.toTopic(params);
     }
+
+    @Override
+    public boolean isAudited() {
+        return true;
+    }
 }

@@ -192,7 +192,7 @@ groups:
   - name: quorummq-queues
     rules:
       - alert: QuorumMQMessagesOld
-        expr: max by (job, queue) (quorummq_queue_oldest_message_age_seconds{queue!~"DLQ|ExpiryQueue"}) > 3600
+        expr: max by (job, queue) (quorummq_queue_oldest_message_age_seconds{queue!~"([^.]+[.])?(DLQ|ExpiryQueue)"}) > 3600
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -206,7 +206,7 @@ groups:
           description: 'Its queue is full, or the shard of that queue is unavailable. Run "quorummq shard outboxes".'
       - alert: QuorumMQQueueNotConsumed
         expr: >-
-          max by (job, queue) (quorummq_queue_messages{state="visible", queue!~"DLQ|ExpiryQueue"}) > 0
+          max by (job, queue) (quorummq_queue_messages{state="visible", queue!~"([^.]+[.])?(DLQ|ExpiryQueue)"}) > 0
           unless on (job, queue) rate(quorummq_queue_acknowledged_total[5m]) > 0
         for: 15m
         labels: {severity: warning}

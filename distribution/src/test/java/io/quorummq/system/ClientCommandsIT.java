@@ -61,6 +61,10 @@ final class ClientCommandsIT {
                     .contains("ListOptions source: shared objects file")
                     .doesNotContain("TortureCommand source");
 
+            var otherCollector =
+                    launcher.with(Map.of("QUORUMMQ_JAVA_OPTS", "-XX:+UseZGC")).run("queue", "list");
+            assertThat(otherCollector.exitCode()).as(otherCollector.toString()).isZero();
+
             var intoHead = new ProcessBuilder(
                     "sh",
                     "-c",

@@ -22,6 +22,7 @@ public final class LoggingSetup {
     /** Configures logging from the instance's own logging configuration. */
     public static void configure(InstanceDirectory home) {
         System.clearProperty(PROVIDER);
+        System.setProperty("log4j2.logEventFactory", SingleLineEventFactory.class.getName());
         System.setProperty("quorummq.log", home.log().toString());
         System.setProperty(
                 "log4j2.configurationFile", home.logConfiguration().toUri().toString());
@@ -31,6 +32,7 @@ public final class LoggingSetup {
         if (LogManager.getContext(LoggingSetup.class.getClassLoader(), false) instanceof LoggerContext context) {
             ServerNotReadyLogFilter.addTo(context.getConfiguration());
             MemoryAlarmFilter.addTo(context.getConfiguration());
+            RepeatedWarningFilter.addTo(context.getConfiguration());
             context.updateLoggers();
         }
         SLF4JBridgeHandler.removeHandlersForRootLogger();

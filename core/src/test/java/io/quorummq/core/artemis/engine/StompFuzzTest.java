@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.engine;
+
+import java.util.List;
+
+final class StompFuzzTest extends SessionFuzzTarget {
+    @Override
+    String login() {
+        return GatewayClient.CONNECT;
+    }
+
+    @Override
+    int acceptance() {
+        return 'C';
+    }
+
+    @Override
+    protected List<String> examples() {
+        var subscribe = "SUBSCRIBE\nid:1\ndestination:q\nack:client\nselector:a LIKE '%b'\n\n\0";
+        var send = "SEND\ndestination:q\na:b\ncontent-length:2\nreceipt:r\n\nhi\0";
+        return List.of(
+                subscribe + send + "NACK\nid:1\n\n\0UNSUBSCRIBE\nid:1\n\n\0DISCONNECT\nreceipt:d\n\n\0",
+                "BEGIN\ntransaction:t\n\n\0SEND\ndestination:q\ntransaction:t\nexpires:1\npriority:9\n\nx\0"
+                        + "ACK\nid:1\ntransaction:t\n\n\0COMMIT\ntransaction:t\n\n\0ABORT\ntransaction:t\n\n\0",
+                "SEND\nno colon\n\n\0",
+                "SUBSCRIBE\nid:2\ndestination:t.#\nsubscription-type:MULTICAST\ndurable-subscription-name:s\n\n\0");
+    }
+}

@@ -47,6 +47,7 @@
     <micrometer.version>1.17.0</micrometer.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <proton.version>0.35.0</proton.version>
     <protonj2.version>1.0.0</protonj2.version>
     <qpid-jms.version>2.10.0</qpid-jms.version>
     <jakarta-jms.version>3.1.0</jakarta-jms.version>
@@ -55,7 +56,6 @@
     <slf4j.version>2.0.18</slf4j.version>
     <log4j.version>2.26.1</log4j.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <jaxen.version>2.0.6</jaxen.version>
     <jspecify.version>1.0.0</jspecify.version>
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -231,6 +231,12 @@
         <artifactId>ratis-metrics-api</artifactId>
         <version>${ratis.version}</version>
       </dependency>
+      <!-- Qpid JMS asks for an older version than Artemis needs. -->
+      <dependency>
+        <groupId>org.apache.qpid</groupId>
+        <artifactId>proton-j</artifactId>
+        <version>${proton.version}</version>
+      </dependency>
       <dependency>
         <groupId>org.apache.qpid</groupId>
         <artifactId>protonj2-client</artifactId>
@@ -295,11 +301,6 @@
         <groupId>org.hdrhistogram</groupId>
         <artifactId>HdrHistogram</artifactId>
         <version>${hdrhistogram.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>jaxen</groupId>
-        <artifactId>jaxen</artifactId>
-        <version>${jaxen.version}</version>
       </dependency>
       <dependency>
         <groupId>org.bouncycastle</groupId>

@@ -195,6 +195,8 @@ final class LoginModules {
         var imports = isImported.test(files.users());
         if (imports) {
             active.add(files);
+        } else {
+            findings.addAll(files.reviewForLoginModule());
         }
         for (var file : List.of(files.users(), files.roles())) {
             if (!Files.exists(file)) {

@@ -11,6 +11,7 @@ import io.quorummq.core.file.PropertiesFile;
 import io.quorummq.core.file.PropertiesFile.Entry;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,6 +37,26 @@ record UserFiles(Path users, Path roles) {
     /** Returns the users listed in a line of the role file. */
     static List<String> members(Entry role) {
         return LoginFiles.members(role.value());
+    }
+
+    /** Returns the warnings about files that a login module reads, instead of being imported. */
+    List<ConfigFinding> reviewForLoginModule() {
+        var findings = new ArrayList<ConfigFinding>();
+        for (var file : List.of(users, roles)) {
+            var lines = new HashMap<String, Entry>();
+            try {
+                for (var line : PropertiesFile.read(file)) {
+                    var earlier = lines.put(line.name(), line);
+                    if (earlier != null) {
+                        findings.add(ConfigFinding.warning(earlier.place() + ": has no effect, because line "
+                                + line.line() + " defines " + line.name() + " again"));
+                    }
+                }
+            } catch (ConfigurationException e) {
+                findings.add(ConfigFinding.warning(e.getMessage() + "; none of its users can log in"));
+            }
+        }
+        return findings;
     }
 
     /** Returns the effective lines of the role file. If a role is defined more than once, the last definition wins. */

@@ -70,6 +70,24 @@ final class ArtemisUsersTest {
     }
 
     @Test
+    void filesThatAreNotImportedAreStillReviewed() throws IOException {
+        write("users", "admin = C:\\users", UTF_8);
+        write("roles", "shop = anna\nshop = bob", UTF_8);
+        Files.writeString(home.etc().resolve("login.config"), """
+                activemq { org.apache.activemq.artemis.spi.core.security.jaas.PropertiesLoginModule required
+                    org.apache.activemq.jaas.properties.user="artemis-users.properties"
+                    org.apache.activemq.jaas.properties.role="artemis-roles.properties"; };
+                """);
+        Files.writeString(home.cluster(), "");
+        Files.writeString(home.credentials(), "");
+
+        assertThat(new UserMigration(home, new SecureRandom(), true)
+                        .findings(true, true)
+                        .toString())
+                .contains("none of its users can log in", "line 2 defines shop again");
+    }
+
+    @Test
     void namesUserFilesInOneWordAndRelativeToTheInstanceDirectory() {
         assertThat(new UserMigration(home, new SecureRandom()).users().files())
                 .containsExactly("etc/artemis-users.properties");

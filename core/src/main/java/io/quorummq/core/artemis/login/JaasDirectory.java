@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.login;
 
 import com.nimbusds.jwt.JWT;
+import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.credential.LoginRequest;
 import io.quorummq.core.login.ConfiguredRoles;
@@ -55,6 +56,7 @@ public final class JaasDirectory implements Directory {
 
     private static final List<Class<? extends Exception>> OUTAGES = List.of(
             IOException.class,
+            ConfigurationException.class,
             InterruptedException.class,
             TimeoutException.class,
             NoCacheLoginException.class,

@@ -16,6 +16,7 @@ import java.net.ServerSocket;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -197,6 +198,18 @@ final class JaasDirectoryTest {
         Files.writeString(home.resolve("etc/partners.properties"), "");
 
         requireRejected(directory, partner);
+    }
+
+    @Test
+    void malformedUserFileIsAnOutage() throws Exception {
+        var directory = directory(domain("company", FILES.formatted("required", "users"))
+                + domain("partners", FILES.formatted("required", "partners")));
+        var partner = new LoginRequest(ALICE.user(), ALICE.password(), List.of(), "partners");
+        Files.writeString(home.resolve("etc/partners.properties"), "\nother=C:\\users", StandardOpenOption.APPEND);
+
+        assertThatThrownBy(() -> directory.authenticate(partner))
+                .isInstanceOfSatisfying(
+                        DirectoryException.class, e -> assertThat(e.isOutage()).isTrue());
     }
 
     @Test

@@ -172,7 +172,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new HalfMessageEngine(server, context, sendPolicy, server.answers(), permissions::mayManageItsTenant),
                 new ManagementEngine(server, context, permissions, sendPolicy, System::nanoTime),
                 new HistorySampler(server, context),
-                new MqttEngine(server, context, security, accounts, incomingFlow.frameBytesMax()),
+                new MqttEngine(server, context, security, accounts, limits.texts(), incomingFlow.frameBytesMax()),
                 new ExternalLoginMonitor(server, security),
                 new ClientStateLimits(server, context.budget()),
                 new BlockedGroupMonitor(server, queues::loaded),

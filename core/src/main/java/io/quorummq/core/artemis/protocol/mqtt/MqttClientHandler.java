@@ -136,6 +136,13 @@ final class MqttClientHandler extends MQTTProtocolHandler {
         }
         user = CredentialSecurityManager.idOf(user, parsed.password(), artemis().connection());
         var request = parsed.authenticatedAs(Objects.requireNonNull(user));
+        var will = request.will();
+        if (will != null) {
+            // Nobody would get the error when the will is due.
+            engine.texts()
+                    .checkName(
+                            will.message().getAddressSimpleString(), artemis().connection());
+        }
         engine.sessions().connect(request, this, protocol.isAllowLinkStealing(), session -> attach(session, request));
     }
 

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.protocol.mqtt;
 
 import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.artemis.limit.TextLimits;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.credential.Credentials;
@@ -32,6 +33,7 @@ public final class MqttEngine implements EnginePart {
     private final RetainedMessages retained;
     private final MqttSessionRegistry sessions;
     private final RejectionLog refusals;
+    private final TextLimits texts;
     private volatile boolean isClosed;
     private @Nullable ScheduledFuture<?> scan;
 
@@ -45,8 +47,10 @@ public final class MqttEngine implements EnginePart {
             EngineContext context,
             CredentialSecurityManager security,
             Credentials credentials,
+            TextLimits texts,
             long packetBytesMax) {
         this.server = server;
+        this.texts = texts;
         this.refusals = new RejectionLog("MQTT request", context.clock());
         this.journal = new MqttSessionJournal(server, context.level());
         this.subscriptions = new SubscriptionStore(server);
@@ -112,6 +116,10 @@ public final class MqttEngine implements EnginePart {
 
     RetainedMessages retained() {
         return retained;
+    }
+
+    TextLimits texts() {
+        return texts;
     }
 
     RejectionLog refusals() {

@@ -85,7 +85,11 @@ final class MqttSubscribeHandler {
         try {
             CredentialSecurityManager.of(server).requireLocal(session.owner(), store.address(filter));
         } catch (WrongShardException alreadyLogged) {
-            return rejection();
+            return rejection(MQTTReasonCodes.NOT_AUTHORIZED);
+        }
+        if (!engine.texts().allowsName(store.address(filter), artemis.connection())
+                || !engine.texts().allowsName(name, artemis.connection())) {
+            return rejection(MQTTReasonCodes.TOPIC_FILTER_INVALID);
         }
         if (existing != null && isNew && isForeign(existing, filter)) {
             engine.refusals()
@@ -94,7 +98,7 @@ final class MqttSubscribeHandler {
                             artemis.connection().getRemoteAddress(),
                             () -> "the subscription to " + filter + " needs the queue name " + name
                                     + ", which is in use. Choose another client id or share name");
-            return rejection();
+            return rejection(MQTTReasonCodes.NOT_AUTHORIZED);
         }
         store.trackFilter(filter);
         var result = delegateToArtemis(artemisHandler, withoutRetained(subscription, packet))
@@ -108,9 +112,8 @@ final class MqttSubscribeHandler {
         return result;
     }
 
-    private Optional<Integer> rejection() {
-        return Optional.of(Byte.toUnsignedInt(
-                artemis.isMqtt5() ? MQTTReasonCodes.NOT_AUTHORIZED : MQTTReasonCodes.UNSPECIFIED_ERROR));
+    private Optional<Integer> rejection(byte reasonCode) {
+        return Optional.of(Byte.toUnsignedInt(artemis.isMqtt5() ? reasonCode : MQTTReasonCodes.UNSPECIFIED_ERROR));
     }
 
     /**

@@ -388,8 +388,11 @@ final class StompTest {
     }
 
     @Test
-    void oversizedHeaderOrTransactionIdGetsAnError() throws Exception {
+    void oversizedTransactionIdSelectorOrHeaderGetsAnError() throws Exception {
         assertError(connect().request("BEGIN transaction:" + "t".repeat(3_000), ""), "name-length-max=2048");
+
+        var nested = "(".repeat(201) + "a=1" + ")".repeat(201);
+        assertError(connect().request("SUBSCRIBE id:1 " + queue + " selector:" + nested, ""), "nested too deeply");
 
         var client = connect();
         client.writeRaw("SEND\nnote:" + "x".repeat(1 << 20));
@@ -397,8 +400,8 @@ final class StompTest {
     }
 
     @Test
-    void headerWithoutColonGetsAnError() throws Exception {
-        assertError(connect().request("SEND colonless " + queue, "x"), "NAME:VALUE");
+    void firstHeaderWithoutColonGetsAnError() throws Exception {
+        assertError(connect().request("SEND colonless " + queue, "x"), "a name, a colon and a value");
     }
 
     @Test

@@ -101,6 +101,8 @@ final class ClientTextIT {
                 }
             }
             requireSmallScrape();
+            // Every text ends with a z, so a line that begins with one was forged.
+            assertThat(node.output().lines()).noneMatch(line -> line.startsWith("z"));
             assertThat(node.output())
                     .hasSizeLessThan(LOG_CHARACTERS_MAX)
                     .doesNotContain("OutOfMemory", "StackOverflow");
@@ -222,6 +224,7 @@ final class ClientTextIT {
         cases.add(stomp("header", 200_000, login, send + "destination:properties\n@:x\n"));
         cases.add(stomp("transaction", NAME_MAX, login, "BEGIN\nreceipt:1\ntransaction:@\n"));
         cases.add(stomp("subscription id", NAME_MAX, login, "SUBSCRIBE\nreceipt:1\nid:@\ndestination:news\n"));
+        cases.add(stomp("XPath", 1_900, login, subscribe + "destination:sent\nselector:XPATH '/a[. = \"@\"]'\n"));
         cases.add(stomp("selector", SELECTOR_MAX, login, subscribe + "destination:sent\nselector:a LIKE '@z'\n"));
     }
 

@@ -21,7 +21,8 @@ public enum ResourceLimit {
     NAME_LENGTH("name-length-max", "characters in a name"),
     NAME_WORDS("name-words-max", "words in an address"),
     NAME_WILDCARDS("name-wildcards-max", "wildcards for any number of words in an address"),
-    SELECTOR_LENGTH("selector-length-max", "characters in a selector");
+    SELECTOR_LENGTH("selector-length-max", "characters in a selector"),
+    XPATH_COST("xpath-cost-max", "points of cost in an XPATH selector");
 
     /** The text that every error about a limit begins with. */
     public static final String ERROR_PREFIX = "Resource limit exceeded";

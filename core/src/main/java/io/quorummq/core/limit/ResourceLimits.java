@@ -12,6 +12,9 @@ import java.util.Map;
  * resource.
  */
 public record ResourceLimits(Map<ResourceLimit, Long> values) {
+    /** The default of {@link ResourceLimit#XPATH_COST}. It allows one search of the document for each of its nodes. */
+    public static final int XPATH_COST_MAX = 3;
+
     /** The heap allowed for a queue without messages and its address, which take more when in use than when idle. */
     public static final long QUEUE_BYTES = 26 << 10;
 
@@ -53,6 +56,7 @@ public record ResourceLimits(Map<ResourceLimit, Long> values) {
         read.one(ResourceLimit.NAME_WORDS, 128);
         read.one(ResourceLimit.NAME_WILDCARDS, 3);
         read.one(ResourceLimit.SELECTOR_LENGTH, 65_536);
+        read.one(ResourceLimit.XPATH_COST, XPATH_COST_MAX);
         return new ResourceLimits(read.values);
     }
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.configuration;
 
-import io.quorummq.core.artemis.protocol.selector.BoundedXPath;
+import io.quorummq.core.artemis.protocol.selector.XPathSelector;
 import org.apache.activemq.artemis.api.config.ServerLocatorConfig;
 import org.apache.activemq.artemis.protocol.amqp.util.TLSEncode;
 import org.apache.activemq.artemis.selector.filter.ComparisonExpression;
@@ -19,7 +19,7 @@ final class ArtemisLimits {
     /** Must be called before the first AMQP message is decoded. */
     static void lift() {
         ComparisonExpression.MAX_WILDCARDS = Integer.MAX_VALUE;
-        BoundedXPath.install();
+        XPathSelector.install();
         var properties = System.getProperties();
         // Artemis would not start with a discovery group, even an unused one.
         properties.putIfAbsent(ServerLocatorConfig.DISCOVERY_ENABLED_PROPERTY, "true");

@@ -130,7 +130,7 @@ public final class ResourceLimitEngine implements EnginePart {
     private long used(ResourceLimit limit) {
         return switch (limit) {
             case QUEUES -> queues.used();
-            case NAME_LENGTH, NAME_WORDS, NAME_WILDCARDS, SELECTOR_LENGTH -> 0;
+            case NAME_LENGTH, NAME_WORDS, NAME_WILDCARDS, SELECTOR_LENGTH, XPATH_COST -> 0;
             case UNAUTHENTICATED_CONNECTIONS -> unauthenticated.size();
             case TRANSACTION_BYTES -> transactions.largestBytes();
             case BROKER_TRANSACTION_BYTES -> transactions.bytes();

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.limit;
 
+import io.quorummq.core.artemis.protocol.selector.SelectorDepthLimit;
+import io.quorummq.core.artemis.protocol.selector.XPathCost;
 import io.quorummq.core.limit.ResourceLimit;
 import io.quorummq.core.limit.ResourceLimits;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -88,7 +90,13 @@ public final class TextLimits {
     /** Checks the selector of a consumer or the filter of a queue. */
     public void checkSelector(@Nullable CharSequence selector, RemotingConnection client)
             throws LimitExceededException {
-        require(ResourceLimit.SELECTOR_LENGTH, selector == null ? 0 : selector.length(), "selector", client);
+        if (selector != null) {
+            require(ResourceLimit.SELECTOR_LENGTH, selector.length(), "selector", client);
+            // The depth limit, which is checked later, also bounds the work of this scan.
+            if (!SelectorDepthLimit.isTooDeep(selector.toString())) {
+                require(ResourceLimit.XPATH_COST, XPathCost.of(selector), "selector", client);
+            }
+        }
     }
 
     private void require(ResourceLimit limit, long actual, String kind, RemotingConnection client)

@@ -11,6 +11,7 @@ import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttVersion;
 import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
+import io.quorummq.core.artemis.feature.management.MessageSelector;
 import io.quorummq.core.limit.ResourceLimit;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
@@ -107,6 +108,22 @@ final class ClientTextTest {
                 requireThat(response.fixedHeader().messageType() == MqttMessageType.PUBACK, response);
             }
         }));
+        cases.add(named("MQTT will", (engine, text) -> {
+            var connect = RawMqttClient.clean(MqttVersion.MQTT_5, "client")
+                    .willFlag(true)
+                    .willTopic(text)
+                    .willMessage(new byte[1]);
+            try (var client = new RawMqttClient(engine, connect)) {
+                requireThat(client.returnCode() == MqttConnectReturnCode.CONNECTION_ACCEPTED, client.returnCode());
+                client.disconnect();
+            }
+        }));
+        cases.add(named("MQTT topic filter", (engine, text) -> {
+            try (var client = new RawMqttClient(engine, RawMqttClient.clean(MqttVersion.MQTT_5, "client"))) {
+                var reasonCode = client.subscribe(text, 1);
+                requireThat(reasonCode == 1, reasonCode);
+            }
+        }));
         return cases.stream();
     }
 
@@ -168,6 +185,26 @@ final class ClientTextTest {
 
                 assertThatThrownBy(() -> subscribe.send(engine, part.repeat(count) + "z"))
                         .hasMessageContaining(limit);
+            }
+        }
+    }
+
+    @Test
+    void expensiveXpathIsRejectedUnlessItIsStored() throws Exception {
+        var selector = "XPATH '//a[count(//a[count(//a) > 0]) > 0]'";
+        try (var engine = TestEngine.withLimits(home)) {
+            var stored = QueueConfiguration.of("stored").setRoutingType(RoutingType.ANYCAST);
+            engine.engine().server().createQueue(stored.setFilterString(selector));
+            engine.restart();
+
+            try (var clients = new ProtocolTestClients(engine)) {
+                var session = clients.session(Protocol.CORE);
+                assertThatThrownBy(() -> session.createConsumer(session.createQueue("orders"), selector))
+                        .hasMessageContaining("xpath-cost-max=3");
+                assertThatThrownBy(() -> MessageSelector.check("selector", selector))
+                        .hasMessageContaining("cost of up to 3");
+                clients.send(Protocol.AMQP, "stored", "<a/>");
+                assertThat(clients.receive(Protocol.CORE, "stored")).isEqualTo("<a/>");
             }
         }
     }

@@ -5,7 +5,9 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.artemis.protocol.selector.LinearLike;
 import io.quorummq.core.artemis.protocol.selector.SelectorDepthLimit;
 import io.quorummq.core.artemis.protocol.selector.SelectorRewriter;
+import io.quorummq.core.artemis.protocol.selector.XPathCost;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
+import io.quorummq.core.limit.ResourceLimits;
 import io.quorummq.core.management.MessageSelection;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -43,6 +45,10 @@ public final class MessageSelector implements Predicate<MessageReference> {
         if (SelectorDepthLimit.isTooDeep(text)) {
             throw CmqError.OUT_OF_RANGE.because(
                     parameter, text, "up to " + SelectorDepthLimit.LEVELS_MAX + " levels of parentheses and operators");
+        }
+        if (XPathCost.of(text) > ResourceLimits.XPATH_COST_MAX) {
+            throw CmqError.OUT_OF_RANGE.because(
+                    parameter, text, "XPATH expressions with a cost of up to " + ResourceLimits.XPATH_COST_MAX);
         }
         try {
             var filter = FilterImpl.createFilter(

@@ -28,8 +28,8 @@ public final class SelectorDepthLimit implements ActiveMQServerConsumerPlugin, A
     private static final int BETWEEN_LEVELS = 32;
 
     /** Comments are tokens too, so that a quotation mark or a parenthesis in one hides nothing. */
-    private static final Pattern TOKEN = Pattern.compile(
-            "(?s)/\\*.*?(?:\\*/|\\z)|--[^\\r\\n]*+[\\r\\n]|'[^']*+'|\"[^\"]*+\"|\\p{javaJavaIdentifierPart}++|<>|[<>]=|\\S");
+    static final Pattern TOKEN = Pattern.compile("(?s)/\\*.*?(?:\\*/|\\z)|--(?:[^\\r\\n]*+[\\r\\n])?"
+            + "|'(?:[^']++|'')*+'|\"[^\"]*+\"|\\p{javaJavaIdentifierPart}++|<>|[<>]=|\\S");
 
     /** Tracks the depth within an open parenthesis or within the selector as a whole. */
     private static final class Group {
@@ -77,8 +77,10 @@ public final class SelectorDepthLimit implements ActiveMQServerConsumerPlugin, A
     public static boolean isTooDeep(String selector) {
         var enclosing = new ArrayDeque<Group>();
         var group = new Group();
-        for (var tokens = TOKEN.matcher(selector);
-                tokens.find() && enclosing.size() + group.operators <= LEVELS_MAX; ) {
+        // At each of these, Artemis' parser and the pattern look for the end of a comment up to the end of the
+        // selector.
+        var doubleMinuses = 0;
+        for (var tokens = TOKEN.matcher(selector); tokens.find() && enclosing.size() + doubleMinuses <= LEVELS_MAX; ) {
             switch (tokens.group().toUpperCase(Locale.ROOT)) {
                 case "(" -> {
                     enclosing.push(group);
@@ -92,10 +94,11 @@ public final class SelectorDepthLimit implements ActiveMQServerConsumerPlugin, A
                 case "AND", "OR", "," -> group.endTerm();
                 case "+", "-", "*", "/", "%", "=", "<>", "<", ">", "<=", ">=", "NOT", "IS", "IN", "LIKE" ->
                     group.operators++;
+                case "--" -> doubleMinuses++;
                 case "BETWEEN" -> group.operators += BETWEEN_LEVELS;
                 default -> {}
             }
         }
-        return enclosing.size() + group.endTerm() > LEVELS_MAX;
+        return enclosing.size() + group.endTerm() + 2 * doubleMinuses > LEVELS_MAX;
     }
 }

@@ -56,7 +56,8 @@ final class StompFrameReader {
             shrink(decoder);
             throw e instanceof InvalidFrameException
                     ? e
-                    : new InvalidFrameException("The frame is malformed. Each header must have the form NAME:VALUE");
+                    : new InvalidFrameException(
+                            "The frame is malformed. Each header needs a name, a colon and a value");
         }
     }
 

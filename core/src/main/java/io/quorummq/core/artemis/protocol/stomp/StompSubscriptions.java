@@ -4,13 +4,14 @@ package io.quorummq.core.artemis.protocol.stomp;
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.artemis.extension.PrivateField;
 import io.quorummq.core.artemis.feature.tenant.WrongShardException;
-import io.quorummq.core.artemis.limit.LimitExceededException;
+import io.quorummq.core.artemis.protocol.selector.SelectorDepthLimit;
 import io.quorummq.core.artemis.protocol.session.TenantSession;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import java.lang.invoke.VarHandle;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.AutoCreateResult;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
@@ -102,8 +103,9 @@ final class StompSubscriptions {
             var limits = ((TenantSession) session).textLimits();
             limits.checkLabel("subscription id", request.getHeader(Subscribe.ID), connection);
             limits.checkSelector(request.getHeader(Subscribe.SELECTOR), connection);
-        } catch (LimitExceededException e) {
-            throw error(e.reason());
+            SelectorDepthLimit.check(SimpleString.of(request.getHeader(Subscribe.SELECTOR)));
+        } catch (ActiveMQException e) {
+            throw error(String.valueOf(e.getMessage()));
         }
     }
 

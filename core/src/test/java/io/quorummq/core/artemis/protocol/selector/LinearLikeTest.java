@@ -93,6 +93,13 @@ final class LinearLikeTest {
         assertThat(SelectorDepthLimit.isTooDeep("a = 1 /* " + nested + " */")).isFalse();
     }
 
+    @Test
+    void manyPossibleStartsOfACommentAreRejected() {
+        assertThat(SelectorDepthLimit.isTooDeep("a=--1 OR ".repeat(6_500) + "a=1"))
+                .isTrue();
+        assertThat(SelectorDepthLimit.isTooDeep("a=--1 OR ".repeat(10) + "a=1")).isFalse();
+    }
+
     private static Filter linear(String selector) throws Exception {
         var filter = FilterImpl.createFilter(selector);
         LinearLike.applyTo(filter);

@@ -1,0 +1,82 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.selector;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.filter.impl.FilterImpl;
+import org.apache.activemq.artemis.core.message.impl.CoreMessage;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Timeout(60)
+final class XPathSelectorTest {
+    @BeforeAll
+    static void install() {
+        XPathSelector.install();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
+            /order/item[@href = 'http://a/..']/price   ; 0
+            /a/*/b[c/d = 1.5 and child::e/f]/p:*/g     ; 0
+            //a | //b | //c or //d                     ; 1
+            //order//item//sku                         ; 3
+            /a/descendant :: b                         ; 1
+            //item[../@id = 7]                         ; 3
+            /r/*/following::*/preceding-sibling::*     ; 4
+            //a[count(//a[count(//a) > 0]) > 0]        ; 5
+            /r/a[1*/r/a[x or/r/a]]                     ; 4
+            /r/a[b/c[-/r/a]]                           ; 2
+            """)
+    void costGrowsWithEachStepThatMultipliesTheWork(String expression, int cost) {
+        var literal = "'" + expression.replace("'", "''") + "'";
+
+        assertThat(XPathCost.of("a = '//*//*//*//*' OR xpath /* ' */ " + literal))
+                .isEqualTo(cost);
+    }
+
+    @Test
+    void longLiteralsAddToTheCost() {
+        assertThat(XPathCost.of("XPATH 'contains(\"" + "a".repeat(40_000) + "\", .)'"))
+                .isEqualTo(80);
+    }
+
+    @Test
+    void largeBodyMatches() throws Exception {
+        assertThat(matches("//a[. = 2]", "<r>" + "<a>1</a>".repeat(10_000) + "<a>2</a></r>"))
+                .isTrue();
+    }
+
+    @Test
+    void bodyCannotIncludeAFile(@TempDir Path directory) throws Exception {
+        var secret = Files.writeString(directory.resolve("secret"), "key").toUri();
+        var body = "<!DOCTYPE r [<!ENTITY own 'text'><!ENTITY file SYSTEM '" + secret + "'>]><r>&own;&file;</r>";
+
+        assertThat(matches("/r[contains(., 'key')]", body)).isFalse();
+        assertThat(matches("/r[. = 'text']", body)).isTrue();
+    }
+
+    @Test
+    void deepOrExpandingBodyDoesNotMatch() throws Exception {
+        var entities = "<!DOCTYPE r [<!ENTITY e '" + "x".repeat(10_000) + "'>]><r>" + "&e;".repeat(4_000) + "</r>";
+
+        assertThat(matches("/r", entities)).isFalse();
+        assertThat(matches("/r[. = '']", "<r>".repeat(14_000) + "</r>".repeat(14_000)))
+                .isFalse();
+    }
+
+    private static boolean matches(String expression, String body) throws Exception {
+        var message = new CoreMessage().initBuffer(body.length()).setType(Message.TEXT_TYPE);
+        message.getBodyBuffer().writeNullableSimpleString(SimpleString.of(body));
+        return FilterImpl.createFilter("XPATH '" + expression.replace("'", "''") + "'")
+                .match(message);
+    }
+}

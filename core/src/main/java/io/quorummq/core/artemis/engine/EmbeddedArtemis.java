@@ -34,7 +34,7 @@ import io.quorummq.core.artemis.protocol.flow.IncomingFlowControl;
 import io.quorummq.core.artemis.protocol.handshake.HttpTunnelCleaner;
 import io.quorummq.core.artemis.protocol.mqtt.MqttEngine;
 import io.quorummq.core.artemis.protocol.selector.CoreSelectorInterceptor;
-import io.quorummq.core.artemis.protocol.selector.LinearLike;
+import io.quorummq.core.artemis.protocol.selector.FilterCorrector;
 import io.quorummq.core.artemis.protocol.selector.SelectorDepthLimit;
 import io.quorummq.core.artemis.protocol.session.LostConnectionCloser;
 import io.quorummq.core.artemis.protocol.stomp.StompConnectionPlugin;
@@ -198,7 +198,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 unsafe,
                 new UnsafeCorePacketGuard(),
                 new SelectorDepthLimit(),
-                new LinearLike(),
+                new FilterCorrector(),
                 new HttpTunnelCleaner(),
                 new LostConnectionCloser(server),
                 new ProducerRulesPlugin(server, context.queues(), sendPolicy, context.clock()),

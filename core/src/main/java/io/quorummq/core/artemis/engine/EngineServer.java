@@ -14,7 +14,7 @@ import io.quorummq.core.artemis.protocol.convert.DeliveryAttemptTracker;
 import io.quorummq.core.artemis.protocol.convert.LargeConversionLimiter;
 import io.quorummq.core.artemis.protocol.convert.OpenWireDuplicateBypass;
 import io.quorummq.core.artemis.protocol.convert.RequestIdTranslator;
-import io.quorummq.core.artemis.protocol.selector.LinearLike;
+import io.quorummq.core.artemis.protocol.selector.FilterCorrector;
 import io.quorummq.core.artemis.protocol.selector.SelectorDepthLimit;
 import io.quorummq.core.artemis.protocol.selector.SelectorRewriter;
 import io.quorummq.core.artemis.queue.EngineContext;
@@ -372,7 +372,7 @@ final class EngineServer extends TenantSessionServer {
     }
 
     private static @Nullable Divert linear(@Nullable Divert divert) {
-        LinearLike.applyTo(divert == null ? null : divert.getFilter());
+        FilterCorrector.applyTo(divert == null ? null : divert.getFilter());
         return divert;
     }
 

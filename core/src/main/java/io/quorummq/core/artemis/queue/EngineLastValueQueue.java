@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
-import io.quorummq.core.artemis.protocol.selector.LinearLike;
+import io.quorummq.core.artemis.protocol.selector.FilterCorrector;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.core.filter.Filter;
 import org.apache.activemq.artemis.core.paging.cursor.PageSubscription;
@@ -37,13 +37,13 @@ final class EngineLastValueQueue extends LastValueQueue implements PausableQueue
 
     @Override
     public void addConsumer(Consumer consumer) throws Exception {
-        LinearLike.applyTo(consumer.getFilter());
+        FilterCorrector.applyTo(consumer.getFilter());
         super.addConsumer(consumer);
     }
 
     @Override
     public void setFilter(@Nullable Filter filter) {
-        LinearLike.applyTo(filter);
+        FilterCorrector.applyTo(filter);
         super.setFilter(filter);
     }
 

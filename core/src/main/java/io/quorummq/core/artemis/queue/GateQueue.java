@@ -9,7 +9,7 @@ import io.quorummq.core.artemis.feature.trace.QueueTrace;
 import io.quorummq.core.artemis.feature.trace.TraceEngine;
 import io.quorummq.core.artemis.feature.trace.TraceableQueue;
 import io.quorummq.core.artemis.protocol.convert.DeliveryAttemptTracker;
-import io.quorummq.core.artemis.protocol.selector.LinearLike;
+import io.quorummq.core.artemis.protocol.selector.FilterCorrector;
 import io.quorummq.core.artemis.queue.gate.HiddenMessages;
 import io.quorummq.core.artemis.queue.gate.MessageTransit;
 import io.quorummq.core.artemis.queue.gate.QueuePositionJournal;
@@ -205,13 +205,13 @@ public final class GateQueue extends QueueImpl
 
     @Override
     public void addConsumer(Consumer consumer) throws Exception {
-        LinearLike.applyTo(consumer.getFilter());
+        FilterCorrector.applyTo(consumer.getFilter());
         super.addConsumer(consumer);
     }
 
     @Override
     public void setFilter(@Nullable Filter filter) {
-        LinearLike.applyTo(filter);
+        FilterCorrector.applyTo(filter);
         super.setFilter(filter);
     }
 

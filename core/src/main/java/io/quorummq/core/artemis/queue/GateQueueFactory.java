@@ -5,7 +5,7 @@ import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.feature.delay.BucketQueue;
 import io.quorummq.core.artemis.feature.delay.BucketRegistry;
 import io.quorummq.core.artemis.feature.delay.DelayEngine;
-import io.quorummq.core.artemis.protocol.selector.LinearLike;
+import io.quorummq.core.artemis.protocol.selector.FilterCorrector;
 import io.quorummq.core.artemis.storage.commit.XaBranchTracker;
 import io.quorummq.core.artemis.storage.paging.PageCounterOrder;
 import io.quorummq.core.artemis.storage.paging.PagingMemory;
@@ -45,7 +45,7 @@ public final class GateQueueFactory extends QueueFactoryImpl {
 
     @Override
     public Queue createQueueWith(QueueConfiguration config, PagingManager pagingManager, Filter filter) {
-        LinearLike.applyTo(filter);
+        FilterCorrector.applyTo(filter);
         if (Boolean.TRUE.equals(config.isLastValue()) || hasLastValueKey(config)) {
             return lastValueQueue(config, filter, getPageSubscription(config, pagingManager, filter));
         }

@@ -2,7 +2,7 @@
 package io.quorummq.core.artemis.feature.management;
 
 import io.quorummq.core.CmqError;
-import io.quorummq.core.artemis.protocol.selector.LinearLike;
+import io.quorummq.core.artemis.protocol.selector.FilterCorrector;
 import io.quorummq.core.artemis.protocol.selector.SelectorDepthLimit;
 import io.quorummq.core.artemis.protocol.selector.SelectorRewriter;
 import io.quorummq.core.artemis.protocol.selector.XPathCost;
@@ -53,7 +53,7 @@ public final class MessageSelector implements Predicate<MessageReference> {
         try {
             var filter = FilterImpl.createFilter(
                     SelectorTranslator.convertToActiveMQFilterString(SelectorRewriter.quoted(text)));
-            LinearLike.applyTo(filter);
+            FilterCorrector.applyTo(filter);
             return Optional.ofNullable(filter);
         } catch (ActiveMQException invalid) {
             throw CmqError.PARAMETERS_ERROR.because(parameter, text, "a JMS selector, such as region = 'north'");

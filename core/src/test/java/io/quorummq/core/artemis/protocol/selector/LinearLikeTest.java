@@ -65,7 +65,7 @@ final class LinearLikeTest {
     @ValueSource(strings = {"%s", "NOT (%s) AND v = 'x'", "v = 'x' OR v = 'y' OR %s", "(%s) = TRUE"})
     void wildcardsDoNotMultiplyTheCost(String form) throws Exception {
         var filter = linear(form.formatted("v LIKE '%_%_%_%_%z'"));
-        LinearLike.applyTo(filter);
+        FilterCorrector.applyTo(filter);
 
         assertThat(filter.match(messageWith("a".repeat(100_000)))).isFalse();
     }
@@ -102,7 +102,7 @@ final class LinearLikeTest {
 
     private static Filter linear(String selector) throws Exception {
         var filter = FilterImpl.createFilter(selector);
-        LinearLike.applyTo(filter);
+        FilterCorrector.applyTo(filter);
         return filter;
     }
 

@@ -87,6 +87,29 @@ class CrossProtocolTopicTest {
     }
 
     @ParameterizedTest
+    @EnumSource(names = {"CORE", "AMQP"})
+    void noLocalSubscribersMissOnlyTheirOwnMessages(Protocol protocol) throws Exception {
+        var name = "no-local-" + protocol;
+        topics.create(name);
+        try (var connection = protocol == Protocol.CORE ? engine.core(name) : engine.amqp(name)) {
+            var session = connection.createSession();
+            var topic = session.createTopic(name);
+            var subscribers = List.of(
+                    session.createConsumer(topic, null, true),
+                    session.createDurableConsumer(topic, "durable", null, true));
+
+            session.createProducer(topic).send(session.createTextMessage("own"));
+            for (var publisher : Protocol.values()) {
+                publish(publisher, name, publisher.name(), "tag");
+            }
+
+            for (var subscriber : subscribers) {
+                assertThat(texts(subscriber, 3)).containsExactly("CMQ", "CORE", "AMQP");
+            }
+        }
+    }
+
+    @ParameterizedTest
     @EnumSource
     void publishOverAnyProtocolReachesEverySubscriber(Protocol protocol) throws Exception {
         var name = "shared-" + protocol;

@@ -54,6 +54,7 @@ public final class FilterCorrector implements ActiveMQServerConsumerPlugin {
             } else if (next instanceof BinaryExpression binary) {
                 pending.push(binary.getLeft());
                 pending.push(binary.getRight());
+                NoLocalComparison.correct(binary);
             } else if (next instanceof UnaryExpression unary) {
                 pending.push(unary.getRight());
                 LinearLike.correct(unary);

@@ -58,6 +58,22 @@ class BrokerLinksTest {
             """;
 
     @Test
+    void mirrorDoesNotHideADelayedMessageFromItsSource(@TempDir Path home) {
+        var mirror = """
+                <broker-connections>
+                  <amqp-connection uri="tcp://127.0.0.1:%d" name="down"><mirror/></amqp-connection>
+                </broker-connections>
+                <addresses>""".formatted(FreePort.next());
+        try (var engine = TestEngine.withBrokerXml(home, xml -> xml.replace("<addresses>", mirror))) {
+            engine.create();
+
+            engine.sendTo("orders", "later", Duration.ofMinutes(10));
+
+            assertThat(engine.counts("orders").delayed()).isEqualTo(1);
+        }
+    }
+
+    @Test
     void bridgesFederationAndAmqpConnectionsFollowTheLeader(@TempDir Path nearHome, @TempDir Path farHome)
             throws Exception {
         try (var far = TestEngine.withBrokerXml(farHome, file -> file.replace("<addresses>", QUEUES));

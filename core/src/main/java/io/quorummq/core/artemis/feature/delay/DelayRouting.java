@@ -14,6 +14,7 @@ import org.apache.activemq.artemis.core.server.RoutingContext;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -134,17 +135,6 @@ final class DelayRouting implements ActiveMQServerMessagePlugin {
         if (tx != null) {
             tx.addOperation(new TransactionOperationAbstract() {
                 @Override
-                public void afterCommit(Transaction committed) {
-                    // Artemis commits the page transaction slightly later. Until then, a reader of the bucket would see
-                    // the message as uncommitted.
-                    var pages = server.getPagingManager().getTransaction(committed.getID());
-                    if (pages != null) {
-                        pages.commit();
-                    }
-                    arrived(bucket, ticket, message);
-                }
-
-                @Override
                 public void afterRollback(Transaction rolledBack) {
                     // The rolled-back message occupies its page until the bucket is read.
                     index.recordRemaining(bucket.bucket(), wake);
@@ -158,27 +148,50 @@ final class DelayRouting implements ActiveMQServerMessagePlugin {
         return due == null ? 0 : due;
     }
 
-    /** Adds a non-transacted message to the index once its write is durable. */
+    /**
+     * Adds the message to the index once its write is durable. Only now is its transaction known, because Artemis begins
+     * and commits one of its own while it routes to a mirror.
+     */
     @Override
     public void afterMessageRoute(
             Message message, RoutingContext context, boolean direct, boolean rejectDuplicates, RoutingStatus result) {
-        if (context.getTransaction() != null || !message.hasScheduledDeliveryTime() || result != RoutingStatus.OK) {
+        if (!message.hasScheduledDeliveryTime() || result != RoutingStatus.OK) {
             return;
         }
         context.forEachDurable(queue -> {
             if (queue instanceof BucketQueue bucket) {
                 DelayTicket.of(message)
-                        .ifPresent(ticket -> server.getStorageManager().afterCompleteOperations(new IOCallback() {
-                            @Override
-                            public void done() {
-                                arrived(bucket, ticket, message);
-                            }
+                        .ifPresent(
+                                ticket -> whenStored(context.getTransaction(), () -> arrived(bucket, ticket, message)));
+            }
+        });
+    }
 
-                            @Override
-                            public void onError(int code, String text) {
-                                LOG.debug("Message {} was not stored: {}", message.getMessageID(), text);
-                            }
-                        }));
+    private void whenStored(@Nullable Transaction tx, Runnable stored) {
+        if (tx != null && tx.getState() != Transaction.State.COMMITTED) {
+            tx.addOperation(new TransactionOperationAbstract() {
+                @Override
+                public void afterCommit(Transaction committed) {
+                    // Until Artemis commits the page transaction, a reader of the bucket sees the message as
+                    // uncommitted.
+                    var pages = server.getPagingManager().getTransaction(committed.getID());
+                    if (pages != null) {
+                        pages.commit();
+                    }
+                    stored.run();
+                }
+            });
+            return;
+        }
+        server.getStorageManager().afterCompleteOperations(new IOCallback() {
+            @Override
+            public void done() {
+                stored.run();
+            }
+
+            @Override
+            public void onError(int code, String text) {
+                LOG.debug("A delayed message was not stored: {}", text);
             }
         });
     }

@@ -52,6 +52,7 @@ import io.quorummq.core.artemis.queue.catalog.SharedAddressRouter;
 import io.quorummq.core.artemis.queue.consumer.BrowserRules;
 import io.quorummq.core.artemis.queue.consumer.ConsumerRejections;
 import io.quorummq.core.artemis.queue.send.DeletedQueueSendGuard;
+import io.quorummq.core.artemis.queue.send.DivertCopyPlugin;
 import io.quorummq.core.artemis.queue.send.FederationDurabilityPlugin;
 import io.quorummq.core.artemis.queue.send.MemoryAlarmRule;
 import io.quorummq.core.artemis.queue.send.ProducerRulesPlugin;
@@ -217,6 +218,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 server.requestIds(),
                 new SharedAddressRouter(),
                 new DeletedQueueSendGuard(),
+                new DivertCopyPlugin(),
                 new FederationDurabilityPlugin(server),
                 incomingFlow,
                 new StompConnectionPlugin(

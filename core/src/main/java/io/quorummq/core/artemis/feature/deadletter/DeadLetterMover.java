@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.deadletter;
 
+import io.quorummq.core.artemis.queue.send.MessageCopier;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
 import io.quorummq.core.artemis.storage.message.DeadLetterHistory;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
@@ -124,7 +125,7 @@ public final class DeadLetterMover {
                     target);
             return false;
         }
-        var copy = ref.getMessage().copy(storage.generateID(), true);
+        var copy = MessageCopier.copyForMove(ref.getMessage(), storage.generateID());
         DeadLetterHistory.add(
                 ref.getMessage(),
                 copy,

@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.feature.delay;
 import io.quorummq.core.artemis.feature.delay.DelayDestinations.Destination;
 import io.quorummq.core.artemis.feature.delay.DeliveryPlanner.DeliveryPlan;
 import io.quorummq.core.artemis.feature.delay.DurableCommit.StoreStoppedException;
+import io.quorummq.core.artemis.queue.send.MessageCopier;
 import io.quorummq.core.delay.DelayIndex;
 import io.quorummq.core.delay.DelayMeter;
 import io.quorummq.core.delay.TimingWheel;
@@ -270,7 +271,7 @@ final class DelayedMessageMover {
     }
 
     private Message copyOf(Message original) throws Exception {
-        var copy = original.copy(storage().generateID());
+        var copy = MessageCopier.copy(original, storage().generateID());
         return LargeServerMessageImpl.checkLargeMessage(copy, storage());
     }
 

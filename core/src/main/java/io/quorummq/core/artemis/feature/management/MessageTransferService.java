@@ -7,6 +7,7 @@ import io.quorummq.core.artemis.feature.trace.TraceableQueue;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.send.ApiSend;
 import io.quorummq.core.artemis.queue.send.BodySizeRule;
+import io.quorummq.core.artemis.queue.send.MessageCopier;
 import io.quorummq.core.artemis.queue.send.SendPath;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.queue.send.SendRejectedException;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.persistence.impl.journal.LargeServerMessageImpl;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -124,8 +126,9 @@ record MessageTransferService(ActiveMQServer server, SendPolicy policy, InstantS
         }
     }
 
-    private Message copyOf(MessageReference ref) {
-        var copy = ref.getMessage().copy(server.getStorageManager().generateID(), true);
+    private Message copyOf(MessageReference ref) throws ActiveMQException {
+        var copy = MessageCopier.copyForMove(
+                ref.getMessage(), server.getStorageManager().generateID());
         DeadLetterHistory.clearDeadLetterMarkers(ref.getMessage(), copy);
         MessageMapper.stamp(copy, clock.millis());
         return copy;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.outbox;
 
+import io.quorummq.core.artemis.queue.send.MessageCopier;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -15,7 +16,6 @@ import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.message.impl.CoreMessage;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.apache.activemq.artemis.core.server.LargeServerMessage;
-import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.apache.activemq.artemis.spi.core.protocol.MessagePersister;
 
 /** A message of any protocol in the form in which the journal stores it, together with the file of a large message. */
@@ -79,11 +79,7 @@ final class EncodedMessage {
         var head = MessagePersister.getInstance()
                 .decode(ActiveMQBuffers.wrappedBuffer(journalRecord), null, null, storage);
         if (!isLarge) {
-            var copy = head.copy(id);
-            if (copy instanceof AMQPMessage amqp) {
-                amqp.reloadExpiration(head.getExpiration()); // The copy would count its time to live from now.
-            }
-            return copy;
+            return MessageCopier.copy(head, id);
         }
         var large = head instanceof LargeServerMessage amqp
                 ? storage.onLargeMessageCreate(id, amqp)

@@ -4,7 +4,7 @@ package io.quorummq.core.artemis.feature.topic;
 import io.quorummq.core.artemis.extension.ForwardMode;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.feature.tenant.TenantResolver;
-import io.quorummq.core.artemis.queue.send.DurabilityUpgrade;
+import io.quorummq.core.artemis.queue.send.MessageCopier;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.message.QueueName;
 import java.time.InstantSource;
@@ -62,15 +62,11 @@ final class QueueForwarder implements Divert {
         if (!isRemote) {
             recreateIfMissing(target);
         }
-        var copy = message.copy(server.getStorageManager().generateID());
+        var copy = MessageCopier.copy(message, server.getStorageManager().generateID());
         copy.setAddress(target);
         copy.setRoutingType(RoutingType.ANYCAST);
         copy.removeExtraBytesProperty(Message.HDR_ROUTE_TO_IDS);
         MessageMapper.stamp(copy, clock.millis());
-        if (message.isDurable() && !copy.isDurable()) {
-            // The copy of a large message is decoded again from the bytes that its producer sent.
-            DurabilityUpgrade.makeDurable(copy);
-        }
         copy.reencode();
         if (isRemote) {
             ForwardMode.SUBSCRIPTION.applyTo(copy);

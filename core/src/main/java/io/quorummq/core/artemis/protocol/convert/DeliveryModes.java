@@ -25,6 +25,10 @@ public final class DeliveryModes {
     public static void makeDurable(Message message) {
         message.putExtraBytesProperty(NON_PERSISTENT, new byte[] {1});
         message.setDurable(true);
+        if (message instanceof AMQPLargeMessage large) {
+            // This takes precedence in a message that was decoded from its stored form.
+            large.setFileDurable(true);
+        }
     }
 
     private static boolean isStoredAsSent(Message stored) {

@@ -66,10 +66,7 @@ public final class DeadLetterHistory {
                 : MessageMapper.enqueuedMillis(letter);
     }
 
-    /**
-     * Writes the original's history, plus one more event, to the copy. The copy of a large AMQP message does not
-     * inherit the history.
-     */
+    /** Writes the original's history, plus one more event, to the copy. */
     public static void add(Message original, Message copy, DeadLetterEvent event) {
         write(copy, Stream.concat(of(original).stream(), Stream.of(event)).toList());
     }

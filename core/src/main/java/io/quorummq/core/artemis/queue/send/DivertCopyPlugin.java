@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.queue.send;
+
+import io.quorummq.core.artemis.extension.PrivateField;
+import java.lang.reflect.Field;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.stream.Stream;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.postoffice.Binding;
+import org.apache.activemq.artemis.core.postoffice.impl.DivertBinding;
+import org.apache.activemq.artemis.core.server.Divert;
+import org.apache.activemq.artemis.core.server.RoutingContext;
+import org.apache.activemq.artemis.core.server.impl.DivertImpl;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBindingPlugin;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPLargeMessage;
+import org.jspecify.annotations.Nullable;
+
+/** Makes Artemis' diverts copy messages with {@link MessageCopier}. Artemis has no hook for the copy that a divert makes. */
+public final class DivertCopyPlugin implements ActiveMQServerBindingPlugin {
+    private static final Field DIVERT = PrivateField.writable(DivertBinding.class, "divert");
+
+    @Override
+    public void beforeAddBinding(Binding binding) {
+        if (binding instanceof DivertBinding bound && bound.getDivert() instanceof DivertImpl divert) {
+            PrivateField.set(DIVERT, bound, proxy(Divert.class, (proxy, method, arguments) -> {
+                // These are the methods that route. A divert to the message's own address routes it without a copy.
+                if (arguments != null
+                        && arguments[0] instanceof AMQPLargeMessage large
+                        && arguments[1] instanceof RoutingContext context
+                        && !forwardsTo(divert, context.getAddress(large))) {
+                    arguments[0] = withCopier(large);
+                }
+                return invoke(method, divert, arguments);
+            }));
+        }
+    }
+
+    private static boolean forwardsTo(Divert divert, SimpleString address) {
+        return Stream.of(divert.getForwardAddress().toString().split(","))
+                .anyMatch(target -> target.strip().equals(address.toString()));
+    }
+
+    private static Message withCopier(Message original) {
+        return proxy(
+                Message.class,
+                (proxy, method, arguments) -> method.getName().equals("copy") && arguments != null
+                        ? MessageCopier.copy(original, (long) arguments[0])
+                        : invoke(method, original, arguments));
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+
+    private static @Nullable Object invoke(Method method, Object target, Object @Nullable [] arguments)
+            throws Throwable {
+        try {
+            return method.invoke(target, arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getTargetException();
+        }
+    }
+}

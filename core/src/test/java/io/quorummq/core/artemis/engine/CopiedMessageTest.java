@@ -1,0 +1,74 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
+import jakarta.jms.TextMessage;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.TreeMap;
+import org.apache.qpid.protonj2.client.Message;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Sends an AMQP message without optional fields along each path on which the broker copies it, and restarts. */
+@Timeout(120)
+final class CopiedMessageTest {
+    private static final String DIVERTS = """
+            <diverts>
+              <divert name="first"><address>source</address><forwarding-address>middle</forwarding-address>
+                <exclusive>true</exclusive></divert>
+              <divert name="second"><address>middle</address><forwarding-address>orders</forwarding-address>
+                <exclusive>true</exclusive></divert>
+            </diverts>
+            <addresses>
+              <address name="source"><anycast><queue name="source"/></anycast></address>
+              <address name="middle"><anycast><queue name="middle"/></anycast></address>
+              <address name="orders"><anycast><queue name="orders"/></anycast></address>
+            """;
+    private static final long TIME_TO_LIVE_MILLIS = 3_600_000;
+
+    @ParameterizedTest
+    @CsvSource({"source, false", "orders, true", "source, true"})
+    void copySurvivesARestartWithItsFields(String address, boolean isDelayed, @TempDir Path home) throws Exception {
+        try (var engine = TestEngine.withBrokerXml(home, xml -> xml.replace("<addresses>", DIVERTS))) {
+            // On a paging queue, every delayed message waits in a bucket.
+            engine.gate().getPagingStore().startPaging();
+            engine.sendTo("orders", "first", Duration.ZERO);
+            var sizes = List.of(10, 200_000, 10, 200_000);
+            try (var client = new AmqpClient(engine)) {
+                for (var n = 0; n < sizes.size(); n++) {
+                    var message = Message.create("x".repeat(sizes.get(n)))
+                            .durable(n > 1)
+                            .timeToLive(TIME_TO_LIVE_MILLIS)
+                            .property("n", n);
+                    if (isDelayed) {
+                        message.annotation("x-opt-delivery-delay", 500L);
+                    }
+                    assertThat(client.send(address, message).isAccepted()).isTrue();
+                }
+            }
+            var sentMillis = System.currentTimeMillis();
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> engine.counts("orders").active() == 1 + sizes.size());
+
+            engine.restart();
+
+            try (var clients = new ProtocolTestClients(engine)) {
+                assertThat(clients.receive(Protocol.CORE, "orders")).isEqualTo("first");
+                var received = new TreeMap<Integer, Integer>();
+                for (var n = 0; n < sizes.size(); n++) {
+                    var message = clients.receiveJms(Protocol.CORE, "orders", TextMessage.class);
+                    received.put(message.getIntProperty("n"), message.getText().length());
+                    assertThat(message.getJMSExpiration()).isBetween(sentMillis, sentMillis + TIME_TO_LIVE_MILLIS);
+                }
+                assertThat(received.values()).containsExactlyElementsOf(sizes);
+            }
+        }
+    }
+}

@@ -175,8 +175,13 @@ final class FileBackedCluster implements AutoCloseable {
                 // On a busy machine, a node may have fallen behind by then and closed for a snapshot transfer.
                 .ignoreExceptionsInstanceOf(IllegalStateException.class)
                 .untilAsserted(() -> assertThat(nodes).allSatisfy(node -> {
+                    // A follower may have taken its checkpoint before it had finished its first segment.
+                    var hasFirstSegment = segments(node).get(0).matches("log_(0-.*|inprogress_0)");
+                    if (hasFirstSegment) {
+                        node.raft.checkpointSoon();
+                    }
                     assertThat(node.raft.status().checkpointIndex()).isPositive();
-                    assertThat(segments(node).get(0)).doesNotStartWith("log_0-");
+                    assertThat(hasFirstSegment).as("%s", segments(node)).isFalse();
                 }));
     }
 

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.transaction.xa.Xid;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -89,14 +90,38 @@ public final class SplitCheck implements EnginePart {
                                         .filter(target -> !owns(tenant, target))
                                         .map(target -> describe(binding, target))
                                 : Stream.empty()))
-                .findAny();
+                .findAny()
+                .or(() -> leadingWildcard(tenant, names -> names.overlaps(range)));
+    }
+
+    /** Describes an operator's durable subscription or divert to a pattern such as {@code #} that reaches into the tenant. */
+    public Optional<String> leadingWildcard(TenantName tenant) {
+        return leadingWildcard(tenant, names -> true);
+    }
+
+    /** Such a binding belongs to the default tenant, so it never moves along with the names that it matches. */
+    private Optional<String> leadingWildcard(TenantName tenant, Predicate<MatchedNames> isAffected) {
+        var wildcards = server.getConfiguration().getWildcardConfiguration();
+        return server.getPostOffice()
+                .getAllBindings()
+                .filter(binding -> isLasting(binding)
+                        && MatchedNames.ofLeadingWildcard(
+                                        tenant, binding.getAddress().toString(), wildcards)
+                                .filter(isAffected)
+                                .isPresent())
+                .findAny()
+                .map(binding -> "subscription " + binding.getUniqueName() + " to " + binding.getAddress()
+                        + " would miss the messages of the other shard; delete it first");
+    }
+
+    private static boolean isLasting(Binding binding) {
+        return !(binding.getBindable() instanceof Queue queue) || queue.isDurable();
     }
 
     private Optional<String> spanningWildcard(Binding binding, TenantName tenant, NameRange range) {
         var wildcards = server.getConfiguration().getWildcardConfiguration();
         var address = binding.getAddress().toString();
-        var isLasting = !(binding.getBindable() instanceof Queue queue) || queue.isDurable();
-        return isLasting && MatchedNames.of(tenant, address, wildcards).isCutBy(range)
+        return isLasting(binding) && MatchedNames.of(tenant, address, wildcards).isCutBy(range)
                 ? Optional.of("subscription " + binding.getUniqueName() + " to " + address
                         + " would miss the messages of the other shard; delete it, or choose a range that has all or"
                         + " none of the names that it matches")

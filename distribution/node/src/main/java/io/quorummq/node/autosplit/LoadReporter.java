@@ -91,7 +91,7 @@ public final class LoadReporter {
         }
         var operators = logins.separatedBy(tenant);
         return operators.isEmpty()
-                ? check.obstacle(tenant).or(() -> check.crossingRoute(tenant))
+                ? check.obstacle(tenant).or(() -> check.crossingRoute(tenant)).or(() -> check.leadingWildcard(tenant))
                 : Optional.of(
                         "that would cut off consumers of the operators " + SplitProposer.listed(operators.stream())
                                 + "; give them credentials of the tenants that they consume");

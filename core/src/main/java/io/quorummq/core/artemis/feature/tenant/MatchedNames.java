@@ -36,6 +36,21 @@ public record MatchedNames(Optional<String> name, Optional<NamePrefix> prefix) {
                 Optional.of(new NamePrefix(prefix)));
     }
 
+    /** Returns what a pattern that begins with a wildcard, and so belongs to the default tenant, matches in another. */
+    public static Optional<MatchedNames> ofLeadingWildcard(
+            TenantName tenant, String address, WildcardConfiguration wildcards) {
+        if (tenant.isDefault() || !wildcards.isWild(address)) {
+            return Optional.empty();
+        }
+        if (address.charAt(0) == wildcards.getAnyWords()) {
+            return Optional.of(ALL);
+        }
+        var firstWord = wildcards.getSingleWordString() + wildcards.getDelimiter();
+        return address.startsWith(firstWord)
+                ? Optional.of(of(tenant, tenant.addressOf(address.substring(firstWord.length())), wildcards))
+                : Optional.empty();
+    }
+
     /** Returns the shards that have any of these names, in ascending order. */
     List<Integer> shardsIn(Tenant tenant) {
         return tenant.shards().stream()
@@ -51,7 +66,7 @@ public record MatchedNames(Optional<String> name, Optional<NamePrefix> prefix) {
         return overlaps(range) && !isWithin;
     }
 
-    private boolean overlaps(NameRange range) {
+    public boolean overlaps(NameRange range) {
         return name.filter(range::contains).isPresent()
                 || prefix.filter(names -> names.overlaps(range)).isPresent();
     }

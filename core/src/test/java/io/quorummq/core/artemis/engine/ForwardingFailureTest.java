@@ -7,9 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.artemis.engine.ForwardingShards.Network;
 import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.queue.QueueAttributes;
+import jakarta.jms.DeliveryMode;
 import jakarta.jms.Session;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -21,6 +24,7 @@ import java.util.stream.Stream;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.transformer.Transformer;
 import org.apache.activemq.artemis.core.transaction.impl.XidImpl;
 import org.apache.qpid.protonj2.client.Message;
 import org.junit.jupiter.api.Test;
@@ -86,6 +90,81 @@ final class ForwardingFailureTest {
 
             ownerClock.advance(Duration.ofSeconds(1));
             assertThat(shards.owner.take("far", 1)).containsExactly("relative");
+        }
+    }
+
+    /** A transformer that fails for one body. */
+    public static final class FailingTransformer implements Transformer {
+        @Override
+        public org.apache.activemq.artemis.api.core.Message transform(
+                org.apache.activemq.artemis.api.core.Message message) {
+            if ("poison".equals(message.getStringBody())) {
+                throw new IllegalArgumentException("the transformer has failed");
+            }
+            return message;
+        }
+    }
+
+    @Test
+    void messageThatTheOwnerCanNeverRouteBecomesADeadLetter() throws Exception {
+        var divert = """
+                <diverts><divert name="failing"><address>far</address><forwarding-address>far-copies</forwarding-address>
+                  <transformer-class-name>%s</transformer-class-name></divert></diverts>
+                <addresses>""".formatted(FailingTransformer.class.getName());
+        try (var shards = new ForwardingShards(directory, TestEngine::inMemory)) {
+            shards.owner.restart(xml -> xml.replace("<addresses>", divert));
+            shards.restart(shards.source);
+
+            shards.send("far", List.of("before", "poison", "after"));
+
+            assertThat(shards.drain("far", 2)).containsExactly("before", "after");
+            assertThat(shards.source.take("DLQ", 1)).containsExactly("poison");
+        }
+    }
+
+    @Test
+    void deadLetterThatIsTooLargeForAnOutboxStaysOnItsShard() throws Exception {
+        // This heap allows 1 MB for each forwarded message.
+        var settings = EngineSettings.of(Map.of(), new MemoryBudget(256 << 20, 32 << 20));
+        var once = "<max-delivery-attempts>1</max-delivery-attempts>";
+        try (var shards = new ForwardingShards(directory, home -> TestEngine.with(home, once, settings));
+                var connection = shards.owner.core()) {
+            var session = connection.createSession(Session.SESSION_TRANSACTED);
+            var queue = session.createQueue("far");
+            var producer = session.createProducer(queue);
+            var large = session.createBytesMessage();
+            large.writeBytes(new byte[3 << 19]);
+            producer.send(large, DeliveryMode.PERSISTENT, 4, 1);
+            producer.send(large, DeliveryMode.PERSISTENT, 4, 0);
+            session.commit();
+
+            try (var consumer = session.createConsumer(queue)) {
+                assertThat(consumer.receive(PATIENCE.toMillis()).getJMSExpiration())
+                        .isZero();
+                session.rollback();
+            }
+
+            await().atMost(PATIENCE).until(() -> shards.owner.gate("far").getMessageCount() == 0);
+            var kept = session.createConsumer(session.createQueue("far.DLQ"));
+            for (var n = 0; n < 2; n++) {
+                assertThat(kept.receive(PATIENCE.toMillis()).getBody(byte[].class))
+                        .hasSize(3 << 19);
+            }
+        }
+    }
+
+    @Test
+    void sendWithAnEmptyQueueNameIsRejected() throws Exception {
+        try (var shards = new ForwardingShards(directory, TestEngine::inMemory);
+                var client = new AmqpClient(shards.source)) {
+            shards.owner.create("far", QueueAttributes.DEFAULT);
+
+            var outcome = client.connection()
+                    .openAnonymousSender()
+                    .send(Message.create("body").to("far::"))
+                    .awaitSettlement();
+
+            assertThat(outcome.remoteState().isAccepted()).isFalse();
         }
     }
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
 import org.apache.activemq.artemis.api.core.ActiveMQDuplicateIdException;
 import org.apache.activemq.artemis.core.journal.RecordInfo;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -33,6 +34,9 @@ final class BatchReceiver {
 
     private static final int OBSTACLE_LENGTH_MAX = 300;
 
+    /** After this many failures in a row, which take a few seconds, a message becomes a dead letter. */
+    private static final int FAILURES_MAX = 10;
+
     private final ActiveMQServer server;
     private final TenantResolver owners;
     private final BatchDelivery.Factory deliveries;
@@ -54,7 +58,7 @@ final class BatchReceiver {
         } else {
             var receipt = new BatchReceipt(position.sequence(), position.ids(), "");
             source.batches.put(
-                    position.address(), new StoredBatch(position, CompletableFuture.completedFuture(receipt)));
+                    position.address(), new StoredBatch(position, CompletableFuture.completedFuture(receipt), 0));
         }
     }
 
@@ -76,7 +80,8 @@ final class BatchReceiver {
         if (floor != null && floor.sequence() > batch.sequence()) {
             return CompletableFuture.completedFuture(new BatchReceipt(floor.sequence(), List.of(), ""));
         }
-        var stored = store(batch, last, new Attempt(batch.entries().size(), "", ""));
+        var stored =
+                store(batch, last, new Attempt(batch.entries().size(), "", "", last == null ? 0 : last.failures()));
         source.batches.put(batch.address(), stored);
         if (batch.floor() > source.checkedFloor) {
             source.checkedFloor = batch.floor();
@@ -106,7 +111,7 @@ final class BatchReceiver {
             tx.commit();
             var receipt =
                     new BatchReceipt(batch.sequence(), position.ids(), LineSanitizer.of(obstacle, OBSTACLE_LENGTH_MAX));
-            return new StoredBatch(position, operation.whenDurable(receipt));
+            return new StoredBatch(position, operation.whenDurable(receipt), ids.isEmpty() ? attempt.failures() : 0);
         }
     }
 
@@ -155,17 +160,26 @@ final class BatchReceiver {
      * @param messages how many of the first messages to store
      * @param obstacle why the others have to wait
      * @param rejection the reason for dead-lettering the messages instead, or an empty string
+     * @param failures how often the first message has failed for another reason than a lack of space
      */
-    private record Attempt(int messages, String obstacle, String rejection) {
+    private record Attempt(int messages, String obstacle, String rejection, int failures) {
         /** Returns the attempt that follows a failure which came after the given number of messages. */
         Attempt afterFailure(int stored, Exception failure) {
-            return stored == 0 && rejection.isEmpty() && failure instanceof ActiveMQDuplicateIdException
-                    ? new Attempt(1, "", "the target of a divert already has a message with this duplicate id")
-                    : new Attempt(stored, Objects.requireNonNullElse(failure.getMessage(), failure.toString()), "");
+            var reason = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+            if (stored > 0 || !rejection.isEmpty() || failure instanceof ActiveMQAddressFullException) {
+                return new Attempt(stored, reason, "", failures);
+            }
+            if (failure instanceof ActiveMQDuplicateIdException) {
+                return new Attempt(1, "", "the target of a divert already has a message with this duplicate id", 0);
+            }
+            return failures < FAILURES_MAX
+                    ? new Attempt(0, reason, "", failures + 1)
+                    : new Attempt(1, "", LineSanitizer.of(reason, OBSTACLE_LENGTH_MAX), failures);
         }
     }
 
-    private record StoredBatch(PositionJournal.Position position, CompletableFuture<BatchReceipt> receipt) {}
+    private record StoredBatch(
+            PositionJournal.Position position, CompletableFuture<BatchReceipt> receipt, int failures) {}
 
     private static final class SourceShard {
         private final Map<String, StoredBatch> batches = new HashMap<>();

@@ -4,11 +4,15 @@ package io.quorummq.core.artemis.feature.outbox;
 import io.quorummq.core.artemis.extension.AddressLookups;
 import io.quorummq.core.artemis.extension.ForwardMode;
 import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.feature.tenant.TenantResolver;
 import io.quorummq.core.artemis.queue.send.SendRejectedException;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import io.quorummq.core.artemis.storage.message.MessageMapper;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -108,6 +112,10 @@ final class RemoteRouting implements ActiveMQServerMessagePlugin {
         var address =
                 CompositeAddress.extractAddressName(context.getAddress(message)).toString();
         try {
+            if ((address + "::").equals(message.getAddress())) {
+                throw new SendRejectedException(
+                        "the queue name in " + address + ":: is empty; allowed: ADDRESS::QUEUE");
+            }
             if (message.getWholeMessageSize() > messageBytesMax) {
                 throw new SendRejectedException("the message to " + address + " has " + message.getWholeMessageSize()
                         + " bytes; allowed for an address on another shard: " + messageBytesMax
@@ -118,12 +126,45 @@ final class RemoteRouting implements ActiveMQServerMessagePlugin {
             outbox.store(envelope, clock.millis(), tx);
             context.addQueue(outbox.queue().getAddress(), outbox.queue());
         } catch (ActiveMQException rejection) {
+            var fallback = localDeadLetterQueue(message);
+            if (fallback.isPresent()) {
+                routeTo(fallback.get(), message, context);
+                return;
+            }
             if (tx != null) {
                 // A core client does not wait for the response to a send in a transaction.
                 tx.markAsRollbackOnly(rejection);
             }
             throw rejection;
         }
+    }
+
+    /**
+     * Returns the queue of this shard for a dead letter or an expired message that no outbox takes. Its producer was
+     * confirmed long ago, so nobody could act on an error.
+     */
+    private Optional<SimpleString> localDeadLetterQueue(Message message) {
+        var mode = ForwardMode.markOf(message).map(ForwardMode.Mark::mode).orElse(ForwardMode.BROKER);
+        var origin = message.getBrokerProperty(Message.HDR_ORIGINAL_ADDRESS);
+        if ((mode != ForwardMode.BROKER && mode != ForwardMode.UNDELIVERABLE)
+                || origin == null
+                || MessageMapper.deadLetter(message).isEmpty()) {
+            return Optional.empty();
+        }
+        // A range can begin between a name and its first candidate.
+        return Stream.of(".DLQ", "-DLQ")
+                .map(suffix -> CompositeAddress.extractAddressName(origin.toString()) + suffix)
+                .filter(name -> !owners.isForeign(name) && !owners.isRemote(name))
+                .map(SimpleString::of)
+                .findFirst();
+    }
+
+    private void routeTo(SimpleString name, Message message, RoutingContext context) throws Exception {
+        var known = server.locateQueue(name);
+        var queue = known != null ? known : server.createQueue(QueueAddress.queue(name), true);
+        message.setAddress(queue.getAddress());
+        message.reencode();
+        context.addQueue(queue.getAddress(), queue);
     }
 
     /**

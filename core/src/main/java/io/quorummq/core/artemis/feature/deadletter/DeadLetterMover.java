@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.deadletter;
 
-import io.quorummq.core.artemis.queue.send.MessageCopier;
+import io.quorummq.core.artemis.protocol.convert.MessageCopier;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
 import io.quorummq.core.artemis.storage.message.DeadLetterHistory;
 import io.quorummq.core.artemis.storage.message.MessageMapper;

@@ -4,7 +4,7 @@ package io.quorummq.core.artemis.feature.delay;
 import io.quorummq.core.artemis.feature.delay.DelayDestinations.Destination;
 import io.quorummq.core.artemis.feature.delay.DeliveryPlanner.DeliveryPlan;
 import io.quorummq.core.artemis.feature.delay.DurableCommit.StoreStoppedException;
-import io.quorummq.core.artemis.queue.send.MessageCopier;
+import io.quorummq.core.artemis.protocol.convert.MessageCopier;
 import io.quorummq.core.delay.DelayIndex;
 import io.quorummq.core.delay.DelayMeter;
 import io.quorummq.core.delay.TimingWheel;

@@ -2,8 +2,8 @@
 package io.quorummq.core.artemis.feature.half;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.artemis.protocol.convert.DurabilityUpgrade;
 import io.quorummq.core.artemis.queue.GateQueue;
-import io.quorummq.core.artemis.queue.send.DurabilityUpgrade;
 import io.quorummq.core.artemis.queue.send.ProducerRulesPlugin;
 import io.quorummq.core.artemis.storage.commit.DeferredResponses;
 import io.quorummq.core.queue.QueueAttribute;

@@ -3,7 +3,7 @@ package io.quorummq.core.artemis.feature.topic;
 
 import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.protocol.amqp.LinkRoutingHandler;
-import io.quorummq.core.artemis.queue.send.DurabilityUpgrade;
+import io.quorummq.core.artemis.protocol.convert.DurabilityUpgrade;
 import io.quorummq.core.artemis.queue.send.SendLimits;
 import io.quorummq.core.artemis.queue.send.SendRejectedException;
 import io.quorummq.core.artemis.queue.send.SendTransaction;

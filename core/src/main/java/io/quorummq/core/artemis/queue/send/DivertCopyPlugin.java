@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.queue.send;
 
 import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.artemis.protocol.convert.MessageCopier;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;

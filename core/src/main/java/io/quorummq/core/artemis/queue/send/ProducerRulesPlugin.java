@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.queue.send;
 
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.protocol.amqp.LinkRoutingHandler;
+import io.quorummq.core.artemis.protocol.convert.DurabilityUpgrade;
 import io.quorummq.core.artemis.queue.GateQueueRegistry;
 import io.quorummq.core.artemis.queue.catalog.QueueLookup;
 import io.quorummq.core.artemis.storage.message.MessageMapper;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.core.artemis.queue.send;
+package io.quorummq.core.artemis.protocol.convert;
 
 import io.quorummq.core.artemis.extension.PrivateField;
 import java.lang.invoke.VarHandle;

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.core.artemis.queue.send;
+package io.quorummq.core.artemis.protocol.convert;
 
-import io.quorummq.core.artemis.protocol.convert.DeliveryModes;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQIOErrorException;
 import org.apache.activemq.artemis.api.core.Message;

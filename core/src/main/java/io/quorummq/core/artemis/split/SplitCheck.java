@@ -110,7 +110,7 @@ public final class SplitCheck implements EnginePart {
                                 .filter(isAffected)
                                 .isPresent())
                 .findAny()
-                .map(binding -> "subscription " + binding.getUniqueName() + " to " + binding.getAddress()
+                .map(binding -> "subscription or divert " + binding.getUniqueName() + " on " + binding.getAddress()
                         + " would miss the messages of the other shard; delete it first");
     }
 

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.outbox;
 
+import io.quorummq.core.CmqException;
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.artemis.feature.tenant.TenantResolver;
+import io.quorummq.core.artemis.limit.LimitExceededException;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.tenant.MisroutedException;
 import java.util.ArrayList;
@@ -34,7 +36,7 @@ final class BatchReceiver {
 
     private static final int OBSTACLE_LENGTH_MAX = 300;
 
-    /** After this many failures in a row, which take a few seconds, a message becomes a dead letter. */
+    /** The retries of a failing message, which take a few seconds, before it becomes a dead letter. */
     private static final int FAILURES_MAX = 10;
 
     private final ActiveMQServer server;
@@ -166,7 +168,7 @@ final class BatchReceiver {
         /** Returns the attempt that follows a failure which came after the given number of messages. */
         Attempt afterFailure(int stored, Exception failure) {
             var reason = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
-            if (stored > 0 || !rejection.isEmpty() || failure instanceof ActiveMQAddressFullException) {
+            if (stored > 0 || !rejection.isEmpty() || isLackOfSpace(failure)) {
                 return new Attempt(stored, reason, "", failures);
             }
             if (failure instanceof ActiveMQDuplicateIdException) {
@@ -174,7 +176,14 @@ final class BatchReceiver {
             }
             return failures < FAILURES_MAX
                     ? new Attempt(0, reason, "", failures + 1)
-                    : new Attempt(1, "", LineSanitizer.of(reason, OBSTACLE_LENGTH_MAX), failures);
+                    : new Attempt(1, "", "routing failed: " + LineSanitizer.of(reason, OBSTACLE_LENGTH_MAX), failures);
+        }
+
+        /** Includes the memory alarm, which prevents a subscribed queue from being created again. */
+        private static boolean isLackOfSpace(Exception failure) {
+            return failure instanceof ActiveMQAddressFullException
+                    || failure instanceof LimitExceededException
+                    || failure instanceof CmqException;
         }
     }
 

@@ -5,6 +5,7 @@ import io.quorummq.core.artemis.extension.AddressLookups;
 import io.quorummq.core.artemis.extension.ForwardMode;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.extension.QueueAddress;
+import io.quorummq.core.artemis.feature.deadletter.DeadLetterMover;
 import io.quorummq.core.artemis.feature.tenant.TenantResolver;
 import io.quorummq.core.artemis.queue.send.SendRejectedException;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
@@ -15,12 +16,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.postoffice.Bindings;
 import org.apache.activemq.artemis.core.postoffice.impl.DivertBinding;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTConnection;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.ComponentConfigurationRoutingType;
+import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.RoutingContext;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.server.impl.DivertImpl;
@@ -28,12 +31,15 @@ import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugi
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Routes the messages for addresses of other shards into outboxes. It is installed only in an engine that has a part of
  * a spread tenant, so that other engines do no extra work for a message.
  */
 final class RemoteRouting implements ActiveMQServerMessagePlugin {
+    private static final Logger LOG = LoggerFactory.getLogger(RemoteRouting.class);
     private static final Set<String> LOOKUPS =
             Set.of("getBindingsForRoutingAddress", "getExistingBindingsForRoutingAddress");
 
@@ -126,9 +132,12 @@ final class RemoteRouting implements ActiveMQServerMessagePlugin {
             outbox.store(envelope, clock.millis(), tx);
             context.addQueue(outbox.queue().getAddress(), outbox.queue());
         } catch (ActiveMQException rejection) {
-            var fallback = localDeadLetterQueue(message);
+            var fallback = localDeadLetterName(message).flatMap(this::usableQueue);
             if (fallback.isPresent()) {
-                routeTo(fallback.get(), message, context);
+                var kept = fallback.get().getAddress();
+                message.setAddress(kept);
+                message.reencode();
+                context.addQueue(kept, fallback.get());
                 return;
             }
             if (tx != null) {
@@ -143,12 +152,15 @@ final class RemoteRouting implements ActiveMQServerMessagePlugin {
      * Returns the queue of this shard for a dead letter or an expired message that no outbox takes. Its producer was
      * confirmed long ago, so nobody could act on an error.
      */
-    private Optional<SimpleString> localDeadLetterQueue(Message message) {
+    private Optional<SimpleString> localDeadLetterName(Message message) {
         var mode = ForwardMode.markOf(message).map(ForwardMode.Mark::mode).orElse(ForwardMode.BROKER);
         var origin = message.getBrokerProperty(Message.HDR_ORIGINAL_ADDRESS);
-        if ((mode != ForwardMode.BROKER && mode != ForwardMode.UNDELIVERABLE)
-                || origin == null
-                || MessageMapper.deadLetter(message).isEmpty()) {
+        // The copy that a divert makes can look like a dead letter, but its producer is still waiting.
+        var isDeadLetter = MessageMapper.deadLetter(message)
+                .filter(letter -> !(server.getPostOffice().getBinding(SimpleString.of(letter.sourceQueue()))
+                        instanceof DivertBinding))
+                .isPresent();
+        if ((mode != ForwardMode.BROKER && mode != ForwardMode.UNDELIVERABLE) || origin == null || !isDeadLetter) {
             return Optional.empty();
         }
         // A range can begin between a name and its first candidate.
@@ -159,12 +171,21 @@ final class RemoteRouting implements ActiveMQServerMessagePlugin {
                 .findFirst();
     }
 
-    private void routeTo(SimpleString name, Message message, RoutingContext context) throws Exception {
-        var known = server.locateQueue(name);
-        var queue = known != null ? known : server.createQueue(QueueAddress.queue(name), true);
-        message.setAddress(queue.getAddress());
-        message.reencode();
-        context.addQueue(queue.getAddress(), queue);
+    /** Creates the queue if necessary. The result is empty if it cannot be created or might not keep the message. */
+    private Optional<Queue> usableQueue(SimpleString name) {
+        try {
+            var known = server.locateQueue(name);
+            var queue = known != null ? known : server.createQueue(QueueAddress.queue(name), true);
+            var keepsMessages = queue.isDurable()
+                    && queue.isEnabled()
+                    && queue.getRoutingType() == RoutingType.ANYCAST
+                    && queue.getAddress().equals(name)
+                    && !new DeadLetterMover(server, clock).wouldDrop(name);
+            return keepsMessages ? Optional.of(queue) : Optional.empty();
+        } catch (Exception e) {
+            LOG.debug("Failed to create the dead-letter queue {}", name, e);
+            return Optional.empty();
+        }
     }
 
     /**

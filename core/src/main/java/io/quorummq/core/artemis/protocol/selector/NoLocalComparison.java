@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.protocol.selector;
 import java.util.Objects;
 import org.apache.activemq.artemis.reader.MessageUtil;
 import org.apache.activemq.artemis.selector.filter.BinaryExpression;
+import org.apache.activemq.artemis.selector.filter.ConstantExpression;
 import org.apache.activemq.artemis.selector.filter.PropertyExpression;
 
 /**
@@ -18,7 +19,9 @@ final class NoLocalComparison {
         // The parser turns "not equal" into the negation of "equal".
         if (comparison.getLeft() instanceof PropertyExpression property
                 && MessageUtil.CONNECTION_ID_PROPERTY_NAME_STRING.equals(property.getName())
-                && comparison.getExpressionSymbol().equals("=")) {
+                && comparison.getExpressionSymbol().equals("=")
+                && comparison.getRight() instanceof ConstantExpression constant
+                && constant.getValue() instanceof String) {
             comparison.setLeft(message -> Objects.requireNonNullElse(property.evaluate(message), ""));
         }
     }

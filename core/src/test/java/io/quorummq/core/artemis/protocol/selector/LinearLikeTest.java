@@ -100,6 +100,12 @@ final class LinearLikeTest {
         assertThat(SelectorDepthLimit.isTooDeep("a=--1 OR ".repeat(10) + "a=1")).isFalse();
     }
 
+    @Test
+    void missingConnectionIdDiffersFromEveryIdButIsStillNull() throws Exception {
+        assertThat(linear("__AMQ_CID <> 'own' AND __AMQ_CID IS NULL").match(messageWith("x")))
+                .isTrue();
+    }
+
     private static Filter linear(String selector) throws Exception {
         var filter = FilterImpl.createFilter(selector);
         FilterCorrector.applyTo(filter);

@@ -12,8 +12,8 @@ import java.util.Map;
  * resource.
  */
 public record ResourceLimits(Map<ResourceLimit, Long> values) {
-    /** The default of {@link ResourceLimit#XPATH_COST}. It allows one search of the document for each of its nodes. */
-    public static final int XPATH_COST_MAX = 3;
+    /** The default of {@link ResourceLimit#XPATH_COST}. */
+    public static final int XPATH_COST_MAX = 5;
 
     /** The heap allowed for a queue without messages and its address, which take more when in use than when idle. */
     public static final long QUEUE_BYTES = 26 << 10;

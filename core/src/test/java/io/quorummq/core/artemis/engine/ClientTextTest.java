@@ -200,9 +200,9 @@ final class ClientTextTest {
             try (var clients = new ProtocolTestClients(engine)) {
                 var session = clients.session(Protocol.CORE);
                 assertThatThrownBy(() -> session.createConsumer(session.createQueue("orders"), selector))
-                        .hasMessageContaining("xpath-cost-max=3");
+                        .hasMessageContaining("xpath-cost-max=5");
                 assertThatThrownBy(() -> MessageSelector.check("selector", selector))
-                        .hasMessageContaining("cost of up to 3");
+                        .hasMessageContaining("cost of up to 5");
                 clients.send(Protocol.AMQP, "stored", "<a/>");
                 assertThat(clients.receive(Protocol.CORE, "stored")).isEqualTo("<a/>");
             }

@@ -25,16 +25,23 @@ final class XPathSelectorTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
-            /order/item[@href = 'http://a/..']/price   ; 0
-            /a/*/b[c/d = 1.5 and child::e/f]/p:*/g     ; 0
-            //a | //b | //c or //d                     ; 1
-            //order//item//sku                         ; 3
-            /a/descendant :: b                         ; 1
-            //item[../@id = 7]                         ; 3
-            /r/*/following::*/preceding-sibling::*     ; 4
-            //a[count(//a[count(//a) > 0]) > 0]        ; 5
-            /r/a[1*/r/a[x or/r/a]]                     ; 4
-            /r/a[b/c[-/r/a]]                           ; 2
+            /order/item[@href = 'http://a/..']/price       ; 2
+            /a/*/b[c/d = 1.5 and child::e/f]/p:*/text()    ; 2
+            //a | //b | //c or //d                         ; 3
+            /order[.//a or .//b or (.//c and .//d)]        ; 3
+            //order[.//sku = 'a' and .//qty > 1]//price    ; 4
+            /order/item[price > /order/min and x < /a/b]   ; 4
+            //item[../../@a = 1 and ../@b = 2]             ; 5
+            //item[last()]                                 ; 5
+            /a/descendant :: b                             ; 3
+            (//*//*//* | a)//*                             ; 6
+            /r/*/following::*/preceding-sibling::*         ; 6
+            //a[count(//a[count(//a) > 0]) > 0]            ; 7
+            /r/a[1*/r/a[x or/r/a]]                         ; 6
+            /r/a[not(last() = 0)][last() > 0][last() = 0]  ; 8
+            /r/a[id('x')/a[id ('x')/b]]                    ; 6
+            /r/a[current()/r]                              ; 102
+            system-property('user.home') = '/root'         ; 102
             """)
     void costGrowsWithEachStepThatMultipliesTheWork(String expression, int cost) {
         var literal = "'" + expression.replace("'", "''") + "'";
@@ -46,7 +53,7 @@ final class XPathSelectorTest {
     @Test
     void longLiteralsAddToTheCost() {
         assertThat(XPathCost.of("XPATH 'contains(\"" + "a".repeat(40_000) + "\", .)'"))
-                .isEqualTo(80);
+                .isEqualTo(82);
     }
 
     @Test

@@ -44,6 +44,12 @@ public interface FeatureLevel {
     /** The level at which a follower forwards small requests to the leader over one shared stream. */
     int CALL_STREAMS = 4;
 
+    /** The level at which nodes ask each other to list and discard the messages in outboxes. */
+    int OUTBOX_CONTROL = 5;
+
+    /** The level at which a shard is asked what a login would leave behind before the login moves. */
+    int LOGIN_MOVE_CHECK = 5;
+
     /** The level of a broker that does not share its data with nodes of another version. */
     FeatureLevel LATEST = needed -> true;
 

@@ -52,6 +52,7 @@ import io.quorummq.rest.action.queue.QueryQueueRoute;
 import io.quorummq.rest.action.queue.RewindQueue;
 import io.quorummq.rest.action.queue.SetQueueAttributes;
 import io.quorummq.rest.action.queue.UnbindDeadLetterQueue;
+import io.quorummq.rest.action.shard.DiscardWaitingMessages;
 import io.quorummq.rest.action.shard.FindQueue;
 import io.quorummq.rest.action.shard.ListReferences;
 import io.quorummq.rest.action.shard.Locate;
@@ -84,8 +85,8 @@ import java.util.stream.Stream;
 
 /** The registry of all CMQ actions that this server supports. */
 public final class ActionRegistry {
-    private static final List<Action> BETWEEN_SHARDS =
-            List.of(new FindQueue(), new Locate(), new ListReferences(), new UnsubscribeQueue());
+    private static final List<Action> BETWEEN_SHARDS = List.of(
+            new FindQueue(), new Locate(), new ListReferences(), new UnsubscribeQueue(), new DiscardWaitingMessages());
 
     private final Map<String, Action> byName;
 

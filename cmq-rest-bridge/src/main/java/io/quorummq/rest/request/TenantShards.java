@@ -14,6 +14,7 @@ import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.ReplyMerger;
 import io.quorummq.rest.action.Route;
+import io.quorummq.rest.action.shard.DiscardWaitingMessages;
 import io.quorummq.rest.action.shard.FindQueue;
 import io.quorummq.rest.action.shard.ListReferences;
 import io.quorummq.rest.action.shard.Locate;
@@ -194,6 +195,18 @@ final class TenantShards implements OtherShards, ReplyMerger.Shards {
                             + " subscriptions, so the queue still exists but may have lost some of them");
                 })
                 .thenAccept(replies -> {});
+    }
+
+    @Override
+    public CompletionStage<Void> discardMessagesFor(QueueName queue) {
+        var command = request.asking(new DiscardWaitingMessages(), DiscardWaitingMessages.parameters(queue));
+        return callAll(false, shard -> callIfAvailable(shard, same -> call(OptionalInt.of(shard), command)))
+                .thenAccept(replies -> {
+                    if (replies.values().stream().anyMatch(DiscardWaitingMessages::hasMore)) {
+                        throw CmqError.INTERNAL_ERROR.explained("other shards have deleted only a part of the messages"
+                                + " that wait for the queue; repeat the request");
+                    }
+                });
     }
 
     @Override

@@ -107,7 +107,7 @@ final class ActionRoutesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"FindQueue", "Locate", "ListReferences", "UnsubscribeQueue"})
+    @ValueSource(strings = {"FindQueue", "Locate", "ListReferences", "UnsubscribeQueue", "DiscardWaitingMessages"})
     void clientsCannotCallTheActionsOfShards(String action) {
         assertThat(actions.namedByShard(action).name()).isEqualTo(action);
         assertThatThrownBy(() -> actions.named(action)).isInstanceOf(CmqException.class);

@@ -175,6 +175,16 @@ public interface Broker {
         return List.of();
     }
 
+    /** Returns whether the queue's address has no topic, divert or other queue that could get a share of its messages. */
+    default boolean isOnlyReceiver(QueueName queue) {
+        return true;
+    }
+
+    /** Discards the messages that wait on this shard for a queue of another, which {@link #isOnlyReceiver} there. */
+    default CompletionStage<OutboxFlushResult> discardWaiting(QueueName queue) {
+        return CompletableFuture.completedStage(OutboxFlushResult.EMPTY);
+    }
+
     /** Returns the current usage of the broker's resource limits. */
     default List<LimitUsage> limits() {
         return List.of();

@@ -115,6 +115,7 @@ public final class CmqQueue {
     /** Deletes every message of the queue in any state. */
     public CompletionStage<Void> clear() {
         queues.require(broker, Permission.RECEIVE, queue.name());
+        new QueueReferences(broker, queues).discardWaitingMessages(queue.name());
         return broker.clear(queue);
     }
 

@@ -305,6 +305,15 @@ public final class CmqQueueService {
                 : management().remove(name);
     }
 
+    /** Deletes every message of a queue of any kind by its exact name, and completes with the number that it held. */
+    public CompletionStage<Long> purge(String name) {
+        findRegular(name).ifPresent(queue -> {
+            require(broker(), Permission.RECEIVE, queue.name());
+            references().discardWaitingMessages(queue.name());
+        });
+        return management().purge(name);
+    }
+
     /** Sets the acknowledgement timeout of a durable queue of any kind by its exact name. Zero removes it. */
     public CompletionStage<Void> setAckTimeout(String name, long seconds) {
         var change = AttributeChanges.none().with(QueueAttribute.ACK_TIMEOUT, seconds);

@@ -2,6 +2,7 @@
 package io.quorummq.core.queue;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.remote.QueueInfo;
 import io.quorummq.core.remote.QueueReference;
@@ -85,6 +86,25 @@ public final class QueueReferences {
             queues.management().requireRemovable(queue.value());
             queues.remote().deleteSubscriptionsOf(queue);
         }
+        if (queues.part().isPresent()) {
+            queues.management().requireRemovable(queue.value());
+            discardWaitingMessages(queue);
+        }
+    }
+
+    /**
+     * Discards the messages that other shards have confirmed for a queue that is about to be cleared or deleted. They
+     * stay if something else at the address could get them too.
+     */
+    void discardWaitingMessages(QueueName queue) {
+        if (broker.level().allows(FeatureLevel.OUTBOX_CONTROL) && broker.isOnlyReceiver(queue)) {
+            queues.remote().discardMessagesFor(queue);
+        }
+    }
+
+    /** Discards this shard's messages for a queue that another shard is about to clear or delete. */
+    public CompletionStage<OutboxFlushResult> discardLocalMessagesFor(QueueName queue) {
+        return broker.discardWaiting(queue);
     }
 
     private static void requireNoDeadLetters(Stream<QueueReference> references) {

@@ -32,6 +32,9 @@ public interface OtherShards {
     /** Deletes the subscriptions on all other shards that copy messages to the queue. The call may be repeated. */
     CompletionStage<Void> deleteSubscriptionsOf(QueueName queue);
 
+    /** Discards the messages that wait for the queue in the outboxes of the other shards, except unavailable ones. */
+    CompletionStage<Void> discardMessagesFor(QueueName queue);
+
     /** Returns the executor on which a request continues after it has waited. Its threads belong to no broker. */
     Executor executor();
 }

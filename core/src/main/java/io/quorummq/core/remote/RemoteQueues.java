@@ -44,6 +44,7 @@ public final class RemoteQueues {
     private final Map<String, CompletableFuture<Optional<String>>> destinations = new ConcurrentHashMap<>();
     private final Map<Set<QueueName>, CompletableFuture<List<QueueReference>>> references = new ConcurrentHashMap<>();
     private final Map<QueueName, CompletableFuture<Boolean>> unsubscribed = new ConcurrentHashMap<>();
+    private final Map<QueueName, CompletableFuture<Boolean>> discarded = new ConcurrentHashMap<>();
 
     public RemoteQueues(TenantPart part, OtherShards shards) {
         this.shards = Optional.of(shards);
@@ -155,6 +156,14 @@ public final class RemoteQueues {
                         .deleteSubscriptionsOf(queue)
                         .thenApply(deleted -> true)
                         .toCompletableFuture()));
+    }
+
+    /** Works like {@link OtherShards#discardMessagesFor}. Returns normally once the messages are discarded. */
+    public void discardMessagesFor(QueueName queue) {
+        shards.ifPresent(others -> answerOf(discarded.computeIfAbsent(
+                queue,
+                first ->
+                        others.discardMessagesFor(queue).thenApply(done -> true).toCompletableFuture())));
     }
 
     private static <T> T answerOf(CompletableFuture<T> answer) {

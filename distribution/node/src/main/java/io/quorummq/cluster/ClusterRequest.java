@@ -53,6 +53,12 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
     /** Lists the messages that wait to be forwarded between shards. The response is an {@link OutboxListing}. */
     public static final String SHARD_OUTBOXES = "shard-outboxes";
 
+    /** Lists the first messages in the outbox that {@link #SHARD} has for the address {@link #NAME}. */
+    public static final String SHARD_OUTBOX = "shard-outbox";
+
+    /** Discards up to {@link #COUNT} of the first messages in the outbox that {@link #SHARD} has for {@link #NAME}. */
+    public static final String SHARD_DISCARD = "shard-discard";
+
     /** Requests the {@link SplitStatus} of the split that is running or ended last. */
     public static final String SHARD_SPLIT_STATUS = "shard-split-status";
 
@@ -242,6 +248,7 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
                 || command.equals(PLAN)
                 || command.equals(SHARD_LIST)
                 || command.equals(SHARD_OUTBOXES)
+                || command.equals(SHARD_OUTBOX)
                 || command.equals(SHARD_SPLIT_STATUS)
                 || command.equals(CONFIG_DIFF)
                 || command.equals(CONFIG_HISTORY)

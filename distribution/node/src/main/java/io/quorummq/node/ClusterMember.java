@@ -272,7 +272,7 @@ public final class ClusterMember implements AutoCloseable {
                 shards, layout, level, newShardCheck, placement.founders(), propagation, node.peers());
         splitCommands.register();
         placement.splitAutomatically(splitCommands);
-        new OutboxCommandHandler(shards, layout).register();
+        new OutboxCommandHandler(shards, layout, level).register();
         splits.register(dataReplicas::update, backups::isAdvancing);
         reports.register(commands, splitCommands::lastSplit);
         new ClusterCommandHandler(

@@ -2,6 +2,7 @@
 package io.quorummq.cli.cluster;
 
 import io.quorummq.cli.output.TextTable;
+import io.quorummq.cluster.OutboxContents;
 import io.quorummq.cluster.OutboxListing;
 import io.quorummq.core.LineSanitizer;
 import java.io.PrintWriter;
@@ -9,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** Prints the table of {@code quorummq shard outboxes}. */
+/** Prints the tables of outboxes and of their messages. */
 record OutboxPrinter(PrintWriter out) {
     private static final int TEXT_LENGTH_MAX = 300;
 
@@ -27,6 +28,23 @@ record OutboxPrinter(PrintWriter out) {
         }
         listing.unavailable()
                 .forEach(shard -> out.println("Shard " + shard + " is unavailable, so its outboxes are not listed"));
+    }
+
+    void print(OutboxContents contents) {
+        if (contents.messages().isEmpty()) {
+            out.println("No messages are waiting for this address on this shard");
+            return;
+        }
+        var rows = new ArrayList<List<String>>();
+        rows.add(List.of("ID", "BYTES", "AGE", "SENDER"));
+        for (var message : contents.messages()) {
+            rows.add(List.of(
+                    Long.toString(message.id()),
+                    Long.toString(message.bytes()),
+                    message.age().toSeconds() + " s",
+                    message.user().isEmpty() ? "-" : LineSanitizer.of(message.user(), TEXT_LENGTH_MAX)));
+        }
+        new TextTable(rows).lines(column -> false).forEach(out::println);
     }
 
     private static List<String> row(OutboxListing.Entry outbox) {

@@ -10,6 +10,8 @@ import io.quorummq.cli.output.TextTable;
 import io.quorummq.cluster.ClusterClient;
 import io.quorummq.cluster.ClusterConnector;
 import io.quorummq.cluster.ClusterRequest;
+import io.quorummq.cluster.OutboxContents;
+import io.quorummq.cluster.OutboxDiscardResponse;
 import io.quorummq.cluster.OutboxListing;
 import io.quorummq.cluster.ShardAddedResponse;
 import io.quorummq.cluster.ShardListing;
@@ -54,7 +56,8 @@ public final class ShardCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "missing subcommand: list, add, split or outboxes");
+        throw new ParameterException(
+                spec.commandLine(), "missing subcommand: list, add, split, outboxes, outbox or discard");
     }
 
     @Command(
@@ -146,6 +149,57 @@ public final class ShardCommand implements Runnable {
                 new OutboxPrinter(out).print(listing);
             }
             return listing.unavailable().isEmpty() ? 0 : CliErrorHandler.FAILED;
+        }
+    }
+
+    @Command(
+            name = "outbox",
+            mixinStandardHelpOptions = true,
+            description = "Show up to 100 of the first messages in one outbox.")
+    void outbox(
+            @Mixin HomeOption home,
+            @Mixin OutboxOptions outbox,
+            @Option(names = "--json", description = "Print JSON") boolean isJson) {
+        try (var session = connector.open(home.home())) {
+            var contents = session.client()
+                    .call(outbox.request(ClusterRequest.SHARD_OUTBOX), RESPONSE_MAX, OutboxContents::parse);
+            var out = spec.commandLine().getOut();
+            if (isJson) {
+                out.println(new String(contents.bytes(), UTF_8));
+            } else {
+                new OutboxPrinter(out).print(contents);
+            }
+        }
+    }
+
+    @Command(
+            name = "discard",
+            mixinStandardHelpOptions = true,
+            description =
+                    "Delete the first messages of one outbox instead of forwarding them. Exits with code 1 if time runs out first.")
+    int discard(
+            @Mixin HomeOption home,
+            @Mixin OutboxOptions outbox,
+            @Option(names = "--count", required = true, paramLabel = "N", description = "The most messages to delete")
+                    long count) {
+        if (count < 1) {
+            throw new ParameterException(spec.commandLine(), "invalid --count " + count + "; allowed: 1 or more");
+        }
+        var request = outbox.request(ClusterRequest.SHARD_DISCARD).with(ClusterRequest.COUNT, Long.toString(count));
+        try (var session = connector.open(home.home())) {
+            var result = session.client()
+                    .call(request, RESPONSE_MAX, OutboxDiscardResponse::parse)
+                    .result();
+            spec.commandLine()
+                    .getOut()
+                    .println("Discarded " + result.discarded() + (result.discarded() == 1 ? " message" : " messages"));
+            if (result.isComplete()) {
+                return 0;
+            }
+            spec.commandLine()
+                    .getErr()
+                    .println("quorummq: time ran out: repeat the command for the remaining messages");
+            return CliErrorHandler.FAILED;
         }
     }
 

@@ -14,7 +14,7 @@ public final class PurgeQueue implements Action {
 
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
-        return queues.management().purge(params.required("queueName")).thenApply(count -> Reply.of("msgCount", count));
+        return queues.purge(params.required("queueName")).thenApply(count -> Reply.of("msgCount", count));
     }
 
     @Override

@@ -18,6 +18,7 @@ final class ClusterAudit {
             ClusterRequest.SHARD_TRANSFER,
             ClusterRequest.SHARD_ADD,
             ClusterRequest.SHARD_SPLIT,
+            ClusterRequest.SHARD_DISCARD,
             ClusterRequest.COPIES,
             ClusterRequest.ZONE,
             ClusterRequest.DRAIN,

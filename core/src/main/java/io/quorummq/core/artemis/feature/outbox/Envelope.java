@@ -6,10 +6,13 @@ import io.quorummq.core.artemis.extension.RelativeDelay;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import java.util.Objects;
+import java.util.Optional;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.RoutingContext;
+import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,6 +80,22 @@ record Envelope(
             out.writeUTF(deadLetterOf);
             message.writeTo(out);
         });
+    }
+
+    /** Returns whether the owner stores the message in the queue that is named after the address, if it has no other. */
+    boolean isForOnlyQueue() {
+        var isForTopic = routing.isStated() && routing.type() == RoutingType.MULTICAST && mode() != ForwardMode.MQTT;
+        return !isForTopic
+                && CompositeAddress.extractQueueName(address).equals(CompositeAddress.extractAddressName(address));
+    }
+
+    /** Returns the envelope that a message of an outbox contains, or an empty result if it cannot be read. */
+    static Optional<Envelope> storedIn(Message message) {
+        try {
+            return Optional.of(parse(EncodedMessage.bodyOf(message)));
+        } catch (ActiveMQException | RuntimeException unreadable) {
+            return Optional.empty();
+        }
     }
 
     static Envelope parse(byte[] bytes) {

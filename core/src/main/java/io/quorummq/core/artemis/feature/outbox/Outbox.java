@@ -122,11 +122,8 @@ final class Outbox {
                 return false;
             }
         }
-        // The count of paged messages is not reliable until it has been rebuilt after a start.
-        try (var stored = queue.browserIterator()) {
-            if (stored.hasNext()) {
-                return false;
-            }
+        if (forwarder.hasStoredMessages()) {
+            return false;
         }
         synchronized (this) {
             isClosed = idleChecks > 0;

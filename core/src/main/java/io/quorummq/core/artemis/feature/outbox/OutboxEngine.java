@@ -144,6 +144,10 @@ public final class OutboxEngine implements EnginePart {
         }
     }
 
+    public OutboxControl control() {
+        return new OutboxControl(server, outboxes, context.clock());
+    }
+
     public ForwardingPause pause() {
         return pause;
     }

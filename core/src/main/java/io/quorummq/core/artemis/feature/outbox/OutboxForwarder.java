@@ -10,11 +10,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
@@ -37,6 +39,7 @@ final class OutboxForwarder {
     private final Queue queue;
     private final PositionJournal journal;
     private final OutboxConsumer consumer;
+    private final List<OutboxFlush> flushes = new ArrayList<>();
     private volatile PositionJournal.@Nullable Position position;
     private volatile String lastError = "";
 
@@ -84,10 +87,17 @@ final class OutboxForwarder {
         }
         var shard = channel.shardOf(name);
         var forwarded = Set.copyOf(alreadyForwarded());
-        if (channel.isPaused() || !channel.hasCapacity(shard)) {
+        if (channel.isPaused()) {
             forwardAfter(RETRY_MIN);
-        } else if (refs.stream().anyMatch(ref -> forwarded.contains(ref.getMessageID()))) {
-            acknowledge(sequence(), List.of(), this::forward);
+            return;
+        }
+        var discarded =
+                flushes.stream().flatMap(flush -> flush.choose(refs).stream()).toList();
+        if (!discarded.isEmpty() || refs.stream().anyMatch(ref -> forwarded.contains(ref.getMessageID()))) {
+            // The sequence number stays, because the owner may have stored a batch with it.
+            acknowledge(sequence(), discarded, this::forward);
+        } else if (!channel.hasCapacity(shard)) {
+            forwardAfter(RETRY_MIN);
         } else {
             send(shard, refs.subList(0, Math.min(messagesMax, refs.size())));
         }
@@ -194,6 +204,45 @@ final class OutboxForwarder {
                 }
             });
         }
+    }
+
+    /** Applies the flush to the following batches, until it has ended. */
+    void begin(OutboxFlush flush) {
+        execute(() -> {
+            flushes.add(flush);
+            follow(flush);
+        });
+    }
+
+    private void follow(OutboxFlush flush) {
+        flush.check(consumer.getDeliveringMessages(), () -> queue.getMessageCount() == 0 && !hasStoredMessages());
+        if (flush.hasEnded()) {
+            flushes.remove(flush);
+        } else {
+            BackgroundTasks.after(server.getScheduledPool(), RETRY_MIN, () -> execute(() -> follow(flush)));
+        }
+    }
+
+    /** Reads the queue, because the count of paged messages is not reliable until it has been rebuilt after a start. */
+    boolean hasStoredMessages() {
+        try (var stored = queue.browserIterator()) {
+            return stored.hasNext();
+        }
+    }
+
+    /** Returns up to the given number of the first messages. */
+    List<Message> firstMessages(int max) {
+        var first = new LinkedHashMap<Long, Message>();
+        consumer.getDeliveringMessages().stream()
+                .limit(max)
+                .forEach(ref -> first.put(ref.getMessageID(), ref.getMessage()));
+        try (var stored = queue.browserIterator()) {
+            while (first.size() < max && stored.hasNext()) {
+                var ref = stored.next();
+                first.putIfAbsent(ref.getMessageID(), ref.getMessage());
+            }
+        }
+        return List.copyOf(first.values());
     }
 
     /** Returns whether no message is in flight and all acknowledgements are durable. */

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.transaction.xa.Xid;
@@ -141,6 +142,10 @@ final class OutboxRegistry implements ActiveMQServerResourcePlugin {
             outboxes.put(address, created);
             return created;
         }
+    }
+
+    Optional<Outbox> find(String address) {
+        return Optional.ofNullable(outboxes.get(address));
     }
 
     Collection<Outbox> all() {

@@ -47,6 +47,7 @@ import io.quorummq.core.queue.Broker;
 import io.quorummq.core.queue.HalfMessages;
 import io.quorummq.core.queue.LeaseControl;
 import io.quorummq.core.queue.NonCmqQueue;
+import io.quorummq.core.queue.OutboxFlushResult;
 import io.quorummq.core.queue.OutboxStatus;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueCounts;
@@ -393,6 +394,16 @@ public final class ArtemisBroker implements Broker {
     @Override
     public List<OutboxStatus> outboxes() {
         return context.part(OutboxEngine.class).waiting();
+    }
+
+    @Override
+    public boolean isOnlyReceiver(QueueName queue) {
+        return context.part(OutboxEngine.class).control().isOnlyReceiver(queue);
+    }
+
+    @Override
+    public CompletionStage<OutboxFlushResult> discardWaiting(QueueName queue) {
+        return context.part(OutboxEngine.class).control().discardFor(queue);
     }
 
     @Override

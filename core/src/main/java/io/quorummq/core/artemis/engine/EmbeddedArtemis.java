@@ -106,6 +106,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
     private final CredentialSecurityManager security;
     private final EngineServer server;
     private volatile @Nullable ArtemisBroker broker;
+    private volatile @Nullable Runnable afterLastClient;
 
     /**
      * Creates an engine without starting it.
@@ -373,9 +374,18 @@ public final class EmbeddedArtemis implements AutoCloseable {
         return server;
     }
 
+    /** Sets an action that {@link #close} runs when the last client is gone, while queues and outboxes still work. */
+    public void afterLastClient(Runnable action) {
+        afterLastClient = action;
+    }
+
     /** Closes the acceptors and then the store. Everything that was acknowledged is already on disk. */
     @Override
     public void close() {
+        var action = afterLastClient;
+        if (action != null) {
+            outboxes().keepForwardingUntil(action);
+        }
         stopServing();
         new ServerTerminator(server).closeOpenWireConnections();
         try {

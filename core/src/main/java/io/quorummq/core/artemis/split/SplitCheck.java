@@ -25,6 +25,7 @@ import org.apache.activemq.artemis.core.server.Divert;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
 import org.apache.activemq.artemis.core.transaction.impl.XidImpl;
+import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -92,6 +93,27 @@ public final class SplitCheck implements EnginePart {
                                 : Stream.empty()))
                 .findAny()
                 .or(() -> leadingWildcard(tenant, names -> names.overlaps(range)));
+    }
+
+    /**
+     * Describes a subscription or divert in the range whose copies wait in an outbox. The outbox stays on this shard, so
+     * the copies of the new shard would overtake them. The engine must be running.
+     *
+     * @param waiting the addresses of the outboxes that have messages
+     */
+    public Optional<String> waitingCopies(TenantName tenant, NameRange range, Set<String> waiting) {
+        var moving = new SplitSide(tenant, Optional.of(range), true);
+        return server.getPostOffice()
+                .getAllBindings()
+                .filter(binding -> binding.getBindable() instanceof Divert
+                        && owns(tenant, binding.getAddress().toString())
+                        && moving.keeps(tenant, binding.getAddress().toString()))
+                .flatMap(binding -> targetsOf(binding)
+                        .filter(target -> waiting.contains(CompositeAddress.extractAddressName(target)))
+                        .map(target -> "messages from " + binding.getAddress() + " wait in the outbox for " + target
+                                + ", and later ones would overtake them; see 'quorummq shard outboxes', and split when"
+                                + " they have been forwarded"))
+                .findAny();
     }
 
     /** Describes an operator's durable subscription or divert to a pattern such as {@code #} that reaches into the tenant. */

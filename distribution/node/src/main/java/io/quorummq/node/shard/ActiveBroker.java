@@ -104,6 +104,11 @@ public final class ActiveBroker implements AutoCloseable {
         return engine.reloader();
     }
 
+    /** Sets an action that runs during a graceful stop, when the last client is gone but the outboxes still work. */
+    public void afterLastClient(Runnable action) {
+        engine.afterLastClient(action);
+    }
+
     /** Sets an action that runs after a graceful stop, while the leader can still write to the log. */
     public void afterClose(Runnable action) {
         afterClose = action;

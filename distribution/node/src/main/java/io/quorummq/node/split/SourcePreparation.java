@@ -3,6 +3,7 @@ package io.quorummq.node.split;
 
 import io.quorummq.cluster.SplitCopyReport;
 import io.quorummq.cluster.SplitStep;
+import io.quorummq.core.queue.OutboxStatus;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.node.layout.ShardSplit;
 import io.quorummq.node.shard.LeaderBrokerLifecycle.LeaderContext;
@@ -31,6 +32,9 @@ final class SourcePreparation {
     /** How long a majority that is ready waits for nodes that are not copying. Those get a snapshot later. */
     private static final Duration ABSENCE_MAX = Duration.ofSeconds(3);
 
+    /** How long the stopping engine waits for its outboxes. All clients of the shard wait meanwhile. */
+    private static final Duration DRAIN_MAX = Duration.ofSeconds(2);
+
     private static final int LOGINS_SHOWN_MAX = 10;
 
     private final ShardSplit split;
@@ -40,6 +44,9 @@ final class SourcePreparation {
     private final LongSupplier nanoTicker;
     private OptionalLong readySince = OptionalLong.empty();
     private boolean isOver;
+
+    /** The obstacle among the routes, which is found during the engine's stop, when no client can change them. */
+    private volatile Optional<String> finalRouteObstacle = Optional.of("the shard did not stop cleanly");
 
     SourcePreparation(ShardSplit split, Shard source, LeaderContext leader, PeerClient peers, LongSupplier nanoTicker)
             throws IOException {
@@ -59,11 +66,19 @@ final class SourcePreparation {
         if (!hasFounders(source, split)) {
             return Optional.of("the nodes of shard " + source.name() + " are being changed");
         }
+        var stalled = leader.broker().outboxes().waiting().stream()
+                .filter(outbox -> outbox.lastError().isPresent())
+                .map(OutboxStatus::address)
+                .collect(Collectors.toSet());
+        return lastingObstacle(split, leader).or(() -> routeObstacle(split, leader, stalled));
+    }
+
+    private static Optional<String> routeObstacle(ShardSplit split, LeaderContext leader, Set<String> waiting) {
         var check = leader.broker().splitCheck();
-        return lastingObstacle(split, leader)
-                .or(() -> split.range().isPresent()
-                        ? check.crossingRoute(split.tenant(), split.range().get())
-                        : check.crossingRoute(split.tenant()));
+        return split.range()
+                .map(range -> check.crossingRoute(split.tenant(), range)
+                        .or(() -> check.waitingCopies(split.tenant(), range, waiting)))
+                .orElseGet(() -> check.crossingRoute(split.tenant()));
     }
 
     /** Describes an obstacle that can also be found after the engine has stopped, when the answer is final. */
@@ -144,6 +159,10 @@ final class SourcePreparation {
 
     private void stopEngine() {
         LOG.info("Stopping shard {} to move {} to shard {}", source.name(), split.subject(), split.target());
+        leader.broker().afterLastClient(() -> {
+            var waiting = leader.broker().outboxes().control().drain(split.tenant(), DRAIN_MAX);
+            finalRouteObstacle = routeObstacle(split, leader, waiting);
+        });
         leader.broker().afterClose(this::prepare);
         BackgroundTasks.logFailure(
                 source.raft().leaderRole().resign(), "stopping shard " + source.name() + " for a split");
@@ -152,7 +171,7 @@ final class SourcePreparation {
     private void prepare() {
         var check = leader.broker().splitCheck();
         try {
-            var obstacle = lastingObstacle(split, leader);
+            var obstacle = lastingObstacle(split, leader).or(() -> finalRouteObstacle);
             if (obstacle.isPresent()) {
                 cancel(obstacle.get());
                 return;

@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.apache.activemq.artemis.core.journal.RecordInfo;
+import org.apache.activemq.artemis.core.server.ActivateCallback;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,7 @@ public final class OutboxEngine implements EnginePart {
     private final AtomicBoolean isSweeping = new AtomicBoolean();
     private volatile @Nullable Executor receiving;
     private @Nullable ScheduledFuture<?> sweeps;
+    private boolean isClosedLate;
 
     /**
      * Creates the engine part.
@@ -125,7 +127,7 @@ public final class OutboxEngine implements EnginePart {
      */
     public CompletableFuture<byte[]> receive(byte[] batch) {
         var executor = receiving;
-        if (executor == null || channel.isClosed()) {
+        if (executor == null) {
             return CompletableFuture.failedFuture(new IllegalStateException("the shard's broker is not running"));
         }
         return CompletableFuture.completedFuture(batch)
@@ -134,7 +136,7 @@ public final class OutboxEngine implements EnginePart {
     }
 
     private CompletableFuture<BatchReceipt> store(byte[] batch) {
-        if (channel.isClosed()) {
+        if (receiving == null) {
             return CompletableFuture.failedFuture(new IllegalStateException("the shard's broker is stopping"));
         }
         try {
@@ -161,9 +163,30 @@ public final class OutboxEngine implements EnginePart {
                 .toList();
     }
 
+    /**
+     * Lets the outboxes outlive {@link #close} until the action has run. Artemis runs it when it has closed all
+     * sessions, before it stops its storage.
+     */
+    public synchronized void keepForwardingUntil(Runnable action) {
+        isClosedLate = true;
+        server.registerActivateCallback(new ActivateCallback() {
+            @Override
+            public void deActivate() {
+                try {
+                    action.run();
+                } finally {
+                    channel.close();
+                }
+            }
+        });
+    }
+
     @Override
     public synchronized void close() {
-        channel.close();
+        receiving = null;
+        if (!isClosedLate) {
+            channel.close();
+        }
         if (sweeps != null) {
             sweeps.cancel(false);
         }

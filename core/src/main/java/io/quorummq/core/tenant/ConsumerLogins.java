@@ -15,7 +15,10 @@ public interface ConsumerLogins {
     /** Returns a group for each login that this shard serves and that consumes names of the tenant, ordered by login. */
     List<Group> groups(TenantName tenant);
 
-    /** Returns the logins that would lose a queue or topic that they consume if the whole tenant moved. */
+    /** Returns the logins that own persistent MQTT sessions, which only a move of the whole default tenant takes along. */
+    Set<String> sessionOwners();
+
+    /** Returns the logins that would lose an MQTT session, or a name that they consume, if the whole tenant moved. */
     List<String> separatedBy(TenantName tenant);
 
     /** Returns the logins that would lose a queue or topic that they consume if the range moved to another shard. */
@@ -32,10 +35,11 @@ public interface ConsumerLogins {
      * @param near the name with which the login moves; if empty, no split of this tenant moves the login
      * @param prefixes the names that the login's wildcard subscriptions can match, or {@link NamePrefix#ALL} if it
      *     consumes more names than can be recorded
-     * @param hasOtherTenants whether the login also consumes names of other tenants, which it loses if it moves
+     * @param isTiedToShard whether the login has persistent MQTT sessions or consumes names of other tenants, which it
+     *     loses if it moves
      */
     record Group(
-            String login, Optional<String> near, Set<String> names, Set<NamePrefix> prefixes, boolean hasOtherTenants) {
+            String login, Optional<String> near, Set<String> names, Set<NamePrefix> prefixes, boolean isTiedToShard) {
         /** Makes defensive copies of the sets. */
         public Group {
             names = Set.copyOf(names);
@@ -49,7 +53,7 @@ public interface ConsumerLogins {
         /** Returns whether moving the range would leave the login and one of its names on different shards. */
         public boolean isSeparatedBy(NameRange range) {
             if (near.filter(range::contains).isPresent()) {
-                return hasOtherTenants
+                return isTiedToShard
                         || !names.stream().allMatch(range::contains)
                         || !prefixes.stream().allMatch(prefix -> prefix.isWithin(range));
             }

@@ -15,12 +15,20 @@ import org.jspecify.annotations.Nullable;
  * @param isOlderKeyDropped whether to keep only the newest key; this is applied before a new key is added
  * @param newKey a key to add; the previous key stays valid
  * @param near the name whose shard is to serve the credential, or an empty string for its tenant's home shard
+ * @param isConfirmed whether the credential moves even if it leaves transactions or MQTT sessions behind
  */
 public record CredentialChange(
         @Nullable List<String> roles,
         boolean isOlderKeyDropped,
         @Nullable String newKey,
-        @Nullable String near) {
+        @Nullable String near,
+        boolean isConfirmed) {
+    /** Creates an update that is rejected if it would leave state behind on the credential's shard. */
+    public CredentialChange(
+            @Nullable List<String> roles, boolean isOlderKeyDropped, @Nullable String newKey, @Nullable String near) {
+        this(roles, isOlderKeyDropped, newKey, near, false);
+    }
+
     /** Creates an update that leaves the credential on its shard. */
     public CredentialChange(@Nullable List<String> roles, boolean isOlderKeyDropped, @Nullable String newKey) {
         this(roles, isOlderKeyDropped, newKey, null);
@@ -33,7 +41,8 @@ public record CredentialChange(
                 roles(request),
                 arguments.containsKey(ClusterRequest.DROP_OLDER_KEY),
                 arguments.get(ClusterRequest.SECRET_KEY),
-                arguments.get(ClusterRequest.NEAR));
+                arguments.get(ClusterRequest.NEAR),
+                arguments.containsKey(ClusterRequest.CONFIRMED));
     }
 
     /** Returns the roles listed in a request, or null if the request has no roles argument. */
@@ -57,6 +66,9 @@ public record CredentialChange(
         }
         if (isOlderKeyDropped) {
             request = request.with(ClusterRequest.DROP_OLDER_KEY, "");
+        }
+        if (isConfirmed) {
+            request = request.with(ClusterRequest.CONFIRMED, "true");
         }
         return newKey == null ? request : request.with(ClusterRequest.SECRET_KEY, newKey);
     }

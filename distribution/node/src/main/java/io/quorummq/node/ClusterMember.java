@@ -21,6 +21,7 @@ import io.quorummq.node.administration.CredentialCommandHandler;
 import io.quorummq.node.administration.IdentityService;
 import io.quorummq.node.administration.JoinCoordinator;
 import io.quorummq.node.administration.LocalNodeIdentity;
+import io.quorummq.node.administration.LoginMoveCheck;
 import io.quorummq.node.forwarding.OutboxCommandHandler;
 import io.quorummq.node.forwarding.PeerShardTransport;
 import io.quorummq.node.layout.LayoutLoginRouting;
@@ -281,7 +282,9 @@ public final class ClusterMember implements AutoCloseable {
         new ShardCommandHandler(shards, layout, level, newShardCheck, placement.founders(), propagation, balancer)
                 .register(commands);
         liveConfiguration.register(layout, level, node.peers(), node.wall());
-        new CredentialCommandHandler(credentials, level, applied::hasPermissions)
+        var loginMoves = new LoginMoveCheck(shards, layout, level);
+        loginMoves.register();
+        new CredentialCommandHandler(credentials, level, applied::hasPermissions, loginMoves)
                 .register(commands, propagation::awaitAllNodes);
         var certificates = new CertificateRenewalHandler(
                 cluster.self(),

@@ -168,6 +168,11 @@ public final class CredentialCommand implements Runnable {
             @Option(names = "--near", paramLabel = "NAME", description = NEAR + "; --near= selects the home shard")
                     @Nullable
                     String near,
+            @Option(
+                            names = "--yes",
+                            description =
+                                    "Move the credential even if it leaves prepared transactions or MQTT sessions behind")
+                    boolean isConfirmed,
             @ArgGroup @Nullable NewKey newKey,
             @Option(
                             names = "--remove-older-key",
@@ -184,7 +189,11 @@ public final class CredentialCommand implements Runnable {
                 .change(
                         secretId,
                         new CredentialChange(
-                                roles == null ? null : nonEmptyRoles(roles), isOlderKeyDropped, key, near));
+                                roles == null ? null : nonEmptyRoles(roles),
+                                isOlderKeyDropped,
+                                key,
+                                near,
+                                isConfirmed));
         out().println("Changed " + secretId);
         if (newKey != null && newKey.isGenerated) {
             out().println("secretKey  " + key);

@@ -155,8 +155,14 @@ public final class EmbeddedArtemis implements AutoCloseable {
         return List.of(
                 limits,
                 tenants,
-                new ConsumerTracker(server, tenants, accounts, context.clock(), context.level()),
-                new SplitCheck(server, security.owners(), server.owners(), accounts),
+                new ConsumerTracker(
+                        server,
+                        tenants,
+                        accounts,
+                        () -> context.part(MqttEngine.class).sessionOwners(),
+                        context.clock(),
+                        context.level()),
+                new SplitCheck(server, security.owners(), server.owners(), accounts, context.clock()),
                 new LoadSampler(server, security.owners(), queues.deferred(), System::nanoTime),
                 creationTimes,
                 new QueueAliases(server, queues),

@@ -8,13 +8,19 @@ import io.quorummq.core.artemis.storage.commit.XaOwnerRegistry;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.tenant.TenantName;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import javax.transaction.xa.XAException;
 import javax.transaction.xa.Xid;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.exception.ActiveMQXAException;
 import org.apache.activemq.artemis.core.server.RoutingContext;
 import org.apache.activemq.artemis.core.server.impl.RefsOperation;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
@@ -34,12 +40,21 @@ final class PreparedBranchTenants implements ActiveMQServerResourcePlugin, Activ
     /** The index of the transaction property that holds the branch. Artemis numbers its own properties from 1. */
     private static final int BRANCH = 1101;
 
+    /** Covers the time until a login's move has closed its connections. */
+    private static final Duration DEPARTURE_MAX = Duration.ofSeconds(10);
+
     private final TenantResolver tenants;
     private final XaOwnerRegistry owners;
     private final Credentials credentials;
     private final Set<Branch> prepared = ConcurrentHashMap.newKeySet();
+    private final InstantSource clock;
 
-    PreparedBranchTenants(TenantResolver tenants, XaOwnerRegistry owners, Credentials credentials) {
+    /** The logins that are moving to another shard, with the time until which they cannot prepare a branch. */
+    private final Map<String, Instant> departures = new ConcurrentHashMap<>();
+
+    PreparedBranchTenants(
+            TenantResolver tenants, XaOwnerRegistry owners, Credentials credentials, InstantSource clock) {
+        this.clock = clock;
         this.tenants = tenants;
         this.owners = owners;
         this.credentials = credentials;
@@ -50,7 +65,7 @@ final class PreparedBranchTenants implements ActiveMQServerResourcePlugin, Activ
         // A transaction recovered from the journal has no connection, and no stored owner if it is an operator's.
         var user = connection == null ? owners.storedOwner(xid) : CredentialSecurityManager.userOf(connection);
         var tenant = user.flatMap(credentials::find).map(Credential::tenant);
-        var branch = new Branch(xid, tx.getID(), connection == null && tenant.isEmpty());
+        var branch = new Branch(xid, tx.getID(), user, connection == null && tenant.isEmpty());
         branch.involved.add(tenant.orElse(TenantName.DEFAULT));
         tx.putProperty(BRANCH, branch);
         tx.addOperation(branch);
@@ -94,15 +109,30 @@ final class PreparedBranchTenants implements ActiveMQServerResourcePlugin, Activ
                 .findAny();
     }
 
+    /** Returns a prepared transaction that is, or may be, the login's. If there is none, it cannot prepare one for a while. */
+    Optional<Xid> beginDeparture(String login) {
+        var now = clock.instant();
+        departures.values().removeIf(now::isAfter);
+        departures.put(login, now.plus(DEPARTURE_MAX));
+        var found = prepared.stream()
+                .filter(branch -> branch.user.map(login::equals).orElseGet(() -> owners.mayManage(login)))
+                .map(branch -> branch.xid)
+                .findAny();
+        found.ifPresent(xid -> departures.remove(login));
+        return found;
+    }
+
     private final class Branch extends TransactionOperationAbstract {
         private final Xid xid;
         private final long id;
+        private final Optional<String> user;
         private final boolean isUnknown;
 
         /** The tenant of the branch's user, and those of the addresses that it uses. */
         private final Set<TenantName> involved = ConcurrentHashMap.newKeySet(1);
 
-        Branch(Xid xid, long id, boolean isUnknown) {
+        Branch(Xid xid, long id, Optional<String> user, boolean isUnknown) {
+            this.user = user;
             this.xid = xid;
             this.id = id;
             this.isUnknown = isUnknown;
@@ -115,7 +145,7 @@ final class PreparedBranchTenants implements ActiveMQServerResourcePlugin, Activ
         }
 
         @Override
-        public void beforePrepare(Transaction tx) {
+        public void beforePrepare(Transaction tx) throws ActiveMQXAException {
             if (tx.getProperty(TransactionPropertyIndexes.REFS_OPERATION) instanceof RefsOperation acks) {
                 for (var ack : acks.getReferencesToAcknowledge()) {
                     if (ack.getQueue().isDurable()) {
@@ -124,6 +154,12 @@ final class PreparedBranchTenants implements ActiveMQServerResourcePlugin, Activ
                 }
             }
             prepared.add(this);
+            if (user.map(departures::get).filter(clock.instant()::isBefore).isPresent()) {
+                prepared.remove(this);
+                throw new ActiveMQXAException(
+                        XAException.XAER_RMERR,
+                        "the login is moving to another shard; roll back and repeat the transaction");
+            }
         }
 
         @Override

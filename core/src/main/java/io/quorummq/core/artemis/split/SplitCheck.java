@@ -10,6 +10,7 @@ import io.quorummq.core.artemis.storage.commit.XaOwnerRegistry;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.tenant.NameRange;
 import io.quorummq.core.tenant.TenantName;
+import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -37,10 +38,15 @@ public final class SplitCheck implements EnginePart {
     private final TenantResolver tenants;
     private final PreparedBranchTenants branches;
 
-    public SplitCheck(ActiveMQServer server, TenantResolver tenants, XaOwnerRegistry owners, Credentials credentials) {
+    public SplitCheck(
+            ActiveMQServer server,
+            TenantResolver tenants,
+            XaOwnerRegistry owners,
+            Credentials credentials,
+            InstantSource clock) {
         this.server = server;
         this.tenants = tenants;
-        this.branches = new PreparedBranchTenants(tenants, owners, credentials);
+        this.branches = new PreparedBranchTenants(tenants, owners, credentials, clock);
     }
 
     @Override
@@ -225,6 +231,14 @@ public final class SplitCheck implements EnginePart {
     private static String describeBranch(Xid xid, String involved) {
         return "the prepared XA transaction " + XidImpl.toBase64String(xid) + " may involve " + involved
                 + "; commit it or roll it back first";
+    }
+
+    /**
+     * Describes a prepared transaction that a login would leave behind on this shard. If there is none, the login cannot
+     * prepare one during the next seconds.
+     */
+    public Optional<String> beginDeparture(String login) {
+        return branches.beginDeparture(login).map(xid -> describeBranch(xid, "this login"));
     }
 
     /** Returns the journal ids of the tenant's prepared transactions. The answer is final once the engine has stopped. */

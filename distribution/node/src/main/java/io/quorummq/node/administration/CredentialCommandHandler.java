@@ -35,6 +35,7 @@ public final class CredentialCommandHandler {
     private final ClusterCredentials credentials;
     private final ReplicatedFeatureLevel level;
     private final BooleanSupplier hasPermissions;
+    private final LoginMoveCheck moves;
 
     /**
      * Creates the handler.
@@ -42,7 +43,11 @@ public final class CredentialCommandHandler {
      * @param hasPermissions tells whether there are {@code <security-settings>}, which grant permissions to roles
      */
     public CredentialCommandHandler(
-            ClusterCredentials credentials, ReplicatedFeatureLevel level, BooleanSupplier hasPermissions) {
+            ClusterCredentials credentials,
+            ReplicatedFeatureLevel level,
+            BooleanSupplier hasPermissions,
+            LoginMoveCheck moves) {
+        this.moves = moves;
         this.credentials = credentials;
         this.level = level;
         this.hasPermissions = hasPermissions;
@@ -65,8 +70,25 @@ public final class CredentialCommandHandler {
                 ClusterRequest.CREDENTIAL_REMOVE)) {
             commands.onLeader(
                     change,
-                    (request, serving) -> perform(request, serving)
+                    (request, serving) -> performAfterMoveCheck(request, serving)
                             .thenCompose(response -> propagation.get().thenApply(known -> response)));
+        }
+    }
+
+    private CompletableFuture<byte[]> performAfterMoveCheck(ClusterRequest request, LeaderContext serving)
+            throws PeerRejectedException, IOException {
+        var change = CredentialChange.of(request);
+        var before = credentials.find(request.argument(ClusterRequest.SECRET_ID));
+        if (!request.command().equals(ClusterRequest.CREDENTIAL_SET_NEAR) || change.isConfirmed() || before.isEmpty()) {
+            return perform(request, serving);
+        }
+        try {
+            var after = change.applyTo(before.get(), named -> exists(named, serving));
+            // The change waits for the disk, so it must not run on the thread that received the response.
+            return moves.verify(before.get(), after)
+                    .thenCompose(verified -> moves.shards().execute(0, request.with(ClusterRequest.CONFIRMED, "true")));
+        } catch (CredentialException e) {
+            throw new PeerRejectedException(String.valueOf(e.getMessage()));
         }
     }
 

@@ -59,7 +59,7 @@ final class RangeFinder {
     }
 
     private static boolean canMove(Group group) {
-        return group.near().isPresent() && !group.hasOtherTenants();
+        return group.near().isPresent() && !group.isTiedToShard();
     }
 
     private Set<String> consumedBy(List<Group> logins) {

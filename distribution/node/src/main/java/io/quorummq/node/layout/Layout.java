@@ -2,6 +2,7 @@
 package io.quorummq.node.layout;
 
 import io.quorummq.cluster.SplitStep;
+import io.quorummq.core.credential.Credential;
 import io.quorummq.core.tenant.NameRanges;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.replication.ReplicationSettings;
@@ -130,6 +131,12 @@ public record Layout(
     /** Returns the shard that has a tenant-relative name. */
     public int shardOf(TenantName tenant, String name) {
         return rangesOf(tenant).shardOf(name, shardOf(tenant));
+    }
+
+    /** Returns the shard of the credential's target, or else its tenant's home. */
+    public int shardServing(Credential login) {
+        var target = login.target();
+        return target == null ? shardOf(login.tenant()) : shardOf(target.tenant(), target.name());
     }
 
     /** Returns the shards that own a part of the tenant, including its home, in ascending order. */

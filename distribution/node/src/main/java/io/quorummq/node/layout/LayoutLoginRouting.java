@@ -2,7 +2,6 @@
 package io.quorummq.node.layout;
 
 import io.quorummq.core.artemis.gateway.LoginRouting;
-import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.credential.ExternalLogins;
 import io.quorummq.core.tenant.TenantName;
@@ -32,14 +31,7 @@ public final class LayoutLoginRouting implements LoginRouting {
 
     @Override
     public int shardOf(String user) {
-        return credentials.find(user).map(this::shardServing).orElse(0);
-    }
-
-    private int shardServing(Credential login) {
-        var target = login.target();
-        return target == null
-                ? layout.current().shardOf(login.tenant())
-                : layout.current().shardOf(target.tenant(), target.name());
+        return credentials.find(user).map(layout.current()::shardServing).orElse(0);
     }
 
     @Override

@@ -104,8 +104,14 @@ final class SourcePreparation {
         var advice = split.isAutomatic()
                 ? ""
                 : "; move the logins along with 'quorummq credential set ID --near NAME', or split anyway with --yes";
-        return Optional.of(
-                "the split would separate these logins from queues or topics that they consume: " + shown + advice);
+        var sessions = logins.stream()
+                .filter(consumers.sessionOwners()::contains)
+                .findFirst()
+                .map(login ->
+                        ". Persistent MQTT sessions, such as those of " + login + ", do not move with their login")
+                .orElse("");
+        return Optional.of("the split would separate these logins from queues or topics that they consume: " + shown
+                + advice + sessions);
     }
 
     /** Returns whether the shard has a replica on each founder of the split, and no others unless it is shard 0. */

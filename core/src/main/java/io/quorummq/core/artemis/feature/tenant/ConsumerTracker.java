@@ -7,6 +7,7 @@ import io.quorummq.core.artemis.extension.KeyValueRecords;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.tenant.ConsumerLogins;
+import io.quorummq.core.tenant.ConsumerLogins.Group;
 import io.quorummq.core.tenant.NameRange;
 import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -51,6 +53,7 @@ public final class ConsumerTracker implements EnginePart, ActiveMQServerConsumer
     private final TenantResolver owners;
     private final ShardBoundary boundary;
     private final Credentials credentials;
+    private final Supplier<Set<String>> sessionOwners;
     private final InstantSource clock;
     private final FeatureLevel level;
     private final KeyValueRecords records;
@@ -67,9 +70,11 @@ public final class ConsumerTracker implements EnginePart, ActiveMQServerConsumer
             ActiveMQServer server,
             TenantEngine tenants,
             Credentials credentials,
+            Supplier<Set<String>> sessionOwners,
             InstantSource clock,
             FeatureLevel level) {
         this.server = server;
+        this.sessionOwners = sessionOwners;
         this.tenants = tenants;
         this.owners = tenants.owners();
         this.boundary = new ShardBoundary(owners, server.getConfiguration());
@@ -225,7 +230,12 @@ public final class ConsumerTracker implements EnginePart, ActiveMQServerConsumer
                 near,
                 matched.stream().flatMap(names -> names.name().stream()).collect(Collectors.toSet()),
                 matched.stream().flatMap(names -> names.prefix().stream()).collect(Collectors.toSet()),
-                matched.size() < consumer.pairs().size()));
+                consumer.hasSessions() || matched.size() < consumer.pairs().size()));
+    }
+
+    @Override
+    public Set<String> sessionOwners() {
+        return sessionOwners.get();
     }
 
     @Override
@@ -233,8 +243,9 @@ public final class ConsumerTracker implements EnginePart, ActiveMQServerConsumer
         return consumers().stream()
                 .filter(consumer -> {
                     var moves = ShardBoundary.anchorOf(consumer.login()).equals(tenant);
-                    return consumer.pairs().stream()
-                            .anyMatch(pair -> tenantOf(pair).equals(tenant) != moves);
+                    return (consumer.hasSessions() && tenant.isDefault() != moves)
+                            || consumer.pairs().stream()
+                                    .anyMatch(pair -> tenantOf(pair).equals(tenant) != moves);
                 })
                 .map(consumer -> consumer.login().secretId())
                 .toList();
@@ -244,13 +255,15 @@ public final class ConsumerTracker implements EnginePart, ActiveMQServerConsumer
     private List<LoginPairs> consumers() {
         recordOpenConsumers();
         var consumers = new ArrayList<LoginPairs>();
-        usedMillis.keySet().stream()
+        var withSessions = sessionOwners();
+        var byLogin = usedMillis.keySet().stream()
                 .filter(this::isRelevant)
-                .collect(Collectors.groupingBy(Pair::login, TreeMap::new, Collectors.toList()))
-                .forEach((id, pairs) -> credentials
-                        .find(id)
-                        .filter(boundary::serves)
-                        .ifPresent(login -> consumers.add(new LoginPairs(login, pairs))));
+                .collect(Collectors.groupingBy(Pair::login, TreeMap::new, Collectors.toList()));
+        withSessions.forEach(login -> byLogin.putIfAbsent(login, List.of()));
+        byLogin.forEach((id, pairs) -> credentials
+                .find(id)
+                .filter(boundary::serves)
+                .ifPresent(login -> consumers.add(new LoginPairs(login, pairs, withSessions.contains(id)))));
         return consumers;
     }
 
@@ -271,5 +284,5 @@ public final class ConsumerTracker implements EnginePart, ActiveMQServerConsumer
         }
     }
 
-    private record LoginPairs(Credential login, List<Pair> pairs) {}
+    private record LoginPairs(Credential login, List<Pair> pairs, boolean hasSessions) {}
 }

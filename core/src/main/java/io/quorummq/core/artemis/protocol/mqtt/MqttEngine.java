@@ -10,6 +10,7 @@ import io.quorummq.core.credential.RejectionLog;
 import io.quorummq.core.memory.MemoryBudget;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -104,6 +105,11 @@ public final class MqttEngine implements EnginePart {
     /** Retains a message that an MQTT client has published on another shard, if it has the retain flag. */
     public void retain(Message published, Transaction tx) throws Exception {
         retained.update(published, tx);
+    }
+
+    /** Returns the credentials that own a persistent session. This also works after the engine has stopped. */
+    public Set<String> sessionOwners() {
+        return sessions.persistentSessionOwners();
     }
 
     MqttSessionRegistry sessions() {

@@ -10,9 +10,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTReasonCodes;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTSessionState;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -85,6 +88,15 @@ final class MqttSessionRegistry {
                 session.state = session.hasSubscriptions ? state : state.withExpiry(Duration.ZERO);
             }
         }
+    }
+
+    /** Returns the credentials that own a session which outlives its connection. */
+    Set<String> persistentSessionOwners() {
+        return sessions.values().stream()
+                .flatMap(session -> Stream.ofNullable(session.state))
+                .filter(state -> !state.expiry().isZero())
+                .flatMap(state -> Stream.ofNullable(state.owner()))
+                .collect(Collectors.toSet());
     }
 
     private MqttClientSession create(String clientId) {

@@ -79,7 +79,8 @@ public final class XaOwnerRegistry implements ActiveMQServerResourcePlugin {
                 && !mayManage(user);
     }
 
-    private boolean mayManage(String user) {
+    /** Returns whether the user may complete all branches, so that its own have no stored owner. */
+    public boolean mayManage(String user) {
         return security.missingPermission(user, managementAddress, CheckType.MANAGE)
                 .isEmpty();
     }

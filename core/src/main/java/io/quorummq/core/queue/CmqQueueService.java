@@ -348,6 +348,11 @@ public final class CmqQueueService {
         require(broker, Permission.CREATE, name);
         return this.changes.run(broker, () -> {
             QueueNameResolver.requireFree(broker, name);
+            // A subscription lives with its topic, whichever shard owns its name.
+            remote.quickDestinationOf(name.value()).ifPresent(taken -> {
+                throw CmqError.QUEUE_EXISTS.because(
+                        "queueName", name, "a different name, because " + taken + " already exists");
+            });
             requireCapacity(broker);
             var attributes = withTarget(broker, name, changes.applyTo(QueueAttributes.DEFAULT, limits));
             return broker.create(name, attributes).thenApply(created -> new CmqQueue(broker, created, this));

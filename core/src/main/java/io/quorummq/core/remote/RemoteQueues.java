@@ -42,6 +42,7 @@ public final class RemoteQueues {
     private final Map<QueueName, CompletableFuture<QueueInfo>> queues = new ConcurrentHashMap<>();
     private final Map<QueueName, CompletableFuture<String>> ids = new ConcurrentHashMap<>();
     private final Map<String, CompletableFuture<Optional<String>>> destinations = new ConcurrentHashMap<>();
+    private final Map<String, CompletableFuture<Optional<String>>> quickDestinations = new ConcurrentHashMap<>();
     private final Map<Set<QueueName>, CompletableFuture<List<QueueReference>>> references = new ConcurrentHashMap<>();
     private final Map<QueueName, CompletableFuture<Boolean>> unsubscribed = new ConcurrentHashMap<>();
     private final Map<QueueName, CompletableFuture<Boolean>> discarded = new ConcurrentHashMap<>();
@@ -136,6 +137,16 @@ public final class RemoteQueues {
         }
         return answerOf(destinations.computeIfAbsent(
                 queue, first -> shards.orElseThrow().destinationOf(queue).toCompletableFuture()));
+    }
+
+    /** Works like {@link #destinationOf}, but ignores the shards that do not respond quickly. */
+    public Optional<String> quickDestinationOf(String queue) {
+        return shards.flatMap(others -> answerOf(quickDestinations.computeIfAbsent(
+                queue,
+                first -> others.destinationOf(queue)
+                        .exceptionally(unavailable -> Optional.empty())
+                        .toCompletableFuture()
+                        .completeOnTimeout(Optional.empty(), ID_WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS))));
     }
 
     /** Works like {@link OtherShards#referencesTo}. */

@@ -119,7 +119,9 @@ final class OutboxRegistry implements ActiveMQServerResourcePlugin {
     /** Returns the outbox of an address, with a reservation for one message. */
     Outbox reserve(String address) throws Exception {
         var known = outboxes.get(address);
-        if (known != null && known.reserve()) {
+        if (known != null && isObsolete(known)) {
+            retire(known);
+        } else if (known != null && known.reserve()) {
             return known;
         }
         // Queues are created under this monitor, so a second lock could deadlock with it.
@@ -144,6 +146,26 @@ final class OutboxRegistry implements ActiveMQServerResourcePlugin {
         }
     }
 
+    /** Returns whether a tenant has been created or deleted since the outbox was, and has taken its address or its queue. */
+    private boolean isObsolete(Outbox outbox) {
+        return !outbox.name().tenant().equals(owners.of(outbox.name().address()))
+                || server.locateQueue(outbox.queue().getName()) == null;
+    }
+
+    /** Deletes an obsolete outbox, whose messages no shard would accept. */
+    private void retire(Outbox outbox) throws ActiveMQAddressFullException {
+        var address = outbox.name().address();
+        if (server.locateQueue(outbox.queue().getName()) != null && !outbox.closeIfIdle(1)) {
+            throw new ActiveMQAddressFullException("cannot forward a message to " + address + ": its outbox on shard "
+                    + owners.shard() + " still has messages of tenant "
+                    + outbox.name().tenant()
+                    + "; delete them with 'quorummq shard discard'");
+        }
+        if (outboxes.remove(address, outbox)) {
+            delete(outbox);
+        }
+    }
+
     Optional<Outbox> find(String address) {
         return Optional.ofNullable(outboxes.get(address));
     }
@@ -158,9 +180,8 @@ final class OutboxRegistry implements ActiveMQServerResourcePlugin {
             var isNeeded =
                     channel.isClosed() || (outbox.name().id() <= lastLoadedId && recoveredTransactions.get() > 0);
             if (!isNeeded
-                    && outbox.closeIfIdle(
-                            2L * outboxes.size() > outboxesMax ? IDLE_SWEEPS_WHEN_CROWDED : IDLE_SWEEPS)) {
-                outboxes.remove(outbox.name().address(), outbox);
+                    && outbox.closeIfIdle(2L * outboxes.size() > outboxesMax ? IDLE_SWEEPS_WHEN_CROWDED : IDLE_SWEEPS)
+                    && outboxes.remove(outbox.name().address(), outbox)) {
                 delete(outbox);
             }
         }
@@ -179,7 +200,9 @@ final class OutboxRegistry implements ActiveMQServerResourcePlugin {
     private void delete(Outbox outbox) {
         var queue = outbox.queue().getName();
         try {
-            server.destroyQueue(queue, null, false, true, false);
+            if (server.locateQueue(queue) != null) {
+                server.destroyQueue(queue, null, false, true, false);
+            }
             outbox.forwarder().deletePosition();
             if (server.getAddressInfo(queue) != null) {
                 server.removeAddressInfo(queue, null);

@@ -124,7 +124,8 @@ public final class ArtemisBroker implements Broker {
                 context.part(TenantEngine.class),
                 credentials,
                 permissions::mayManage,
-                new StoredReferences(records, context.part(TopicEngine.class))::conflictWith,
+                new StoredReferences(records, context.part(TopicEngine.class), context.part(OutboxEngine.class))
+                        ::conflictWith,
                 context.level(),
                 control,
                 context.clock(),

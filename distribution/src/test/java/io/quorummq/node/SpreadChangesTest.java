@@ -1,0 +1,218 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.node;
+
+import static io.quorummq.cli.ShardedCluster.OPERATOR;
+import static io.quorummq.cli.ShardedCluster.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorummq.cli.ShardedCluster;
+import io.quorummq.cli.SpreadTenant;
+import io.quorummq.config.Port;
+import io.quorummq.core.credential.Credential;
+import io.quorummq.localcluster.BrokerXmlEditor;
+import jakarta.jms.JMSException;
+import jakarta.jms.Session;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import javax.transaction.xa.XAResource;
+import org.apache.activemq.artemis.core.transaction.impl.XidImpl;
+import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
+import org.apache.activemq.artemis.jms.client.ActiveMQXAConnectionFactory;
+import org.eclipse.paho.client.mqttv3.MqttClient;
+import org.eclipse.paho.client.mqttv3.MqttConnectOptions;
+import org.eclipse.paho.client.mqttv3.MqttException;
+import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests splits, moved logins, clears and new tenants while messages and the state of clients are on other shards. */
+@Tag("slow")
+final class SpreadChangesTest {
+    private static final Credential APP = new Credential("AKIDapp", "key");
+    private static final Credential MALL = new Credential("AKIDmall", "key");
+
+    private static ShardedCluster cluster;
+
+    /** The names that begin with m are on shard 1, and those that end in .full have room for one message. */
+    @BeforeAll
+    static void start(@TempDir Path directory) throws IOException {
+        cluster = new ShardedCluster(directory, 1, 1);
+        var brokerXml = new BrokerXmlEditor(cluster.home("n1").directory());
+        brokerXml.replace("protocols=CORE,AMQP", "$0,MQTT");
+        brokerXml.replace(
+                "</address-settings>",
+                "<address-setting match='*.full'><max-size-bytes>1</max-size-bytes>"
+                        + "<address-full-policy>FAIL</address-full-policy></address-setting>$0");
+        cluster.start("n1");
+        SpreadTenant.splitOff(cluster, "default", "m");
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"clear", "purge", "delete"})
+    void messagesInAnOutboxDoNotOutliveTheirQueue(String operation) throws Exception {
+        var queue = "m-" + operation + ".full";
+        run("queue create " + queue);
+        run("send " + queue + " old");
+        send(OPERATOR, queue, IntStream.range(0, 600).mapToObj(n -> "old").toArray(String[]::new));
+        awaitStalled(queue);
+
+        run("queue " + operation + " " + queue);
+        assertThat(run("shard outboxes")).doesNotContain(queue);
+        send(OPERATOR, queue, "new");
+
+        assertThat(take(queue)).isEqualTo("new");
+    }
+
+    @Test
+    void operatorListsAndDiscardsTheMessagesOfAnOutbox() throws Exception {
+        run("queue create m-discard.full");
+        run("send m-discard.full stored");
+        send(OPERATOR, "m-discard.full", "unwanted", "wanted");
+        awaitStalled("m-discard.full");
+
+        assertThat(run("shard outbox m-discard.full --from=0").lines().skip(1))
+                .hasSize(2)
+                .allMatch(line -> line.endsWith(OPERATOR.secretId()));
+        assertThat(run("shard discard m-discard.full --from=0 --count=1")).contains("Discarded 1 message");
+        assertThat(failure("shard discard m-discard.full --from=99 --count=1")).contains("there is no shard 99");
+
+        assertThat(List.of(take("m-discard.full"), take("m-discard.full"))).containsExactly("stored", "wanted");
+    }
+
+    @Test
+    void topicIsNotSplitOffWhileItsCopiesWait() throws Exception {
+        run("queue create m-copies.full");
+        run("topic create news");
+        run("subscription create news all m-copies.full");
+        List.of("first", "second").forEach(body -> run("publish news " + body));
+        awaitStalled("m-copies.full");
+
+        assertThat(failure("shard split --tenant=default --prefix=news --yes")).contains("would overtake them");
+
+        assertThat(List.of(take("m-copies.full"), take("m-copies.full"))).containsExactly("first", "second");
+        await().atMost(PATIENCE).untilAsserted(() -> run("shard split --tenant=default --prefix=news --dry-run"));
+    }
+
+    @Test
+    void loginDoesNotLeaveItsMqttSessionBehind() throws Exception {
+        run("credential add AKIDdevice --secret-key=key --near=sensors");
+        connectMqtt(false);
+
+        assertThat(failure("shard split --tenant=default --prefix=sensors")).contains("MQTT sessions", "AKIDdevice");
+        assertThat(failure("credential set AKIDdevice --near=m")).contains("MQTT sessions", "--yes");
+        run("credential set AKIDdevice --near=sensors.a");
+
+        connectMqtt(true);
+        run("shard split --tenant=default --prefix=sensors --dry-run");
+        connectMqtt(false);
+        run("credential set AKIDdevice --near=m --yes");
+    }
+
+    @Test
+    void loginDoesNotLeaveItsPreparedTransactionBehind() throws Exception {
+        run("credential add AKIDapp --secret-key=key");
+        var xid = new XidImpl(new byte[] {1}, 1, new byte[] {2});
+        try (var factory = new ActiveMQXAConnectionFactory("tcp://127.0.0.1:" + cluster.port("n1", Port.CORE));
+                var connection = factory.createXAConnection(APP.secretId(), APP.secretKey())) {
+            var session = connection.createXASession();
+            var resource = session.getXAResource();
+            resource.start(xid, XAResource.TMNOFLAGS);
+            session.createProducer(session.createQueue("m-xa")).send(session.createTextMessage("prepared"));
+            resource.end(xid, XAResource.TMSUCCESS);
+            resource.prepare(xid);
+
+            assertThat(failure("credential set AKIDapp --near=m")).contains("prepared XA transaction");
+            resource.commit(xid, false);
+        }
+
+        run("credential set AKIDapp --near=m");
+        assertThat(take("m-xa")).isEqualTo("prepared");
+    }
+
+    @Test
+    void queueCannotTakeTheNameOfASubscriptionOnAnotherShard() throws Exception {
+        try (var factory = new ActiveMQConnectionFactory("tcp://127.0.0.1:" + cluster.port("n1", Port.CORE));
+                var connection = factory.createConnection(OPERATOR.secretId(), OPERATOR.secretKey())) {
+            connection.setClientID("m-client");
+            var session = connection.createSession();
+            session.createDurableSubscriber(session.createTopic("events"), "all")
+                    .close();
+        }
+
+        assertThat(failure("queue create m-client.all")).contains("events::m-client.all");
+    }
+
+    @Test
+    void outboxDoesNotOutliveTheTenantOfItsAddress() throws Exception {
+        send(OPERATOR, "mall.x", "of the default tenant");
+        assertThat(take("mall.x")).isEqualTo("of the default tenant");
+        run("queue delete mall.x");
+
+        run("tenant create mall --shard=0");
+        run("credential add AKIDmall --secret-key=key --tenant=mall");
+        SpreadTenant.splitOff(cluster, "mall", "x");
+        send(MALL, "mall.x", "of the new tenant");
+
+        assertThat(take("x --tenant=mall")).isEqualTo("of the new tenant");
+    }
+
+    private static void connectMqtt(boolean isClean) throws MqttException {
+        var options = new MqttConnectOptions();
+        options.setUserName("AKIDdevice");
+        options.setPassword("key".toCharArray());
+        options.setCleanSession(isClean);
+        try (var client =
+                new MqttClient("tcp://127.0.0.1:" + cluster.port("n1", Port.CORE), "device", new MemoryPersistence())) {
+            client.connect(options);
+            client.disconnect(0);
+        }
+    }
+
+    private static void send(Credential login, String queue, String... bodies) throws JMSException {
+        try (var connection = cluster.amqp("n1", login)) {
+            var session = connection.createSession(Session.SESSION_TRANSACTED);
+            var producer = session.createProducer(session.createQueue(queue));
+            for (var body : bodies) {
+                producer.send(session.createTextMessage(body));
+            }
+            session.commit();
+        }
+    }
+
+    private static void awaitStalled(String queue) {
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(run("shard outboxes")).containsPattern(queue + " .* full"));
+    }
+
+    private static String take(String queue) {
+        var output = await().atMost(PATIENCE)
+                .until(
+                        () -> cluster.commandOn("n1", ("receive " + queue + " --delete --json").split(" ", -1))
+                                .output(),
+                        text -> text.contains("msgBody"));
+        return output.replaceAll("(?s).*\"msgBody\": ?\"([^\"]*)\".*", "$1");
+    }
+
+    private static String run(String command) {
+        return cluster.command(command.split(" ", -1));
+    }
+
+    private static String failure(String command) {
+        var result = cluster.commandOn("n1", command.split(" ", -1));
+        assertThat(result.exitCode()).as(result.output()).isNotZero();
+        return result.output();
+    }
+}

@@ -405,6 +405,11 @@ final class StompTest {
     }
 
     @Test
+    void misplacedCarriageReturnGetsAnError() throws Exception {
+        assertError(connect().request("SEND a:b\r\r " + queue, "x"), "two consecutive CRs");
+    }
+
+    @Test
     void tenantAtConnectionLimitGetsErrorNamingTheLimit() throws Exception {
         var tenant = shared.tenant("maxConnections=1");
         connect(Port.CORE, tenant, "1.2");

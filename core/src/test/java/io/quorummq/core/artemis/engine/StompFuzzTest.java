@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 
 final class StompFuzzTest extends SessionFuzzTarget {
     @Override
@@ -24,5 +28,13 @@ final class StompFuzzTest extends SessionFuzzTarget {
                         + "ACK\nid:1\ntransaction:t\n\n\0COMMIT\ntransaction:t\n\n\0ABORT\ntransaction:t\n\n\0",
                 "SEND\nno colon\n\n\0",
                 "SUBSCRIBE\nid:2\ndestination:t.#\nsubscription-type:MULTICAST\ndurable-subscription-name:s\n\n\0");
+    }
+
+    /** The second frame races with the cleanup of the connection. */
+    @Test
+    void frameAfterDisconnectLeavesNoSession() throws IOException {
+        for (var attempt = 0; attempt < 100; attempt++) {
+            check("DISCONNECT\n\n\0UNSUBSCRIBE\nid:1\n\n\0".getBytes(UTF_8));
+        }
     }
 }

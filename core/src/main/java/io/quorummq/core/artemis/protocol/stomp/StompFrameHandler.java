@@ -62,7 +62,8 @@ final class StompFrameHandler extends VersionedStompFrameHandler {
 
     @Override
     public @Nullable StompFrame decode(ActiveMQBuffer input) throws ActiveMQStompException {
-        if (isClosing) {
+        // Artemis would open a new session for a frame that follows the end of the connection, and never close it.
+        if (isClosing || (client != null && !connection.isValid())) {
             input.skipBytes(input.readableBytes());
             var due = dueDisconnect;
             dueDisconnect = null;
@@ -91,7 +92,9 @@ final class StompFrameHandler extends VersionedStompFrameHandler {
             return null;
         } catch (ActiveMQStompException e) {
             if (isNegotiated || e.getCode() != ActiveMQStompException.INVALID_EOL_V10) {
-                throw e;
+                // Artemis would only log some of these errors, and leave the client waiting.
+                reject(new StompFrameReader.InvalidFrameException(String.valueOf(e.getMessage())));
+                return null;
             }
             // Only version 1.2 ends lines with CR LF. Artemis would switch to it without this handler.
             artemis = new StompFrameHandlerV12(connection, scheduledExecutorService, executorFactory);

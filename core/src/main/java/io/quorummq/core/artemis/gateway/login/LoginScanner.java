@@ -63,7 +63,8 @@ public final class LoginScanner {
             return login.isEmpty() && replay.readableBytes() + input.readableBytes() > BYTES_MAX
                     ? Opening.NO_LOGIN
                     : login;
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | InternalError e) {
+            // Artemis reports invalid UTF-8 with an InternalError.
             LOG.debug("Failed to decode the first bytes of a connection", e);
             return Opening.NO_LOGIN;
         }

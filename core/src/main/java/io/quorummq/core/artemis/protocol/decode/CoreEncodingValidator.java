@@ -69,10 +69,19 @@ public final class CoreEncodingValidator {
             }
             var type = in.readByte();
             if (type == DataConstants.STRING) {
-                in.readNullableString(); // A string has several encodings, and Artemis checks their lengths.
+                string(in);
             } else {
                 value(type, in.byteBuf(), BODY);
             }
+        }
+    }
+
+    /** A string has several encodings, and Artemis checks their lengths. */
+    private static void string(ActiveMQBuffer in) {
+        try {
+            in.readNullableString();
+        } catch (InternalError invalidByte) {
+            throw new UnsafeEncodingException("a string in " + BODY + " is not valid UTF-8");
         }
     }
 

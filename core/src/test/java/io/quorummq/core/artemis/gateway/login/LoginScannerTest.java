@@ -62,6 +62,7 @@ final class LoginScannerTest {
                 "ARTEMIS\0\0\0\0",
                 "ARTEMIS\u00ff\u00ff\u00ff\u00ff",
                 "ARTEMIS\0\1\0\0",
+                "ARTEMIS\0\0\0\20\36" + "\0".repeat(8) + "\0\0\0\11\0\1\223",
                 "ARTEMIS\0\0\0\1\36",
                 "AMQP\0\1\0\0",
                 SASL + saslInit("PLAIN", ""),

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.engine;
 
 import io.quorummq.core.artemis.extension.DeferredQueues;
+import io.quorummq.core.artemis.feature.delay.DelayAwareMirror;
 import io.quorummq.core.artemis.feature.outbox.RemoteQueries;
 import io.quorummq.core.artemis.feature.rewind.RewindEngine;
 import io.quorummq.core.artemis.feature.tenant.ForeignAddressGuard;
@@ -67,6 +68,7 @@ import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.QueueQueryResult;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.impl.AddressInfo;
+import org.apache.activemq.artemis.core.server.mirror.MirrorController;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQPluginRunnable;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
 import org.apache.activemq.artemis.core.transaction.ResourceManager;
@@ -186,6 +188,14 @@ final class EngineServer extends TenantSessionServer {
     @Override
     public boolean isActive() {
         return super.isActive() && !deferredQueues().isLoadingOnThisThread();
+    }
+
+    @Override
+    public void installMirrorController(@Nullable MirrorController mirrors) {
+        super.installMirrorController(mirrors);
+        if (mirrors != null) {
+            DelayAwareMirror.install(this, mirrors);
+        }
     }
 
     /** Opens the acceptors. */

@@ -116,12 +116,7 @@ public final class DelayEngine implements EnginePart {
     /** Removes the messages of a purged or deleted queue from the index, and deletes them in the background. */
     public void forget(long queueId) {
         var held = index.clear(queueId);
-        var sweep = new BucketSearchJob(
-                of(held),
-                planner,
-                waiting -> planner.liveQueueIds(waiting.ticket()).isEmpty(),
-                this::settle,
-                Long.MAX_VALUE);
+        var sweep = new BucketSearchJob(of(held), planner, this::mustBeSwept, this::settle, Long.MAX_VALUE);
         BackgroundTasks.whenDone(sweep.found(), (swept, failure) -> {
             // Recount, because messages sent during the purge were removed from the index along with the rest.
             if (failure == null && destinations.find(queueId).isPresent()) {
@@ -129,6 +124,14 @@ public final class DelayEngine implements EnginePart {
             }
         });
         scheduler.submit(sweep);
+    }
+
+    /** Returns whether no queue needs the message any more, or a mirror must learn that one of them does not. */
+    private boolean mustBeSwept(BucketEntry waiting) {
+        var live = planner.liveQueueIds(waiting.ticket()).size();
+        return live == 0
+                || (live < waiting.ticket().queues().size()
+                        && MirrorIds.isRecorded(waiting.ref().getMessage()));
     }
 
     /** Waits until the messages that are currently being moved out of buckets have reached their queues. */

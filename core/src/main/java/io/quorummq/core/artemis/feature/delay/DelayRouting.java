@@ -91,6 +91,9 @@ final class DelayRouting implements ActiveMQServerMessagePlugin {
     @Override
     public void beforeMessageRoute(Message message, RoutingContext context, boolean direct, boolean rejectDuplicates) {
         try {
+            if (server.getMirrorController() != null) {
+                MirrorIds.remove(message);
+            }
             if (message.hasScheduledDeliveryTime() && message.isDurable() && context.getQueueCount() > 0) {
                 place(message, context);
             }
@@ -129,6 +132,9 @@ final class DelayRouting implements ActiveMQServerMessagePlugin {
         var wake = planner.wakeTime(ticket, message);
         var bucket = buckets.get(TimingWheel.place(wake, now));
         ticket.attachTo(message);
+        if (server.getMirrorController() != null) {
+            MirrorIds.record(message, id);
+        }
         context.clear().setReusable(false);
         context.addQueue(bucket.getAddress(), bucket);
         var tx = context.getTransaction();

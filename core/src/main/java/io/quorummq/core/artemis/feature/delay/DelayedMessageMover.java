@@ -26,7 +26,6 @@ import org.apache.activemq.artemis.core.server.impl.AckReason;
 import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
-import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -166,7 +165,7 @@ final class DelayedMessageMover {
         var commit = new DurableCommit(server);
         current = commit;
         try (commit) {
-            var tx = new TransactionImpl(storage());
+            var tx = new DelayAwareMirror.Move(storage());
             try {
                 work.in(tx);
             } catch (Exception e) {
@@ -204,8 +203,22 @@ final class DelayedMessageMover {
                     ticket.deliveries(),
                     ticket.firstReceived(),
                     plan.stay());
-            store(original, rest, TimingWheel.nextBucket(planner.wakeTime(rest, original), now), tx);
+            store(copyOf(original), rest, TimingWheel.nextBucket(planner.wakeTime(rest, original), now), tx);
         }
+        if (MirrorIds.isRecorded(original)) {
+            mirrorRemovals(original, ticket, plan, tx);
+        }
+    }
+
+    /** Acknowledges the message at the mirrors for each queue that will never get it. */
+    private void mirrorRemovals(Message message, DelayTicket ticket, DeliveryPlan plan, Transaction tx) {
+        var dropped = new HashSet<>(ticket.queues());
+        plan.stay().forEach(dropped::remove);
+        plan.deliver().forEach(destination -> dropped.remove(destination.queue().getID()));
+        dropped.stream()
+                .flatMap(id -> destinations.find(id).stream())
+                .map(destination -> MessageReference.Factory.createReference(message, destination.queue()))
+                .forEach(ref -> server.getPostOffice().preAcknowledge(tx, ref, AckReason.KILLED));
     }
 
     /**
@@ -251,11 +264,18 @@ final class DelayedMessageMover {
         }
     }
 
-    /** Puts a copy of the message into a bucket when the transaction commits. */
-    private void store(Message original, DelayTicket ticket, Bucket bucket, Transaction tx) throws Exception {
+    /** Puts a copy of a queue's message into a bucket when the transaction commits. */
+    private void storePostponed(Message original, DelayTicket ticket, long now, Transaction tx) throws Exception {
         var copy = copyOf(original);
+        if (server.getMirrorController() != null) {
+            MirrorIds.record(copy, original.getMessageID());
+        }
+        store(copy, ticket, TimingWheel.place(planner.wakeTime(ticket, original), now), tx);
+    }
+
+    private void store(Message copy, DelayTicket ticket, Bucket bucket, Transaction tx) throws Exception {
         ticket.attachTo(copy);
-        var due = planner.wakeTime(ticket, original);
+        var due = planner.wakeTime(ticket, copy);
         route(copy, List.of(buckets.get(bucket)), tx);
         tx.addOperation(new TransactionOperationAbstract() {
             @Override
@@ -288,13 +308,9 @@ final class DelayedMessageMover {
      * is far in the future, or when the message belongs behind the queue's paged messages.
      */
     void postpone(Queue queue, MessageReference ref, DelayTicket ticket) throws Exception {
-        var tx = new TransactionImpl(storage());
+        var tx = new DelayAwareMirror.Move(storage());
         try {
-            store(
-                    ref.getMessage(),
-                    ticket,
-                    TimingWheel.place(planner.wakeTime(ticket, ref.getMessage()), clock.millis()),
-                    tx);
+            storePostponed(ref.getMessage(), ticket, clock.millis(), tx);
             destinations.postponed(tx, queue, ref);
             queue.acknowledge(tx, ref, AckReason.NORMAL, null, ref.isInDelivery());
         } catch (Exception e) {
@@ -310,8 +326,7 @@ final class DelayedMessageMover {
         inOneTransaction(tx -> {
             var now = clock.millis();
             for (var ref : refs) {
-                var ticket = tickets.apply(ref);
-                store(ref.getMessage(), ticket, TimingWheel.place(planner.wakeTime(ticket, ref.getMessage()), now), tx);
+                storePostponed(ref.getMessage(), tickets.apply(ref), now, tx);
             }
             for (var ref : refs) {
                 destinations.postponed(tx, queue, ref);

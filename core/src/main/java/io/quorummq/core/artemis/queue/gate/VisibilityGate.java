@@ -133,6 +133,9 @@ public final class VisibilityGate {
 
     /** Hides the message if it is not visible at the given time, and returns whether it did. */
     public boolean hide(MessageReference ref, long now) {
+        if (queue.isMirrorController()) {
+            ref.setScheduledDeliveryTime(0); // A mirror forwards a delayed message at once.
+        }
         var scheduledAt = ref.getScheduledDeliveryTime();
         if (scheduledAt == 0 && table.isEmpty()) {
             return false;

@@ -1,0 +1,187 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.engine;
+
+import static io.quorummq.core.artemis.engine.TestEngine.CREDENTIAL;
+import static io.quorummq.core.artemis.engine.TestEngine.now;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
+import jakarta.jms.Session;
+import jakarta.jms.TextMessage;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Enumeration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.UnaryOperator;
+import org.apache.qpid.protonj2.client.Message;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that the target of a mirror holds the messages that its source holds, wherever they wait. */
+@Tag("slow")
+class MirrorTest {
+    private static final Duration SOON = Duration.ofSeconds(100);
+    private static final Duration LATER = Duration.ofHours(2);
+    private static final String LARGE = "x".repeat(200_000);
+    private static final String QUEUES = """
+            <addresses>
+              <address name="orders"><anycast><queue name="orders"/></anycast></address>
+              <address name="news"><multicast><queue name="first"/><queue name="second"/></multicast></address>
+            """;
+
+    private final SettableClock clock = SettableClock.stopped();
+
+    @TempDir
+    Path home;
+
+    private TestEngine source;
+    private TestEngine target;
+
+    @AfterEach
+    void stop() {
+        if (source != null) {
+            source.close();
+        }
+        target.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", TestEngine.PAGING})
+    void delayedMessagesAreMirroredOnceAcrossFailovers(String settings) throws Exception {
+        start(settings);
+
+        target.restart(() -> unchecked(() -> {
+            source.sendTo("orders", "soon", SOON);
+            try (var clients = new ProtocolTestClients(source);
+                    var amqp = new AmqpClient(source)) {
+                clients.send(
+                        Protocol.CORE,
+                        "orders",
+                        session -> session.createTextMessage("later"),
+                        producer -> producer.setDeliveryDelay(LATER.toMillis()));
+                amqp.send("orders", Message.create(LARGE).annotation("x-opt-delivery-delay", LATER.toMillis()));
+            }
+            source.restart();
+            return null;
+        }));
+        awaitBoth("orders", 3);
+        target.restart();
+        awaitBoth("orders", 3);
+        assertThat(target.counts("orders").delayed()).isEqualTo(3);
+
+        clock.advance(LATER.plusMinutes(5));
+        await().until(() ->
+                source.counts("orders").delayed() + target.counts("orders").delayed() == 0);
+        awaitBoth("orders", 3);
+        source.restart();
+        assertThat(source.take("orders", 3)).containsExactlyInAnyOrder("soon", "later", LARGE);
+        awaitBoth("orders", 0);
+    }
+
+    @Test
+    void messageStaysAtTheTargetWhileItWaitsForRedelivery() throws Exception {
+        start("<redelivery-delay>" + LATER.toMillis() + "</redelivery-delay>");
+        source.send("released", "rolled back");
+        awaitBoth("orders", 2);
+
+        try (var clients = new ProtocolTestClients(source)) {
+            var handle = source.receive(1).get(0).handle();
+            now(source.broker().leases(source.orders()).release(List.of(handle), LATER));
+            try (var session = clients.session(Protocol.CORE, Session.SESSION_TRANSACTED)) {
+                assertThat(session.createConsumer(session.createQueue("orders")).receive(10_000))
+                        .isNotNull();
+                session.rollback();
+            }
+            await().until(() -> source.counts("orders").delayed() == 2);
+            awaitBoth("orders", 2);
+
+            clock.advance(LATER);
+            var redelivered = clients.receiveJms(Protocol.CORE, "orders", TextMessage.class);
+            assertThat(Collections.list((Enumeration<?>) redelivered.getPropertyNames()))
+                    .noneMatch(name -> name.toString().matches("(?i).*(mirror|amq-mr).*"));
+            awaitBoth("orders", 1);
+            source.take("orders", 1);
+            awaitBoth("orders", 0);
+        }
+    }
+
+    @Test
+    void delayedMessageCanBeConsumedAtEitherEndOfADualMirror() throws Exception {
+        start("");
+        target.restart(xml -> mirrorTo(source).apply(withQueues("").apply(xml)));
+        source.sendTo("orders", "later", LATER);
+        awaitBoth("orders", 1);
+
+        clock.advance(LATER);
+        await().until(() -> source.counts("orders").delayed() == 0);
+        assertThat(target.take("orders", 1)).containsExactly("later");
+
+        awaitBoth("orders", 0);
+    }
+
+    @Test
+    void messageThatWasDelayedBeforeTheMirrorExistedIsMirroredWhenItIsDue() throws Exception {
+        target = engine("target", withQueues(""));
+        source = engine("source", withQueues(""));
+        source.sendTo("orders", "later", LATER);
+        source.restart(xml -> mirrorTo(target).apply(withQueues("").apply(xml)));
+
+        clock.advance(LATER);
+
+        awaitBoth("orders", 1);
+        source.take("orders", 1);
+        awaitBoth("orders", 0);
+    }
+
+    private void start(String settings) throws Exception {
+        target = engine("target", withQueues(settings));
+        source = engine(
+                "source", xml -> mirrorTo(target).apply(withQueues(settings).apply(xml)));
+    }
+
+    private TestEngine engine(String name, UnaryOperator<String> edit) throws Exception {
+        return TestEngine.withBrokerXml(Files.createDirectory(home.resolve(name)), clock, edit);
+    }
+
+    private static UnaryOperator<String> withQueues(String settings) {
+        return xml -> xml.replace("<addresses>", QUEUES).replace("</address-setting>", settings + "</address-setting>");
+    }
+
+    private static UnaryOperator<String> mirrorTo(TestEngine other) {
+        return xml ->
+                xml.replace("<addresses>", """
+                <broker-connections>
+                  <amqp-connection uri="tcp://127.0.0.1:%d" name="other" user="%s" password="%s" retry-interval="100">
+                    <mirror/>
+                  </amqp-connection>
+                </broker-connections>
+                <addresses>""".formatted(other.port(), CREDENTIAL.secretId(), CREDENTIAL.secretKey()));
+    }
+
+    /** Waits until the source has nothing left to mirror, and the queue has this many messages at both ends. */
+    private void awaitBoth(String queue, long count) {
+        await().untilAsserted(() -> {
+            assertThat(source.gate(queue).getMessageCount()).as("source").isEqualTo(count);
+            assertThat(source.gate("$ACTIVEMQ_ARTEMIS_MIRROR_other").getMessageCount())
+                    .as("left to mirror")
+                    .isZero();
+            assertThat(target.gate(queue).getMessageCount()).as("target").isEqualTo(count);
+        });
+    }
+
+    private static void unchecked(Callable<?> step) {
+        try {
+            step.call();
+        } catch (Exception e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}

@@ -7,6 +7,7 @@ import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.visibility.HiddenMessageTotals;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
@@ -88,6 +89,15 @@ public final class DelayTargets implements DelayDestinations {
         public void arriving(Transaction tx) {
             // Artemis counts a new message only when the queue's own thread has added it to the list.
             gate.transit().startIn(tx, gate::flushOnIntermediate);
+        }
+
+        @Override
+        public void deleteDelayed(Predicate<Message> matching) {
+            try {
+                gate.purger().deleteDelayed(matching);
+            } catch (Exception e) {
+                throw new IllegalStateException("failed to delete delayed messages of queue " + gate.getName(), e);
+            }
         }
     }
 }

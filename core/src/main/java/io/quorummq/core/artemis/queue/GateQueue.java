@@ -45,6 +45,7 @@ import org.apache.activemq.artemis.core.server.impl.QueueImpl;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 import org.apache.activemq.artemis.utils.collections.LinkedListIterator;
+import org.apache.activemq.artemis.utils.collections.NodeStoreFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -520,6 +521,15 @@ public final class GateQueue extends QueueImpl
     public synchronized @Nullable MessageReference removeReferenceWithID(long id) throws Exception {
         var found = table.takeMessage(id);
         return found.isPresent() ? found.get() : super.removeReferenceWithID(id);
+    }
+
+    /** Takes a message that the source of a mirror has acknowledged. Artemis does not find a delayed one. */
+    @Override
+    public synchronized @Nullable MessageReference removeWithSuppliedID(
+            String brokerId, long id, NodeStoreFactory<MessageReference> ids) {
+        var ref = super.removeWithSuppliedID(brokerId, id, ids);
+        hidden.acknowledgedAtSource(brokerId, id, ref != null);
+        return ref;
     }
 
     /**

@@ -122,7 +122,9 @@ public final class MessageEvictor {
      */
     boolean tryEvict(MessageReference ref) {
         try {
-            return queue.purger().deleteIfCleared(ref, false) || evictIfRequired(ref);
+            return queue.purger().deleteIfCleared(ref, false)
+                    || queue.purger().deleteIfRemovedAtSource(ref)
+                    || evictIfRequired(ref);
         } catch (Throwable e) {
             LOG.error(
                     "Queue {}: failed to remove message {}. It stays in the queue.",

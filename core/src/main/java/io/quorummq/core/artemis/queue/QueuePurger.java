@@ -11,7 +11,9 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import org.apache.activemq.artemis.api.core.ActiveMQShutdownException;
+import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.filter.Filter;
 import org.apache.activemq.artemis.core.paging.cursor.PagedReference;
 import org.apache.activemq.artemis.core.paging.cursor.QueryPagedReferenceImpl;
@@ -186,6 +188,25 @@ final class QueuePurger {
             tx.commit();
         }
         return taken.size();
+    }
+
+    /** Deletes the matching delayed messages in memory. Artemis applies a mirror's acknowledgements to paged ones. */
+    void deleteDelayed(Predicate<Message> matching) throws Exception {
+        delete(
+                queue.table()
+                        .takeAll(ref -> ref.getScheduledDeliveryTime() > 0
+                                && !ref.isPaged()
+                                && matching.test(ref.getMessage())),
+                AckReason.KILLED);
+    }
+
+    /** Deletes a message that has become due if the source of a mirror has removed it, and returns whether it did. */
+    boolean deleteIfRemovedAtSource(MessageReference ref) throws Exception {
+        var isRemoved = !ref.isPaged() && delays.mirroredAcks().contains(queue.getID(), ref.getMessage());
+        if (isRemoved) {
+            queue.acknowledge(null, ref, AckReason.KILLED, null, false);
+        }
+        return isRemoved;
     }
 
     /** Deletes the message with the given ID if it is currently hidden, and returns whether it was. */

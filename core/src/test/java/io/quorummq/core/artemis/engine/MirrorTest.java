@@ -12,11 +12,18 @@ import jakarta.jms.TextMessage;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.core.config.amqpBrokerConnectivity.AMQPBrokerConnectConfiguration;
+import org.apache.activemq.artemis.core.config.amqpBrokerConnectivity.AMQPMirrorBrokerConnectionElement;
+import org.apache.activemq.artemis.core.config.impl.ConfigurationImpl;
+import org.apache.activemq.artemis.core.server.ActiveMQServers;
 import org.apache.qpid.protonj2.client.Message;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -114,6 +121,30 @@ class MirrorTest {
     }
 
     @Test
+    void purgeRemovesDelayedMessagesFromTheTarget() throws Exception {
+        start("");
+        source.sendTo("orders", "soon", SOON);
+        source.sendTo("orders", "later", LATER);
+        try (var connection = source.core();
+                var session = connection.createSession()) {
+            var producer = session.createProducer(session.createTopic("news"));
+            producer.setDeliveryDelay(LATER.toMillis());
+            producer.send(session.createTextMessage("for both subscribers"));
+        }
+        awaitBoth("orders", 2);
+        awaitBoth("first", 1);
+
+        target.restart(() -> unchecked(() -> {
+            now(source.broker().clear(source.orders()));
+            return source.gate("first").deleteAllReferences();
+        }));
+
+        awaitBoth("orders", 0);
+        awaitBoth("first", 0);
+        awaitBoth("second", 1);
+    }
+
+    @Test
     void delayedMessageCanBeConsumedAtEitherEndOfADualMirror() throws Exception {
         start("");
         target.restart(xml -> mirrorTo(source).apply(withQueues("").apply(xml)));
@@ -139,6 +170,37 @@ class MirrorTest {
         awaitBoth("orders", 1);
         source.take("orders", 1);
         awaitBoth("orders", 0);
+    }
+
+    @Test
+    void relativeDelayFromArtemisDoesNotStartAgain() throws Exception {
+        target = engine("target", withQueues(""));
+        var port = FreePort.next();
+        var mirror = new AMQPBrokerConnectConfiguration("mirror", "tcp://127.0.0.1:" + target.port())
+                .setUser(CREDENTIAL.secretId())
+                .setPassword(CREDENTIAL.secretKey());
+        mirror.addElement(new AMQPMirrorBrokerConnectionElement());
+        var configuration = new ConfigurationImpl()
+                .setSecurityEnabled(false)
+                .setJMXManagementEnabled(false)
+                .addAcceptorConfiguration("amqp", "tcp://127.0.0.1:" + port + "?protocols=AMQP")
+                .addQueueConfiguration(QueueConfiguration.of("orders").setRoutingType(RoutingType.ANYCAST))
+                .addAMQPConnection(mirror);
+        configuration.setBrokerInstance(home.resolve("artemis").toFile());
+        var artemis = ActiveMQServers.newActiveMQServer(configuration, false);
+        artemis.start();
+        try (var amqp = new AmqpClient(port)) {
+            amqp.send(
+                    "orders",
+                    Message.create("later").durable(true).annotation("x-opt-delivery-delay", LATER.toMillis()));
+            await().until(() -> target.counts("orders").delayed() == 1);
+
+            clock.advance(Duration.between(clock.instant(), Instant.now()).plus(LATER));
+
+            assertThat(target.receive(1, Duration.ofSeconds(10))).hasSize(1);
+        } finally {
+            artemis.stop();
+        }
     }
 
     private void start(String settings) throws Exception {

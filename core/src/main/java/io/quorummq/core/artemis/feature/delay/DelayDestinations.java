@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.feature.delay;
 
 import io.quorummq.core.visibility.HiddenMessageTotals;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
@@ -56,5 +57,8 @@ public interface DelayDestinations {
 
         /** Notifies the queue that this transaction has routed a message from a bucket to it. */
         void arriving(Transaction tx);
+
+        /** Deletes the matching delayed messages that the queue holds in memory. */
+        void deleteDelayed(Predicate<Message> matching);
     }
 }

@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -29,6 +30,7 @@ public final class DelayEngine implements EnginePart {
     private final DelayMeter meter = new DelayMeter();
     private final DelayIndex index = new DelayIndex();
     private final BucketRegistry buckets;
+    private final MirroredAcks mirroredAcks;
     private final DeliveryPlanner planner;
     private final DelayedMessageMover mover;
     private final DelayRouting routing;
@@ -46,9 +48,11 @@ public final class DelayEngine implements EnginePart {
         this.destinations = destinations;
         this.clock = clock;
         this.buckets = new BucketRegistry(server);
-        this.planner = new DeliveryPlanner(destinations);
+        this.mirroredAcks = new MirroredAcks(server);
+        this.planner = new DeliveryPlanner(destinations, mirroredAcks::contains);
         this.mover = new DelayedMessageMover(server, destinations, buckets, index, meter, planner, clock);
-        this.scheduler = new DelayScheduler(buckets, destinations, index, planner, mover, memoryBytes, clock);
+        this.scheduler = new DelayScheduler(
+                buckets, destinations, index, planner, mover, memoryBytes, clock, this::applyMirroredAcks);
         this.routing =
                 new DelayRouting(server, destinations, buckets, index, planner, memoryBytes, clock, scheduler::wake);
     }
@@ -238,6 +242,27 @@ public final class DelayEngine implements EnginePart {
                 most);
         scheduler.submit(search);
         return search.found();
+    }
+
+    public MirroredAcks mirroredAcks() {
+        return mirroredAcks;
+    }
+
+    private void applyMirroredAcks() {
+        var queues = mirroredAcks.beginSearch();
+        if (queues.isEmpty()) {
+            return;
+        }
+        queues.forEach(id -> destinations
+                .find(id)
+                .ifPresent(destination -> destination.deleteDelayed(message -> mirroredAcks.contains(id, message))));
+        scheduler.submit(new BucketSearchJob(
+                of(queues.stream().flatMap(id -> index.bucketsOf(id).stream()).collect(Collectors.toSet())),
+                planner,
+                waiting -> waiting.ticket().queues().stream()
+                        .anyMatch(id -> mirroredAcks.contains(id, waiting.ref().getMessage())),
+                this::settle,
+                Long.MAX_VALUE));
     }
 
     /** Returns whether a message with the given due time can be held in memory. */

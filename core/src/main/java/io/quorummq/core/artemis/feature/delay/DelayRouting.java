@@ -131,6 +131,11 @@ final class DelayRouting implements ActiveMQServerMessagePlugin {
                 queues.stream().map(Queue::getID).toList());
         var wake = planner.wakeTime(ticket, message);
         var bucket = buckets.get(TimingWheel.place(wake, now));
+        if (context.getMirrorSource() != null) {
+            // Artemis mirrors a relative delay as it was sent, and it would start again when the page is read.
+            message.setScheduledDeliveryTime(due);
+            message.reencode();
+        }
         ticket.attachTo(message);
         if (server.getMirrorController() != null) {
             MirrorIds.record(message, id);

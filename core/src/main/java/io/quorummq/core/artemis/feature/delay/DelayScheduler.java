@@ -43,6 +43,7 @@ final class DelayScheduler implements AutoCloseable {
     private static final long PAUSE_MILLIS_MAX = 1000;
 
     private static final long PAUSE_MILLIS = 50;
+    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long CLOSE_SECONDS_MAX = 10;
 
     private final BucketRegistry buckets;
@@ -51,6 +52,10 @@ final class DelayScheduler implements AutoCloseable {
     private final DelayedMessageMover mover;
     private final long memoryBytes;
     private final InstantSource clock;
+
+    /** Runs about once a second while all buckets are counted and none is being searched. */
+    private final Runnable whenIdle;
+
     private final ScheduledThreadPoolExecutor thread =
             new ScheduledThreadPoolExecutor(1, new DaemonThreadFactory("quorummq-delays"));
 
@@ -63,6 +68,7 @@ final class DelayScheduler implements AutoCloseable {
     private final Deque<CascadeJob> cascades = new ArrayDeque<>();
 
     private @Nullable ScheduledFuture<?> next;
+    private long lastIdleNanos = System.nanoTime();
     private volatile boolean started;
     private volatile boolean woken;
     private volatile boolean ended;
@@ -76,7 +82,8 @@ final class DelayScheduler implements AutoCloseable {
             DeliveryPlanner planner,
             DelayedMessageMover mover,
             long memoryBytes,
-            InstantSource clock) {
+            InstantSource clock,
+            Runnable whenIdle) {
         this.buckets = buckets;
         this.open = new OpenBuckets(destinations, index, planner, mover, memoryBytes, clock);
         this.counts = new BucketCountTracker(buckets, index);
@@ -85,6 +92,7 @@ final class DelayScheduler implements AutoCloseable {
         this.mover = mover;
         this.memoryBytes = memoryBytes;
         this.clock = clock;
+        this.whenIdle = whenIdle;
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         thread.setRemoveOnCancelPolicy(true);
     }
@@ -264,6 +272,10 @@ final class DelayScheduler implements AutoCloseable {
 
     /** Runs one step of a search and one step of a cascade, so that neither starves the other. */
     private boolean stepJobs() {
+        if (searches.isEmpty() && hasCounted() && System.nanoTime() - lastIdleNanos > IDLE_NANOS) {
+            lastIdleNanos = System.nanoTime();
+            whenIdle.run();
+        }
         for (var job = asked.poll(); job != null; job = asked.poll()) {
             searches.add(job);
         }

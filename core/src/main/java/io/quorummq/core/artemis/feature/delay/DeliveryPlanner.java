@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.feature.delay;
 import io.quorummq.core.artemis.feature.delay.DelayDestinations.Destination;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiPredicate;
 import org.apache.activemq.artemis.api.core.Message;
 
 /**
@@ -12,9 +13,16 @@ import org.apache.activemq.artemis.api.core.Message;
  */
 final class DeliveryPlanner {
     private final DelayDestinations destinations;
+    private final BiPredicate<Long, Message> isRemovedAtSource;
 
-    DeliveryPlanner(DelayDestinations destinations) {
+    /**
+     * Creates a planner.
+     *
+     * @param isRemovedAtSource whether the source of a mirror has removed a message from the queue with the given id
+     */
+    DeliveryPlanner(DelayDestinations destinations, BiPredicate<Long, Message> isRemovedAtSource) {
         this.destinations = destinations;
+        this.isRemovedAtSource = isRemovedAtSource;
     }
 
     /**
@@ -45,6 +53,9 @@ final class DeliveryPlanner {
         var deliver = new ArrayList<Destination>();
         var stay = new ArrayList<Long>();
         for (var destination : live(ticket)) {
+            if (isRemovedAtSource.test(destination.queue().getID(), message)) {
+                continue;
+            }
             if (destination.expiresAt(message) <= now) {
                 if (destination.keepsExpired()) {
                     deliver.add(destination);

@@ -79,6 +79,15 @@ public final class HiddenMessages implements DistantDelays {
         table.hide(ref, ref.getMessageID(), ref.isPaged(), VisibilityGate.bytes(ref), due, 0);
     }
 
+    /** Applies an acknowledgement from a mirror's source to the delayed messages, unless it has found its message. */
+    public void acknowledgedAtSource(String brokerId, long messageId, boolean wasFound) {
+        if (wasFound) {
+            delays.mirroredAcks().remove(queue.getID(), brokerId, messageId);
+        } else if (!delays.hasCounted() || delayed() > 0) {
+            delays.mirroredAcks().add(queue.getID(), brokerId, messageId);
+        }
+    }
+
     /** Deletes the message with the given current or original id if it is in a bucket. */
     public boolean deleteInBucket(long id) throws Exception {
         return delays.delete(queue, (message, firstId) -> firstId == id || message.getMessageID() == id, 1)

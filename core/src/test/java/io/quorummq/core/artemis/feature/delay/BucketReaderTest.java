@@ -62,7 +62,7 @@ final class BucketReaderTest {
 
     /** Returns a planner that takes the given time for each message. */
     private static DeliveryPlanner planner(Duration time) {
-        return new DeliveryPlanner(new DelayDestinations() {
+        var destinations = new DelayDestinations() {
             @Override
             public void postponed(Transaction tx, Queue queue, MessageReference ref) {
                 throw new UnsupportedOperationException();
@@ -88,6 +88,7 @@ final class BucketReaderTest {
             public void setVisibleId(Message message, long id, long shownId) {
                 throw new UnsupportedOperationException();
             }
-        });
+        };
+        return new DeliveryPlanner(destinations, (queueId, message) -> false);
     }
 }

@@ -107,39 +107,10 @@ public final class DeadLetterMover {
             String reason,
             boolean delivering)
             throws Exception {
-        if (server.getPostOffice().lookupBindingsForAddress(target) == null) {
-            LOG.warn(
-                    "Queue {}: message {} was not dead-lettered because dead-letter queue {} does not"
-                            + " exist; it stays in the queue",
-                    from.getName(),
-                    ref.getMessageID(),
-                    target);
+        if (!canAccept(target, from, ref.getMessageID())) {
             return false;
         }
-        if (wouldDrop(target)) {
-            LOG.warn(
-                    "Queue {}: message {} was not dead-lettered because {} is full and would drop it;"
-                            + " it stays in the queue",
-                    from.getName(),
-                    ref.getMessageID(),
-                    target);
-            return false;
-        }
-        var copy = MessageCopier.copyForMove(ref.getMessage(), storage.generateID());
-        DeadLetterHistory.add(
-                ref.getMessage(),
-                copy,
-                new DeadLetterEvent(
-                        clock.millis(), new DeadLetter(from.getName().toString(), reason), ref.getDeliveryCount()));
-        copy.setAddress(target);
-        copy.referenceOriginalMessage(ref.getMessage(), from.getName());
-        copy.setExpiration(0);
-        copy.setScheduledDeliveryTime(0L);
-        copy.setRoutingType(routing);
-        MessageMapper.setDeadLetterReason(copy, reason);
-        MessageMapper.stamp(copy, clock.millis());
-        copy.reencode();
-        copy = LargeServerMessageImpl.checkLargeMessage(copy, storage);
+        var copy = deadLetter(from, ref.getMessage(), ref.getDeliveryCount(), target, routing, reason);
         var tx = new TransactionImpl(storage);
         RoutingStatus status;
         try {
@@ -166,6 +137,53 @@ public final class DeadLetterMover {
         from.acknowledge(tx, ref, AckReason.KILLED, null, delivering);
         tx.commit();
         return true;
+    }
+
+    private boolean canAccept(SimpleString target, Queue from, long messageId) throws Exception {
+        if (server.getPostOffice().lookupBindingsForAddress(target) == null) {
+            LOG.warn(
+                    "Queue {}: message {} was not dead-lettered because dead-letter queue {} does not"
+                            + " exist; it stays in the queue",
+                    from.getName(),
+                    messageId,
+                    target);
+            return false;
+        }
+        if (wouldDrop(target)) {
+            LOG.warn(
+                    "Queue {}: message {} was not dead-lettered because {} is full and would drop it;"
+                            + " it stays in the queue",
+                    from.getName(),
+                    messageId,
+                    target);
+            return false;
+        }
+        return true;
+    }
+
+    private Message deadLetter(
+            Queue from,
+            Message message,
+            int deliveries,
+            SimpleString target,
+            @Nullable RoutingType routing,
+            String reason)
+            throws Exception {
+        var copy = MessageCopier.copyForMove(message, storage.generateID());
+        DeadLetterHistory.add(
+                message,
+                copy,
+                new DeadLetterEvent(
+                        clock.millis(), new DeadLetter(from.getName().toString(), reason), deliveries));
+        copy.setAddress(target);
+        copy.referenceOriginalMessage(message, from.getName());
+        copy.setExpiration(0);
+        copy.setScheduledDeliveryTime(0L);
+        copy.setRoutingType(routing);
+        MessageMapper.setDeadLetterReason(copy, reason);
+        MessageMapper.stamp(copy, clock.millis());
+        copy.reencode();
+        return LargeServerMessageImpl.checkLargeMessage(copy, storage);
     }
 
     /** Returns whether the settings name an Artemis dead-letter address that would retain a message. */

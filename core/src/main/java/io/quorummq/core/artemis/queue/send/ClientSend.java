@@ -10,6 +10,7 @@ import io.quorummq.core.queue.QueueRecord;
 import io.quorummq.core.queue.SendRules;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.paging.PagingStore;
@@ -46,13 +47,12 @@ public record ClientSend(
 
     @Override
     public @Nullable SendRules rules() {
-        return queue == null
-                ? null
-                : queue.rules()
-                        .record()
-                        .filter(QueueRecord::governed)
-                        .map(SendRules::of)
-                        .orElse(null);
+        return queue == null ? null : rulesOf(queue).orElse(null);
+    }
+
+    /** Returns the limits that the queue's CMQ attributes set, if there are any. */
+    static Optional<SendRules> rulesOf(GateQueue queue) {
+        return queue.rules().record().filter(QueueRecord::governed).map(SendRules::of);
     }
 
     @Override

@@ -55,6 +55,7 @@ import io.quorummq.core.artemis.queue.send.DeletedQueueSendGuard;
 import io.quorummq.core.artemis.queue.send.DivertCopyPlugin;
 import io.quorummq.core.artemis.queue.send.FederationDurabilityPlugin;
 import io.quorummq.core.artemis.queue.send.MemoryAlarmRule;
+import io.quorummq.core.artemis.queue.send.OversizedMessagePlugin;
 import io.quorummq.core.artemis.queue.send.ProducerRulesPlugin;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.reload.ConfigurationReloader;
@@ -202,6 +203,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
      * these plugins before the parts route it.
      */
     private List<ActiveMQServerBasePlugin> rules(UnsafeMessageInterceptor unsafe) {
+        var federation = new FederationDurabilityPlugin(server);
         return List.of(
                 unsafe,
                 new UnsafeCorePacketGuard(),
@@ -226,7 +228,8 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new SharedAddressRouter(),
                 new DeletedQueueSendGuard(),
                 new DivertCopyPlugin(),
-                new FederationDurabilityPlugin(server),
+                federation,
+                new OversizedMessagePlugin(server, context.queues(), federation, context.clock()),
                 incomingFlow,
                 new StompConnectionPlugin(
                         context.part(ResourceLimitEngine.class),

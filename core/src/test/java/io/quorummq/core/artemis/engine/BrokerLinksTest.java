@@ -4,9 +4,13 @@ package io.quorummq.core.artemis.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.core.Limits;
 import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
+import io.quorummq.core.queue.AttributeChanges;
+import io.quorummq.core.queue.QueueAttribute;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -77,14 +81,7 @@ class BrokerLinksTest {
     void bridgesFederationAndAmqpConnectionsFollowTheLeader(@TempDir Path nearHome, @TempDir Path farHome)
             throws Exception {
         try (var far = TestEngine.withBrokerXml(farHome, file -> file.replace("<addresses>", QUEUES));
-                var near = TestEngine.withBrokerXml(
-                        nearHome,
-                        file -> file.replace(
-                                "<addresses>",
-                                LINKS.formatted(
-                                        far.port(),
-                                        TestEngine.CREDENTIAL.secretId(),
-                                        TestEngine.CREDENTIAL.secretKey())));
+                var near = linkedTo(far, nearHome);
                 var farClients = new ProtocolTestClients(far)) {
             exchange(near, far, farClients, "first leader");
 
@@ -98,6 +95,77 @@ class BrokerLinksTest {
             assertThat(near.take("fetched", 1)).containsExactly("for the next leader");
             exchange(near, far, farClients, "next leader");
         }
+    }
+
+    @Test
+    void linksResumeAfterAFailoverOfTheOtherBroker(@TempDir Path nearHome, @TempDir Path farHome) throws Exception {
+        try (var far = TestEngine.withBrokerXml(farHome, file -> file.replace("<addresses>", QUEUES));
+                var near = linkedTo(far, nearHome);
+                var nearClients = new ProtocolTestClients(near);
+                var session = nearClients.session(Protocol.CORE)) {
+            var federated = session.createConsumer(session.createQueue("shared"));
+            await().until(() -> far.gate("shared").getConsumerCount() == 1);
+
+            far.restart(() -> {
+                near.sendTo("outbox", "bridged", Duration.ZERO);
+                near.sendTo("sent", "sent", Duration.ZERO);
+            });
+            far.sendTo("fetched", "fetched", Duration.ZERO);
+            far.sendTo("shared", "federated", Duration.ZERO);
+
+            assertThat(far.take("inbox", 1)).containsExactly("bridged");
+            assertThat(far.take("sent", 1)).containsExactly("sent");
+            assertThat(near.take("fetched", 1)).containsExactly("fetched");
+            assertThat(federated.receive(30_000).getBody(String.class)).isEqualTo("federated");
+        }
+    }
+
+    @Test
+    void oversizedMessagesOfBridgesAndFederationBecomeDeadLetters(@TempDir Path nearHome, @TempDir Path farHome)
+            throws Exception {
+        var oversized = List.of("x".repeat(2000), "y".repeat(200_000));
+        try (var far = TestEngine.withBrokerXml(farHome, file -> file.replace("<addresses>", QUEUES));
+                var near = linkedTo(far, nearHome);
+                var nearClients = new ProtocolTestClients(near);
+                var farClients = new ProtocolTestClients(far)) {
+            limitSize(far, "inbox");
+            limitSize(near, "shared");
+
+            for (var text : List.of(oversized.get(0), oversized.get(1), "small")) {
+                nearClients.send(Protocol.AMQP, "outbox", text);
+                farClients.send(Protocol.CORE, "shared", text);
+            }
+
+            assertThat(nearClients.receive(Protocol.CORE, "shared").length()).isEqualTo("small".length());
+            assertThat(near.take("DLQ", 2)).isEqualTo(oversized);
+            assertThat(far.take("inbox", 1)).containsExactly("small");
+            assertThat(far.take("DLQ", 2)).isEqualTo(oversized);
+            await().until(() -> near.gate("outbox").getMessageCount() == 0);
+        }
+    }
+
+    @Test
+    void oversizedMessageOfABridgeIsAcceptedIfThereIsNoDeadLetterQueue(@TempDir Path nearHome, @TempDir Path farHome) {
+        try (var far = TestEngine.withBrokerXml(
+                        farHome, file -> file.replace("<addresses>", QUEUES).replace(">DLQ<", ">missing<"));
+                var near = linkedTo(far, nearHome)) {
+            limitSize(far, "inbox");
+
+            near.sendTo("outbox", "x".repeat(2000), Duration.ZERO);
+
+            assertThat(far.take("inbox", 1)).containsExactly("x".repeat(2000));
+        }
+    }
+
+    private static TestEngine linkedTo(TestEngine far, Path home) {
+        var links = LINKS.formatted(far.port(), TestEngine.CREDENTIAL.secretId(), TestEngine.CREDENTIAL.secretKey());
+        return TestEngine.withBrokerXml(home, file -> file.replace("<addresses>", links));
+    }
+
+    private static void limitSize(TestEngine engine, String queue) {
+        var record = engine.find(queue);
+        var limit = AttributeChanges.none().with(QueueAttribute.MAX_MESSAGE_BYTES, 1024);
+        TestEngine.now(engine.broker().update(record, limit.applyTo(record.attributes(), Limits.DEFAULT)));
     }
 
     private static void exchange(TestEngine near, TestEngine far, ProtocolTestClients farClients, String text)

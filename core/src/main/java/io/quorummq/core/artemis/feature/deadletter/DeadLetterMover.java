@@ -22,6 +22,7 @@ import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.impl.AckReason;
 import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
 import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
+import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -71,6 +72,34 @@ public final class DeadLetterMover {
             createDeadLetterQueue(from.getAddress(), settings);
         }
         return move(from, ref, settings.getDeadLetterAddress(), null, reason, false);
+    }
+
+    /**
+     * Stores a dead letter in place of a message that is being routed to a queue.
+     *
+     * @param own the dead-letter queue that the queue's attributes name, or null to use that of {@code broker.xml}
+     * @return false if no dead-letter queue accepts the message
+     */
+    public boolean storeInstead(
+            Queue queue, Message message, @Nullable SimpleString own, String reason, @Nullable Transaction tx)
+            throws Exception {
+        var settings = server.getAddressSettingsRepository()
+                .getMatch(queue.getAddress().toString());
+        var target = own == null ? settings.getDeadLetterAddress() : own;
+        if ((own == null && !hasDeadLetterDestination(settings)) || target.equals(queue.getAddress())) {
+            return false;
+        }
+        if (own == null && settings.isAutoCreateDeadLetterResources()) {
+            createDeadLetterQueue(queue.getAddress(), settings);
+        }
+        if (!canAccept(target, queue, message.getMessageID())) {
+            return false;
+        }
+        var routing = own == null ? null : RoutingType.ANYCAST;
+        var copy = deadLetter(queue, message, 0, target, routing, reason);
+        return server.getPostOffice()
+                        .route(copy, new RoutingContextImpl(tx).setRoutingType(routing), false, false, null)
+                == RoutingStatus.OK;
     }
 
     /** Creates the per-address dead-letter queue, as Artemis does when {@code broker.xml} enables this. */

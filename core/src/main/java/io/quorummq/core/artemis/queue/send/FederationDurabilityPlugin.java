@@ -64,6 +64,11 @@ public final class FederationDurabilityPlugin implements ActiveMQServerFederatio
         end();
     }
 
+    /** Returns whether the current thread is storing a federated message. */
+    boolean isStoring() {
+        return !storing.isEmpty() && storing.containsKey(Thread.currentThread());
+    }
+
     private void end() {
         var operation = storing.remove(Thread.currentThread());
         if (operation != null) {

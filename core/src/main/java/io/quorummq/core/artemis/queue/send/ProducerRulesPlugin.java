@@ -104,7 +104,8 @@ public final class ProducerRulesPlugin implements ActiveMQServerMessagePlugin {
                 }
                 return;
             }
-            policy.check(SendPath.CLIENT_QUEUE, send.withQueue(queue));
+            var isBridged = OversizedMessagePlugin.claimIfBridged(message);
+            policy.check(isBridged ? SendPath.BRIDGE_QUEUE : SendPath.CLIENT_QUEUE, send.withQueue(queue));
             governed = queue.rules().record().filter(QueueRecord::governed).isPresent();
             if (governed) {
                 MessageMapper.stamp(message, clock.millis());

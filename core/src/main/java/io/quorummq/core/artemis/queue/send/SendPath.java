@@ -63,6 +63,9 @@ public final class SendPath {
     /** Replaces {@link #CLIENT_BROKER} for a message to the management address, which the memory alarm exempts. */
     static final SendPath CLIENT_MANAGEMENT = new SendPath(DISK);
 
+    /** Replaces {@link #CLIENT_QUEUE} for a core bridge. {@link OversizedMessagePlugin} checks the size instead. */
+    static final SendPath BRIDGE_QUEUE = new SendPath(QUEUE_DELAYS, QUEUE_LENGTH);
+
     private final List<Step> steps;
 
     private SendPath(Step... steps) {

@@ -1,0 +1,99 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.queue.send;
+
+import io.quorummq.core.CmqException;
+import io.quorummq.core.artemis.feature.deadletter.DeadLetterMover;
+import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.GateQueueRegistry;
+import io.quorummq.core.artemis.queue.catalog.QueueLookup;
+import java.time.InstantSource;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.RoutingContext;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Dead-letters the messages of core bridges and core federation that exceed their queue's {@code maxMsgSize}. Neither
+ * can handle a rejection: the other broker would send the same message again without end.
+ */
+public final class OversizedMessagePlugin implements ActiveMQServerMessagePlugin {
+
+    private static final Logger LOG = LoggerFactory.getLogger(OversizedMessagePlugin.class);
+
+    private static final String REASON = "larger than maxMsgSize";
+
+    private final ActiveMQServer server;
+    private final QueueLookup lookup;
+    private final FederationDurabilityPlugin federation;
+    private final InstantSource clock;
+
+    public OversizedMessagePlugin(
+            ActiveMQServer server,
+            GateQueueRegistry queues,
+            FederationDurabilityPlugin federation,
+            InstantSource clock) {
+        this.server = server;
+        this.lookup = new QueueLookup(server, queues);
+        this.federation = federation;
+        this.clock = clock;
+    }
+
+    /**
+     * Takes over the size check if the message comes from a bridge, and returns whether it does. This must be called
+     * before routing, which removes the bridge's property.
+     */
+    static boolean claimIfBridged(Message message) {
+        var isBridged = message.getExtraBytesProperty(Message.HDR_BRIDGE_DUPLICATE_ID) != null;
+        if (isBridged) {
+            message.setUserContext(OversizedMessagePlugin.class, true);
+        }
+        return isBridged;
+    }
+
+    /** Never throws, because Artemis has already recorded the duplicate id and would accept a retry without storing it. */
+    @Override
+    public void beforeMessageRoute(Message message, RoutingContext context, boolean direct, boolean rejectDuplicates) {
+        var isFromBroker = message.getUserContext(OversizedMessagePlugin.class) != null || federation.isStoring();
+        // The dead letter itself is routed without rejecting duplicates.
+        if (!isFromBroker || !rejectDuplicates || context.getQueueCount() == 0) {
+            return;
+        }
+        try {
+            var queue = lookup.targetOf(message, context.getAddress(message));
+            if (queue.isPresent() && isOversized(message, queue.get())) {
+                deadLetter(message, queue.get(), context);
+            }
+        } catch (Exception e) {
+            LOG.error(
+                    "Failed to apply maxMsgSize to message {} from another broker to address {}; it is not dead-lettered",
+                    message.getMessageID(),
+                    message.getAddress(),
+                    e);
+        }
+    }
+
+    private static boolean isOversized(Message message, GateQueue queue) {
+        try {
+            ClientSend.rulesOf(queue).ifPresent(rules -> BodySizeRule.check(rules, message));
+            return false;
+        } catch (CmqException tooLarge) {
+            return true;
+        }
+    }
+
+    private void deadLetter(Message message, GateQueue queue, RoutingContext context) throws Exception {
+        var own = queue.rules().deadLetterTarget().orElse(null);
+        var isMoved =
+                new DeadLetterMover(server, clock).storeInstead(queue, message, own, REASON, context.getTransaction());
+        if (isMoved) {
+            context.clear().setReusable(false);
+        }
+        LOG.warn(
+                "Queue {}: message {} from another broker is larger than maxMsgSize; {}",
+                queue.getName(),
+                message.getMessageID(),
+                isMoved ? "it was dead-lettered" : "it is accepted because no dead-letter queue takes it");
+    }
+}

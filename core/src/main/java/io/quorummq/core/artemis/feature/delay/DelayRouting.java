@@ -111,6 +111,11 @@ final class DelayRouting implements ActiveMQServerMessagePlugin {
         if (due <= now) {
             return;
         }
+        if (context.getMirrorSource() != null) {
+            // Artemis mirrors a relative delay as it was sent, and it would start again in every copy.
+            message.setScheduledDeliveryTime(due);
+            message.reencode();
+        }
         var queues = new ArrayList<Queue>();
         context.getContexListing().values().forEach(list -> {
             queues.addAll(list.getDurableQueues());
@@ -131,11 +136,6 @@ final class DelayRouting implements ActiveMQServerMessagePlugin {
                 queues.stream().map(Queue::getID).toList());
         var wake = planner.wakeTime(ticket, message);
         var bucket = buckets.get(TimingWheel.place(wake, now));
-        if (context.getMirrorSource() != null) {
-            // Artemis mirrors a relative delay as it was sent, and it would start again when the page is read.
-            message.setScheduledDeliveryTime(due);
-            message.reencode();
-        }
         ticket.attachTo(message);
         if (server.getMirrorController() != null) {
             MirrorIds.record(message, id);

@@ -6,7 +6,12 @@ import static io.quorummq.core.artemis.engine.TestEngine.now;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.core.Limits;
 import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
+import io.quorummq.core.message.NewMessage;
+import io.quorummq.core.queue.AttributeChanges;
+import io.quorummq.core.queue.QueueAttribute;
+import io.quorummq.core.queue.QueueAttributes;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
 import java.nio.file.Files;
@@ -201,6 +206,43 @@ class MirrorTest {
         } finally {
             artemis.stop();
         }
+    }
+
+    @Test
+    void halfMessageIsMirroredAtItsCommitAndNotAgainByAReplay() throws Exception {
+        start("");
+        var attributes =
+                AttributeChanges.none().with(QueueAttribute.TRANSACTION, 1).with(QueueAttribute.REWIND, 3600);
+        var queue = source.create("payments", attributes.applyTo(QueueAttributes.DEFAULT, Limits.DEFAULT));
+        var halves = source.broker().halfMessages(queue);
+        var half = now(halves.prepare(List.of(new NewMessage("paid", Duration.ZERO)), "", LATER))
+                .get(0);
+        awaitBoth("payments", 0);
+
+        now(halves.confirm(half, "", true));
+        awaitBoth("payments", 1);
+        source.take("payments", 1);
+        awaitBoth("payments", 0);
+        now(source.broker().rewind(queue, clock.instant()));
+        source.send("behind the replay");
+        awaitBoth("orders", 1);
+
+        assertThat(source.take("payments", 1)).containsExactly("paid");
+        assertThat(target.counts("payments").active()).isZero();
+    }
+
+    @Test
+    void pushQueueIsMirroredWithoutItsSubscription() throws Exception {
+        start("");
+        var topics = new TestTopics(source);
+        topics.create("events");
+        var queue = "quorummq.push." + topics.subscribeHttp("events", "hook").id();
+
+        topics.publish("events", "pushed");
+
+        awaitBoth(queue, 1);
+        target.restart();
+        assertThat(target.gate(queue)).isNull();
     }
 
     private void start(String settings) throws Exception {

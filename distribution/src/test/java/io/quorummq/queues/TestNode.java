@@ -62,8 +62,12 @@ public final class TestNode implements AutoCloseable, InstantSource {
 
     /** Stops the node, advances its clock by the given time and starts it again. */
     public void restartAfter(Duration time) {
+        restart(() -> ahead = ahead.plus(time));
+    }
+
+    void restart(Runnable whileStopped) {
         node.close();
-        ahead = ahead.plus(time);
+        whileStopped.run();
         node = startNode();
     }
 

@@ -9,6 +9,6 @@ public interface Health {
     /** Returns whether this node has caught up with the leader, is in contact with a majority, and is not stopping. */
     boolean isReady();
 
-    /** Returns whether this node is the leader and has loaded its queues. */
+    /** Returns whether this node is the leader, has loaded its queues and has opened its ports. */
     boolean isLeader();
 }

@@ -358,9 +358,11 @@ public final class Node implements AutoCloseable {
 
         @Override
         public boolean isLeader() {
-            return shard.serving()
-                    .filter(serving -> serving.broker().isActive())
-                    .isPresent();
+            // The broker can be active before the HTTP port is open.
+            return isServing
+                    && shard.serving()
+                            .filter(serving -> serving.broker().isActive())
+                            .isPresent();
         }
     }
 }

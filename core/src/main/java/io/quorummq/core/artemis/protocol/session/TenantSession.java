@@ -516,6 +516,9 @@ public final class TenantSession extends ServerSessionImpl {
         var bare = removePrefix(named);
         try {
             checkDestination(bare, message);
+            if (usage.isCore() && getRoutingTypeFromPrefix(named, routing) == null && !shardRules.isRemote(bare)) {
+                new MissingQueuePolicy(server, this).requireQueue(bare);
+            }
         } catch (ActiveMQException rejection) {
             throw failTransaction(tx, rejection);
         }

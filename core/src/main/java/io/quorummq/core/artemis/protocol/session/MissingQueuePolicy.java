@@ -1,0 +1,70 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.session;
+
+import io.quorummq.core.artemis.feature.tenant.TenantResolver;
+import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.protocol.core.impl.PacketImpl;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.ServerSession;
+import org.apache.activemq.artemis.utils.CompositeAddress;
+
+/**
+ * Creates the missing queue for a core message without a routing type, or rejects the message. Artemis does this only
+ * for messages with a routing type, and confirms and drops the others. The JMS client of Artemis 1.x never sets one,
+ * and states the kind of destination in a prefix of its name.
+ */
+record MissingQueuePolicy(ActiveMQServer server, ServerSession session) {
+    /** Does nothing for a topic, or if another queue or a divert takes the message. */
+    void requireQueue(SimpleString destination) throws Exception {
+        var address = CompositeAddress.extractAddressName(destination);
+        if (!lacksQueue(address)) {
+            return;
+        }
+        if (!address.startsWith(PacketImpl.OLD_TEMP_QUEUE_PREFIX)) {
+            session.checkAutoCreate(QueueConfiguration.of(destination).setRoutingType(RoutingType.ANYCAST));
+        }
+        var settings = server.getAddressSettingsRepository().getMatch(address.toString());
+        if (lacksQueue(address) && !settings.isSendToDLAOnNoRoute()) {
+            throw new ActiveMQNonExistentQueueException(
+                    "queue " + destination + " does not exist and cannot be created automatically");
+        }
+    }
+
+    private boolean lacksQueue(SimpleString address) throws Exception {
+        if (!isForQueues(address)) {
+            return false;
+        }
+        var bindings = server.getPostOffice().getAddressManager().getBindingsForRoutingAddress(address);
+        // A wildcard subscription to topics is no substitute for a queue that the client has asked for.
+        return bindings == null
+                || bindings.getBindings().stream()
+                        .allMatch(binding -> hasQueuePrefix(address)
+                                && binding.getBindable() instanceof Queue queue
+                                && queue.getRoutingType() == RoutingType.MULTICAST);
+    }
+
+    private boolean isForQueues(SimpleString address) {
+        if (address.equals(server.getConfiguration().getManagementAddress())) {
+            return false;
+        }
+        var known = server.getAddressInfo(address);
+        if (known != null) {
+            return !known.getRoutingTypes().contains(RoutingType.MULTICAST);
+        }
+        if (address.startsWith(PacketImpl.OLD_TOPIC_PREFIX)
+                || address.startsWith(PacketImpl.OLD_TEMP_TOPIC_PREFIX)
+                || TenantResolver.isGeneratedName(address.toString())) {
+            return false;
+        }
+        var settings = server.getAddressSettingsRepository().getMatch(address.toString());
+        return hasQueuePrefix(address) || settings.getDefaultAddressRoutingType() == RoutingType.ANYCAST;
+    }
+
+    private static boolean hasQueuePrefix(SimpleString address) {
+        return address.startsWith(PacketImpl.OLD_QUEUE_PREFIX) || address.startsWith(PacketImpl.OLD_TEMP_QUEUE_PREFIX);
+    }
+}

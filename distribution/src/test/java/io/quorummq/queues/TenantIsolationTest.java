@@ -136,6 +136,19 @@ final class TenantIsolationTest extends SharedNodeTestBase {
     }
 
     @Test
+    void openWireNoLocalSubscriberMissesOnlyItsOwnMessages() throws Exception {
+        var user = shared.tenant("");
+        var session = user.session(Jms.OPENWIRE, "chat");
+        var topic = session.createTopic(user.address("news"));
+        var subscriber = session.createConsumer(topic, null, true);
+
+        session.createProducer(topic).send(session.createTextMessage("own"));
+        user.call("PublishMessage topicName=news msgBody=other");
+
+        assertThat(text(subscriber)).isEqualTo("other");
+    }
+
+    @Test
     void qpidJmsNeedsNoPrefix() throws Exception {
         var user = shared.tenant("");
         var session = user.session(Jms.AMQP);

@@ -115,7 +115,7 @@ final class EngineServer extends TenantSessionServer {
             SendLimits sendLimits,
             long unpagedIdleMessages) {
         super(configuration, security, context, sendLimits);
-        this.openWireClients = new OpenWireCallerTracker(security);
+        this.openWireClients = new OpenWireCallerTracker(this, security);
         this.owners = new XaOwnerRegistry(security, configuration.getManagementAddress(), this::getStorageManager);
         this.storage = storage;
         this.returning = new SuspendedConsumers(this, security::tenantOf);

@@ -11,6 +11,7 @@ import org.apache.activemq.artemis.api.core.BaseInterceptor;
 import org.apache.activemq.artemis.core.persistence.OperationContext;
 import org.apache.activemq.artemis.core.persistence.impl.journal.OperationContextImpl;
 import org.apache.activemq.artemis.core.security.SecurityAuth;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.jspecify.annotations.Nullable;
 
@@ -26,9 +27,11 @@ public final class OpenWireCallerTracker {
     private static final ThreadLocal<@Nullable Command> LAST = new ThreadLocal<>();
 
     private final CredentialSecurityManager security;
+    private final OpenWireConsumerClientIds consumerIds;
 
-    public OpenWireCallerTracker(CredentialSecurityManager security) {
+    public OpenWireCallerTracker(ActiveMQServer server, CredentialSecurityManager security) {
         this.security = security;
+        this.consumerIds = new OpenWireConsumerClientIds(server, security);
     }
 
     /**
@@ -56,6 +59,9 @@ public final class OpenWireCallerTracker {
                     LAST.set(new Command(client, OperationContextImpl.getContext()));
                 }
                 prefixClientId(arguments[0], (RemotingConnection) arguments[1]);
+                if (arguments[0].getClass().getSimpleName().equals("ConsumerInfo")) {
+                    consumerIds.complete(arguments[0], (RemotingConnection) arguments[1]);
+                }
                 unsafe.interceptOpenWire(arguments[0]);
                 OpenWireDuplicateBypass.inspect(arguments[0]);
                 yield true;

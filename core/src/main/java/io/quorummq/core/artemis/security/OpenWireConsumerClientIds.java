@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.security;
+
+import io.quorummq.core.artemis.feature.tenant.TenantResolver;
+import io.quorummq.core.artemis.storage.message.OpenWire;
+import io.quorummq.core.tenant.TenantName;
+import java.util.Arrays;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.core.config.WildcardConfiguration;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+
+/**
+ * Gives an OpenWire consumer the client ID of its connection. Artemis names durable subscriptions and implements
+ * no-local with the ID in the consumer's own command, which has no such field before version 10 of the protocol.
+ */
+record OpenWireConsumerClientIds(ActiveMQServer server, CredentialSecurityManager security) {
+    private static final WildcardConfiguration WILDCARDS = new WildcardConfiguration().setAnyWords('>');
+
+    /** Completes a {@code ConsumerInfo} command. */
+    void complete(Object consumer, RemotingConnection connection) throws ReflectiveOperationException {
+        var kind = consumer.getClass();
+        var destination = kind.getMethod("getDestination").invoke(consumer);
+        var id = connection.getClientID();
+        if (id == null || destination == null) {
+            return;
+        }
+        var topics =
+                (String) destination.getClass().getMethod("getPhysicalName").invoke(destination);
+        var setter = kind.getMethod("setClientId", String.class);
+        if (kind.getMethod("getSubscriptionName").invoke(consumer) instanceof String name) {
+            var tenant = security.tenantOf(
+                    CredentialSecurityManager.userOf(connection).orElse(null));
+            var asSent = tenant.nameOf(id);
+            if (kind.getMethod("getClientId").invoke(consumer) == null
+                    && (exists(tenant, escape(asSent) + "." + escape(name), topics)
+                            // Earlier releases stored the subscription under its name alone, and it may hold messages.
+                            || !exists(tenant, escape(name), topics))) {
+                setter.invoke(consumer, asSent);
+            }
+        } else if (!topics.startsWith(OpenWire.ADVISORY_PREFIX)) {
+            // Messages carry the ID with the tenant's prefix, and advisories carry the connection ID instead.
+            setter.invoke(consumer, id);
+        }
+    }
+
+    /** A subscription to several topics has a queue for each, with the topic at the end of its name. */
+    private boolean exists(TenantName tenant, String subscription, String topics) {
+        var wildcards = server.getConfiguration().getWildcardConfiguration();
+        return Arrays.stream(topics.split(",", -1))
+                .map(topic -> WILDCARDS.convert(topic, wildcards))
+                .anyMatch(address -> {
+                    var name = topics.contains(",") ? subscription + address : subscription;
+                    var queue = server.locateQueue(TenantResolver.queueOf(tenant, name));
+                    return queue != null
+                            && queue.getRoutingType() == RoutingType.MULTICAST
+                            && queue.getAddress().toString().equals(address);
+                });
+    }
+
+    private static String escape(String part) {
+        return part.replace("\\", "\\\\").replace(".", "\\.");
+    }
+}

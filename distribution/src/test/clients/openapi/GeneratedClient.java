@@ -43,5 +43,32 @@ public final class GeneratedClient {
         } catch (ApiException e) {
             System.out.println("second delete: " + e.getCode());
         }
+
+        // This library would serialize a raw body as JSON if the document declared it as anything but a string.
+        var type = "application/json";
+        messages.sendRaw(
+                QUEUE,
+                "{\"a\": 1}",
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                type,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null);
+        var binary = new NewMessage().body("/wA=").bodyEncoding(NewMessage.BodyEncodingEnum.BASE64);
+        messages.send(QUEUE, new SendRequest().addMessagesItem(binary), null);
+        for (var i = 0; i < 2; i++) {
+            var next = messages.receive(QUEUE, 1, 10, null, null).getMessages().get(0);
+            System.out.println("received " + next.getBody());
+        }
     }
 }

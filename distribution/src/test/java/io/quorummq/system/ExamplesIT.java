@@ -208,7 +208,9 @@ final class ExamplesIT {
                             "received hello 4711 {items=3}, same id: true",
                             "extended: true",
                             "left: 0",
-                            "second delete: 410");
+                            "second delete: 410",
+                            "received {\"a\": 1}",
+                            "received /wA=");
         }
     }
 

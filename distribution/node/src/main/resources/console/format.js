@@ -19,6 +19,11 @@ export function number(value) {
   return value?.toLocaleString("en", { maximumFractionDigits: value < 10 ? 1 : 0 }) ?? NONE;
 }
 
+/** Formats the messages of a queue, topic or overview, and marks a count that is provisional. */
+export function backlog({ messages, counting }) {
+  return counting ? `${number(messages)} (counting)` : number(messages);
+}
+
 export function count(value, noun) {
   return `${number(value)} ${noun}${value === 1 ? "" : "s"}`;
 }

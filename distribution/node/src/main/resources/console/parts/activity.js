@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
-import { age, number } from "../format.js";
+import { age, backlog, number } from "../format.js";
 import { html, useRef } from "../lib/preact.js";
 import { useQuery } from "../query.js";
 import { APART_MILLIS_MIN, perSecond, useHistory } from "../rates.js";
@@ -35,7 +35,7 @@ function useLastHour(counts) {
 export function Activity({ counts, charts = true }) {
   const history = useLastHour(counts);
   const tiles = {
-    Messages: number(counts.messages),
+    Messages: backlog(counts),
     Leased: number(counts.leased),
     Delayed: number(counts.delayed),
     Oldest: age(counts.oldestMillis, counts.timeMillis),

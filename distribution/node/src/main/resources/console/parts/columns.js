@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
-import { age, time } from "../format.js";
+import { age, backlog, time } from "../format.js";
 import { badge } from "./blocks.js";
 import { figures } from "./table.js";
 
 /** Columns shared by the queue and topic lists. */
 export function countColumns(nowMillis, rate, incomingTotal) {
   return [
-    figures("Messages", (row) => row.messages, "messages"),
+    { title: "Messages", cell: backlog, look: "figure", sort: "messages" },
     figures("Leased", (row) => row.leased),
     figures("Delayed", (row) => row.delayed),
     { title: "Oldest", cell: (row) => age(row.oldestMillis, nowMillis), look: "figure", sort: "oldest" },

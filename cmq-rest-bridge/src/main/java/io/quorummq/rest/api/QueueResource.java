@@ -56,6 +56,7 @@ public final class QueueResource {
                     integer("leasedMessages").as("inactiveMsgNum").required(),
                     integer("delayedMessages").as("delayMsgNum").required(),
                     integer("rewindableMessages").as("rewindMsgNum").required(),
+                    flag("counting"),
                     integer("createTime").required(),
                     integer("modifyTime").as("lastModifyTime").required());
 

@@ -45,6 +45,7 @@ public final class SubscriptionResource {
                     KEYS,
                     flag("signed"),
                     integer("messages").as("msgCount").required(),
+                    flag("counting"),
                     integer("createTime").required(),
                     integer("modifyTime").as("lastModifyTime").required());
 

@@ -29,6 +29,7 @@ public final class TopicResource {
     static final Schema TOPIC = SUMMARY.and(ATTRIBUTES)
             .and(
                     integer("messages").as("msgCount").required(),
+                    flag("counting"),
                     integer("createTime").required(),
                     integer("modifyTime").as("lastModifyTime").required());
 

@@ -166,6 +166,11 @@ final class InMemoryTopics implements TopicBroker {
     }
 
     @Override
+    public boolean isCounting(TopicName topic) {
+        return false;
+    }
+
+    @Override
     public long count(Topic topic) {
         return subscriptions(topic).stream().mapToLong(this::count).max().orElse(0);
     }

@@ -2,11 +2,12 @@
 package io.quorummq.core.management;
 
 /**
- * The statistics of one queue or the totals of several. They are approximate while messages change state. The last four
- * counters start when this node becomes the leader.
+ * The statistics of one queue or the totals of several. They are approximate while messages change state. The four
+ * totals from {@code added} on start when this node becomes the leader.
  *
  * @param paged how many of all messages are paged
  * @param oldest when the first visible message was produced, in milliseconds; 0 if there is none
+ * @param isCounting whether the counts are provisional, because the messages are still being counted after a start
  */
 public record QueueStatistics(
         long visible,
@@ -18,8 +19,9 @@ public record QueueStatistics(
         long added,
         long acknowledged,
         long expired,
-        long deadLettered) {
-    public static final QueueStatistics NONE = new QueueStatistics(0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
+        long deadLettered,
+        boolean isCounting) {
+    public static final QueueStatistics NONE = new QueueStatistics(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, false);
 
     public long messages() {
         return visible + leased + delayed;
@@ -41,6 +43,7 @@ public record QueueStatistics(
                 added + other.added,
                 acknowledged + other.acknowledged,
                 expired + other.expired,
-                deadLettered + other.deadLettered);
+                deadLettered + other.deadLettered,
+                isCounting || other.isCounting);
     }
 }

@@ -23,6 +23,7 @@ import java.util.Optional;
  * @param heldBack how many of the active messages are in memory and wait for an earlier message of their ordered group
  * @param isReadAheadBlocked whether held-back messages keep the queue from reading more of its paged messages
  * @param isPaused whether the queue delivers no messages
+ * @param isCounting whether the counts are provisional, because the messages are still being counted after a start
  */
 public record QueueCounts(
         long active,
@@ -37,7 +38,8 @@ public record QueueCounts(
         Optional<DeadLetter> deadLetter,
         long heldBack,
         boolean isReadAheadBlocked,
-        boolean isPaused) {
+        boolean isPaused,
+        boolean isCounting) {
     /** Creates the counts of a running queue without dead letters and ordered groups. */
     public QueueCounts(
             long active,
@@ -61,6 +63,7 @@ public record QueueCounts(
                 nextDelayed,
                 Optional.empty(),
                 0,
+                false,
                 false,
                 false);
     }

@@ -81,6 +81,11 @@ public final class CmqTopicService {
         return broker.count(topic);
     }
 
+    /** See {@link TopicBroker#isCounting}. */
+    public boolean isCounting(TopicName topic) {
+        return broker.isCounting(topic);
+    }
+
     /** Changes the given attributes and keeps the others. */
     public CompletionStage<Topic> set(TopicName name, OptionalInt maxMessageBytes, OptionalInt trace) {
         require(Permission.CHANGE, findOrThrow(name).name());

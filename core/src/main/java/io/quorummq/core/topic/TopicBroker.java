@@ -73,6 +73,12 @@ public interface TopicBroker {
     long count(Topic topic);
 
     /**
+     * Returns whether the counts of the topic and its subscriptions are provisional, because their messages are still
+     * being counted after a start. If so, they are counted next.
+     */
+    boolean isCounting(TopicName topic);
+
+    /**
      * Atomically gives every subscription, including JMS subscriptions, a copy of each message that matches its filter.
      * Fails with 6030/10650 if the topic has no subscription, with 6030/10730 if a message matches no filter, and with
      * the errors of {@link io.quorummq.core.queue.Broker#send} if a queue has no capacity.

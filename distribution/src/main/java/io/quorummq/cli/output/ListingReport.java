@@ -40,7 +40,8 @@ public record ListingReport(
                     rate("OUT/S", "acknowledgedPerSecond"),
                     rate("DEAD/S", "deadLetteredPerSecond"),
                     TableColumn.unlessZero("STUCK", "stuckConsumers"),
-                    TableColumn.unlessZero("PAUSED", "paused")));
+                    TableColumn.unlessZero("PAUSED", "paused"),
+                    TableColumn.unlessZero("COUNTING", "counting")));
     public static final ListingReport TOPICS = new ListingReport(
             PagedListAction.TOPICS,
             PagedListAction.CMQ_TOPICS,
@@ -51,7 +52,8 @@ public record ListingReport(
                     count("CONSUMERS", "consumers"),
                     age("OLDEST", "oldestMillis"),
                     rate("IN/S", "publishedPerSecond"),
-                    rate("OUT/S", "acknowledgedPerSecond")));
+                    rate("OUT/S", "acknowledgedPerSecond"),
+                    TableColumn.unlessZero("COUNTING", "counting")));
     public static final ListingReport TENANTS = new ListingReport(
             PagedListAction.TENANTS,
             null,

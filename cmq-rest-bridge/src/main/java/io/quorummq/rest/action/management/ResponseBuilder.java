@@ -33,6 +33,7 @@ final class ResponseBuilder {
                 .put("visible", counts.visible())
                 .put("leased", counts.leased())
                 .put("delayed", counts.delayed())
+                .flag("counting", counts.isCounting())
                 .put("consumers", counts.consumers())
                 .put("oldestMillis", counts.oldest())
                 .put("addedTotal", counts.added())

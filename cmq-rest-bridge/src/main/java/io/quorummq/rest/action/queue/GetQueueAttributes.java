@@ -49,6 +49,9 @@ public final class GetQueueAttributes implements Action {
         if (counts.isPaused()) {
             members.put("paused", 1);
         }
+        if (counts.isCounting()) {
+            members.put("counting", 1);
+        }
         members.put("createUin", 0);
         members.put("tags", List.of());
         return CompletableFuture.completedStage(Reply.of(members));

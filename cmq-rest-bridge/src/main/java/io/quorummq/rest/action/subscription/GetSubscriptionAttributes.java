@@ -35,6 +35,9 @@ public final class GetSubscriptionAttributes implements Action {
         members.put("subscriptionId", subscription.id());
         TargetParams.add(subscription.target(), members);
         FilterParams.add(subscription.filter(), members);
+        if (topics.isCounting(subscription.topic())) {
+            members.put("counting", 1);
+        }
         members.put("msgCount", topics.count(subscription));
         members.put("createTime", subscription.created().getEpochSecond());
         members.put("lastModifyTime", subscription.modified().getEpochSecond());

@@ -33,6 +33,9 @@ public final class GetTopicAttributes implements Action {
         members.put("maxMsgSize", topic.maxMessageBytes());
         members.put("msgRetentionSeconds", RETENTION_SECONDS);
         members.put("trace", topic.trace() ? 1 : 0);
+        if (topics.isCounting(topic.name())) {
+            members.put("counting", 1);
+        }
         members.put("msgCount", topics.count(topic));
         members.put("createTime", topic.created().getEpochSecond());
         members.put("lastModifyTime", topic.modified().getEpochSecond());

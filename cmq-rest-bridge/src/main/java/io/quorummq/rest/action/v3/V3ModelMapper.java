@@ -56,7 +56,7 @@ record V3ModelMapper(V3ApiVersion version, CmqQueueService queues, Caller caller
                         new GetQueueAttributes(),
                         Map.of("queueName", name),
                         "queueId queueName qps Bps maxMsgHeapNum pollingWaitSeconds msgRetentionSeconds visibilityTimeout maxMsgSize"
-                                + " rewindSeconds activeMsgNum inactiveMsgNum delayMsgNum rewindMsgNum minMsgTime createUin tags"));
+                                + " rewindSeconds activeMsgNum inactiveMsgNum delayMsgNum rewindMsgNum counting minMsgTime createUin tags"));
         model.put("MaxDelaySeconds", queues.limits().delay().toSeconds());
         model.put("Trace", attributes.trace());
         model.put("Transaction", QueueAttribute.TRANSACTION.of(attributes) == 1);
@@ -142,7 +142,7 @@ record V3ModelMapper(V3ApiVersion version, CmqQueueService queues, Caller caller
         var model = addTenantFields(read(
                 new GetTopicAttributes(),
                 Map.of("topicName", name),
-                "topicId topicName msgRetentionSeconds maxMsgSize qps filterType msgCount createUin tags"));
+                "topicId topicName msgRetentionSeconds maxMsgSize qps filterType msgCount counting createUin tags"));
         model.put("Trace", topic.trace());
         model.put("SubscriptionCount", queues.topics().subscriptions(topic).size());
         return model;
@@ -156,7 +156,7 @@ record V3ModelMapper(V3ApiVersion version, CmqQueueService queues, Caller caller
                         subscription.topic().value(),
                         "subscriptionName",
                         subscription.name().value()),
-                "topicName subscriptionName subscriptionId msgCount bindingKey endpoint filterTags protocol"
+                "topicName subscriptionName subscriptionId msgCount counting bindingKey endpoint filterTags protocol"
                         + " notifyStrategy notifyContentFormat");
         // This field is a numeric account ID, which credentials do not have.
         model.put("TopicOwner", 0);

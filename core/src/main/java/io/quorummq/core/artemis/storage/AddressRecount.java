@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
-import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.paging.PageTransactionInfo;
 import org.apache.activemq.artemis.core.paging.PagedMessage;
 import org.apache.activemq.artemis.core.paging.cursor.PageSubscription;
@@ -29,6 +28,7 @@ final class AddressRecount {
     private final Map<Long, QueueCount> queues = new HashMap<>();
     private final long lastPage;
     private final int lastPageMessages;
+    private long nextPage;
 
     /**
      * Records the end of the pages and the acknowledgements. The queues' counters count the changes from here on.
@@ -44,6 +44,7 @@ final class AddressRecount {
         try {
             var current = store.getCurrentPage();
             store.getCursorProvider().counterRebuildStarted();
+            nextPage = store.getFirstPage();
             lastPage = store.getCurrentWritingPage();
             lastPageMessages = current == null ? 0 : current.getNumberOfMessages();
             store.getCursorProvider().forEachSubscription(queue -> queues.put(queue.getId(), new QueueCount(queue)));
@@ -52,22 +53,28 @@ final class AddressRecount {
         }
     }
 
-    SimpleString address() {
-        return store.getAddress();
+    EnginePagingStore store() {
+        return store;
     }
 
-    /** Counts the messages, updates the queues' counters, and lets the cleanup of consumed pages begin. */
-    void run() throws Exception {
-        for (var page = store.getFirstPage(); page <= lastPage; page++) {
-            if (store.checkPageFileExists(page)) {
-                count(page);
-            }
+    /**
+     * Counts one page. After the last page, updates the queues' counters and lets the cleanup of consumed pages begin.
+     *
+     * @return whether the count is complete
+     */
+    boolean countNextPage() throws Exception {
+        if (nextPage <= lastPage && store.checkPageFileExists(nextPage)) {
+            count(nextPage);
+        }
+        if (++nextPage <= lastPage) {
+            return false;
         }
         for (var queue : queues.values()) {
             queue.finish();
         }
         store.getCursorProvider().counterRebuildDone();
         var unused = store.getCursorProvider().scheduleCleanup();
+        return true;
     }
 
     private void count(long page) throws Exception {

@@ -63,6 +63,7 @@ public class EnginePagingStore extends PagingStoreImpl implements HeldPagedMessa
     private final ConcurrentNavigableMap<Long, PageContent> contents = new ConcurrentSkipListMap<>();
     private final BooleanSupplier isConsumed = this::isConsumed;
     private volatile @Nullable PageKeeper keeper;
+    private volatile Runnable countRequested = () -> {};
     private volatile boolean isDestroyed;
     private volatile int queues;
     private int pagingQueues;
@@ -187,6 +188,15 @@ public class EnginePagingStore extends PagingStoreImpl implements HeldPagedMessa
     /** Returns a file in the directory of this address. */
     SequentialFile file(String name) throws Exception {
         return getFileFactory().createSequentialFile(name);
+    }
+
+    /** Moves this address ahead of the others if {@link PageRecount} has yet to count it. */
+    public void requestCount() {
+        countRequested.run();
+    }
+
+    void onCountRequest(Runnable listener) {
+        countRequested = listener;
     }
 
     PageSummaryFiles summaries() {

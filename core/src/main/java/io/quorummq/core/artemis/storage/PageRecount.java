@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -19,6 +19,7 @@ import org.slf4j.event.Level;
 /**
  * Counts the paged messages of all addresses in the background after a start, because the stored counters are only
  * periodic snapshots. Afterward it deletes the transaction records and large message files that no message refers to.
+ * An address whose count a client has asked for goes first.
  * It replaces Artemis' recount, which decodes every paged message and writes two transactions for every queue.
  */
 public final class PageRecount {
@@ -28,6 +29,12 @@ public final class PageRecount {
     private final StorageManager storage;
     private final Map<Long, PageTransactionInfo> transactions = new HashMap<>();
     private final Set<Long> unreferencedFiles = new HashSet<>();
+
+    /** The addresses that are left to count. Guarded by this. */
+    private final Set<AddressRecount> pending = new LinkedHashSet<>();
+
+    /** The pending addresses that clients have asked for, in the order of the requests. Guarded by this. */
+    private final Set<AddressRecount> requested = new LinkedHashSet<>();
 
     /** The number of addresses that have not been counted completely. */
     private int uncounted;
@@ -48,23 +55,23 @@ public final class PageRecount {
     }
 
     /** Starts the recount. Must be called when the journals have been loaded, before any client is accepted. */
-    public void start() {
+    public synchronized void start() {
         paging.forEachTransaction((id, transaction) -> {
             transactions.put(id, transaction);
             transaction.setOrphaned(true);
         });
-        var recounts = new ArrayList<AddressRecount>();
         for (var address : paging.getStoreNames()) {
             var store = address == null ? null : storeOf(address);
             if (store instanceof EnginePagingStore pages && pages.isStorePaging()) {
-                recounts.add(new AddressRecount(pages, transactions, this::keepFileOf));
+                var recount = new AddressRecount(pages, transactions, this::keepFileOf);
+                pending.add(recount);
+                pages.onCountRequest(() -> prioritize(recount));
             } else if (store != null) {
                 resetCounters(store);
             }
         }
-        uncounted = recounts.size();
-        recounts.forEach(recount -> paging.execute(() -> run(recount)));
-        paging.execute(this::deleteUnreferenced);
+        uncounted = pending.size();
+        paging.execute(this::step);
     }
 
     private @Nullable PagingStore storeOf(SimpleString address) {
@@ -86,9 +93,41 @@ public final class PageRecount {
         store.getCursorProvider().counterRebuildDone();
     }
 
-    private void run(AddressRecount recount) {
+    private synchronized void prioritize(AddressRecount recount) {
+        if (pending.contains(recount)) {
+            requested.add(recount);
+        }
+    }
+
+    /** Counts one page at a time, so that a requested address does not wait for a large backlog of another. */
+    private void step() {
+        var recount = next();
+        if (recount == null) {
+            deleteUnreferenced();
+            return;
+        }
+        if (advance(recount)) {
+            remove(recount);
+        }
+        paging.execute(this::step);
+    }
+
+    private synchronized @Nullable AddressRecount next() {
+        return (requested.isEmpty() ? pending : requested).stream().findFirst().orElse(null);
+    }
+
+    private synchronized void remove(AddressRecount recount) {
+        pending.remove(recount);
+        requested.remove(recount);
+        recount.store().onCountRequest(() -> {});
+    }
+
+    /** Returns whether the count of the address has ended, in success or failure. */
+    private boolean advance(AddressRecount recount) {
         try {
-            recount.run();
+            if (!recount.countNextPage()) {
+                return false;
+            }
             uncounted--;
         } catch (Exception e) {
             LOG.atLevel(paging.isStarted() ? Level.WARN : Level.DEBUG)
@@ -96,8 +135,9 @@ public final class PageRecount {
                     .log(
                             "Failed to count the paged messages of address {}. Its message counts may be wrong, and its"
                                     + " consumed pages are kept, until the next failover or restart.",
-                            recount.address());
+                            recount.store().getAddress());
         }
+        return true;
     }
 
     /** Does nothing unless every page was counted, because an unread page may refer to any record or file. */

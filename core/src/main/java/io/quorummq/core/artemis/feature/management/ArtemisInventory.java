@@ -5,6 +5,7 @@ import io.quorummq.core.Permission;
 import io.quorummq.core.artemis.feature.consumer.AcknowledgementMonitor;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.ProvisionalCounts;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.management.ActivityHistory;
 import io.quorummq.core.management.AddressConfiguration;
@@ -70,7 +71,8 @@ record ArtemisInventory(ActiveMQServer server, EngineContext context, TopicBroke
                 monitor().statusOf(queue));
     }
 
-    private static QueueStatistics countsOf(Queue queue) {
+    private QueueStatistics countsOf(Queue queue) {
+        var isCounting = new ProvisionalCounts(context).isCounting(queue);
         var leased = queue.getDeliveringCount()
                 + (queue instanceof GateQueue gate ? gate.table().leased() : 0);
         var delayed = queue.getScheduledCount();
@@ -86,7 +88,8 @@ record ArtemisInventory(ActiveMQServer server, EngineContext context, TopicBroke
                 queue.getMessagesAdded(),
                 queue.getMessagesAcknowledged(),
                 queue.getMessagesExpired(),
-                queue instanceof GateQueue gate ? gate.evictor().deadLettered() : queue.getMessagesKilled());
+                queue instanceof GateQueue gate ? gate.evictor().deadLettered() : queue.getMessagesKilled(),
+                isCounting);
     }
 
     @Override
@@ -116,7 +119,7 @@ record ArtemisInventory(ActiveMQServer server, EngineContext context, TopicBroke
                 && !address.getName().equals(server.getConfiguration().getManagementNotificationAddress());
     }
 
-    private static TopicSummary figuresOf(AddressInfo topic, String id, List<Binding> subscribers) {
+    private TopicSummary figuresOf(AddressInfo topic, String id, List<Binding> subscribers) {
         var counts = subscribers.stream()
                 .map(binding -> binding.getBindable() instanceof Queue queue ? countsOf(queue) : QueueStatistics.NONE)
                 .reduce(QueueStatistics.NONE, QueueStatistics::plus);

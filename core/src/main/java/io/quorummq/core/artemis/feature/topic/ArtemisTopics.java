@@ -5,6 +5,8 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.Permission;
 import io.quorummq.core.artemis.extension.CmqResourceIds;
 import io.quorummq.core.artemis.feature.tenant.TenantEngine;
+import io.quorummq.core.artemis.queue.EngineContext;
+import io.quorummq.core.artemis.queue.ProvisionalCounts;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.security.CallerPermissions;
 import io.quorummq.core.artemis.storage.commit.DuplicateSendHandler;
@@ -39,6 +41,7 @@ public final class ArtemisTopics implements TopicBroker {
     private final HttpDeliveries deliveries;
     private final CallerPermissions permissions;
     private final CmqTopicPublisher publisher;
+    private final ProvisionalCounts counts;
     private final InstantSource clock;
     private final FutureExecutor control;
 
@@ -54,7 +57,7 @@ public final class ArtemisTopics implements TopicBroker {
             CallerPermissions permissions,
             SendPolicy policy,
             DuplicateSendHandler repeatedSends,
-            InstantSource clock,
+            EngineContext context,
             FutureExecutor control) {
         this.server = server;
         this.catalog = engine.catalog();
@@ -62,8 +65,9 @@ public final class ArtemisTopics implements TopicBroker {
         this.subscriptions = engine.subscriptions();
         this.deliveries = deliveries;
         this.permissions = permissions;
+        this.clock = context.clock();
         this.publisher = new CmqTopicPublisher(server, engine.subscribers(), policy, repeatedSends, clock);
-        this.clock = clock;
+        this.counts = new ProvisionalCounts(context);
         this.control = control;
     }
 
@@ -187,6 +191,16 @@ public final class ArtemisTopics implements TopicBroker {
                 .filter(bound -> bound instanceof Queue queue && queue.getRoutingType() == RoutingType.MULTICAST)
                 .mapToLong(bound -> ((Queue) bound).getMessageCount())
                 .sum();
+    }
+
+    @Override
+    public boolean isCounting(TopicName topic) {
+        try {
+            return server.getPostOffice().getBindingsForAddress(TopicCatalog.addressOf(topic)).getBindings().stream()
+                    .anyMatch(binding -> binding.getBindable() instanceof Queue queue && counts.request(queue));
+        } catch (Exception e) {
+            throw new IllegalStateException("failed to find the subscriptions of topic " + topic, e);
+        }
     }
 
     @Override

@@ -19,6 +19,7 @@ import io.quorummq.core.artemis.feature.trace.TraceEngine;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.ProvisionalCounts;
 import io.quorummq.core.artemis.queue.QueueLeaseControl;
 import io.quorummq.core.artemis.queue.catalog.CaseConflicts;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
@@ -137,7 +138,7 @@ public final class ArtemisBroker implements Broker {
                 permissions,
                 policy,
                 repeatedSends,
-                context.clock(),
+                context,
                 control);
     }
 
@@ -363,6 +364,7 @@ public final class ArtemisBroker implements Broker {
     @Override
     public QueueCounts counts(QueueRecord queue) {
         var gate = gate(queue.name());
+        var isCounting = new ProvisionalCounts(context).request(gate);
         var first = Optional.ofNullable(gate.peekFirstMessage()).map(MessageReference::getMessage);
         var oldest = first.map(MessageMapper::enqueuedMillis)
                 .filter(enqueued -> enqueued > 0)
@@ -384,7 +386,8 @@ public final class ArtemisBroker implements Broker {
                 first.flatMap(MessageMapper::deadLetter),
                 gate.groups().heldBackCount(),
                 gate.isReadAheadBlocked(),
-                gate.isPaused());
+                gate.isPaused(),
+                isCounting);
     }
 
     @Override

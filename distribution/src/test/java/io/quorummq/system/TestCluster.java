@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A test cluster of the assembled product, configured to start quickly. */
-record TestCluster(ClusterSettings settings) {
+public record TestCluster(ClusterSettings settings) {
     /** The timeout for events that take only seconds on an idle machine. */
     static final Duration PATIENCE = Duration.ofMinutes(2);
     /**
@@ -43,7 +43,7 @@ record TestCluster(ClusterSettings settings) {
     }
 
     /** Returns a three-node cluster below the given directory that uses the given JVM options. */
-    static TestCluster in(Path directory, String javaOptions) {
+    public static TestCluster in(Path directory, String javaOptions) {
         return new TestCluster(ClusterSettings.plain(
                         new InstallationDirectory(DistributionLauncher.assembledDirectory()),
                         directory.resolve("nodes"))
@@ -62,7 +62,7 @@ record TestCluster(ClusterSettings settings) {
      * Creates the cluster without starting its nodes. If the machine lacks a required capability, the test is skipped
      * with a prominent log message, except in CI.
      */
-    LocalCluster create() throws Exception {
+    public LocalCluster create() throws Exception {
         for (var need : settings.needs()) {
             need.missing().ifPresent(MissingPrerequisite::skipTest);
         }

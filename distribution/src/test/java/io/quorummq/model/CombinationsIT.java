@@ -1,0 +1,133 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorummq.config.InstallationDirectory;
+import io.quorummq.system.TestCluster;
+import io.quorummq.testing.TestSeed;
+import io.quorummq.upgrade.OldRelease;
+import io.quorummq.upgrade.ReleaseFixtures;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs generated combinations of features on one shard and on a spread tenant, and compares both with the model.
+ * docs/internals/combination-testing.md describes its system properties.
+ */
+final class CombinationsIT {
+    private static final Logger LOG = LoggerFactory.getLogger(CombinationsIT.class);
+    private static final String PROPERTY = "quorummq.test.model.";
+
+    private final AtomicInteger clusters = new AtomicInteger();
+
+    @TempDir
+    private Path directory;
+
+    private InstallationDirectory installation;
+
+    @Test
+    @Timeout(value = 7, unit = TimeUnit.DAYS)
+    void consumersGetWhatTheManualPromises() throws Exception {
+        var release = System.getProperty(PROPERTY + "release");
+        installation = release == null
+                ? TestCluster.in(directory, "").settings().installation()
+                : OldRelease.assemble(ReleaseFixtures.valueOf(release), directory.resolve("release"));
+        var minutes = Integer.getInteger(PROPERTY + "minutes");
+        var end = Instant.now().plus(Duration.ofMinutes(minutes == null ? 0 : minutes));
+        var first = Integer.getInteger(PROPERTY + "round", 0);
+        var generator = new Generator(TestSeed.get());
+        var reports = new ArrayList<String>();
+        var wantedPairs = Objects.equals(minutes, 0) ? Generator.possiblePairs() : Set.<String>of();
+
+        for (var number = 0; reports.isEmpty() || Boolean.getBoolean(PROPERTY + "keep-going"); number++) {
+            var round = generator.next(minutes != null);
+            if (number < first) {
+                continue;
+            }
+            LOG.info(
+                    "Round {} runs {} scenarios on {}",
+                    number,
+                    round.scenarios().size(),
+                    round);
+            var onOneShard = new FutureTask<>(() -> report(round, false));
+            new Thread(onOneShard, "one-shard").start();
+            for (var report : List.of(report(round, true), onOneShard.get())) {
+                if (!report.isEmpty()) {
+                    LOG.error("Round {} has failed: {}", number, report);
+                    reports.add("Round " + number + ", " + report);
+                }
+            }
+            LOG.info(
+                    "The rounds so far have covered {} pairs",
+                    generator.coveredPairs().size());
+            if (Instant.now().isAfter(end) && generator.coveredPairs().containsAll(wantedPairs)) {
+                break;
+            }
+        }
+
+        assertThat(String.join("\n", reports)).isEmpty();
+    }
+
+    /** Describes the failures of a round, of which the first is shrunk, or returns an empty string. */
+    private String report(Round round, boolean isSpread) throws Exception {
+        var where = (isSpread ? "spread, " : "on one shard, ") + round;
+        Map<Scenario, Throwable> failures;
+        try {
+            failures = run(round, isSpread);
+        } catch (Exception | AssertionError e) {
+            LOG.error("The cluster has failed", e);
+            return where + ": " + e;
+        }
+        var text = new StringBuilder();
+        failures.forEach((scenario, failure) ->
+                text.append("\n").append(scenario).append("\n  ").append(failure.getMessage()));
+        if (!failures.isEmpty() && !Boolean.getBoolean(PROPERTY + "keep-going")) {
+            var failed = round.scenarios().stream()
+                    .filter(failures::containsKey)
+                    .findFirst()
+                    .orElseThrow();
+            var shrunk = new Shrinker(simpler -> run(simpler, isSpread).keySet()).shrink(round, failed);
+            text.append("\nThe first is shrunk to: ")
+                    .append(shrunk.scenarios().get(0))
+                    .append(", on ")
+                    .append(shrunk);
+        }
+        return failures.isEmpty() ? "" : where + text;
+    }
+
+    private Map<Scenario, Throwable> run(Round round, boolean isSpread) throws Exception {
+        var name = (isSpread ? "spread-" : "one-shard-") + clusters.incrementAndGet();
+        try (var cluster = new ModelCluster(
+                        installation, Files.createDirectory(directory.resolve(name)), round, isSpread);
+                var run = new RoundRun(round, cluster)) {
+            var hasPassed = false;
+            try {
+                var failures = run.run();
+                hasPassed = failures.isEmpty();
+                return failures;
+            } finally {
+                if (!hasPassed) {
+                    var logs = Path.of("target", "failed-clusters", name);
+                    cluster.keepLogs(logs);
+                    LOG.warn("The logs of the failed cluster are in {}", logs.toAbsolutePath());
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,135 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.model;
+
+import static io.quorummq.model.Feature.FULL_QUEUE;
+import static io.quorummq.model.Feature.SELECTOR;
+import static io.quorummq.model.Feature.SIZE_LIMIT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorummq.model.Client.RejectedException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The model: the messages that one scenario's consumer must get, according to the manual. */
+final class Expectation {
+    /** The clocks of a cluster and its clients differ by a little. */
+    private static final Duration CLOCK_TOLERANCE = Duration.ofMillis(500);
+
+    private final Scenario scenario;
+    private final ModelCluster cluster;
+    private final List<Outgoing> messages = new ArrayList<>();
+    private final Set<Integer> producerShards = new HashSet<>();
+    private Instant due = Instant.EPOCH;
+
+    Expectation(Scenario scenario, ModelCluster cluster) {
+        this.scenario = scenario;
+        this.cluster = cluster;
+    }
+
+    /** Records a send that began at the given time and was confirmed. */
+    void confirmed(List<Outgoing> sent, Instant begun) {
+        producerShards.add(cluster.shardOfProducer(scenario.zones().charAt(0)));
+        for (var message : sent) {
+            assertThat(exceedsQueueLimit(message) && !isSentThroughOutbox())
+                    .as("a body of %d bytes was accepted despite maxMsgSize", message.bytes())
+                    .isFalse();
+            if (isSelected(message)) {
+                messages.add(message);
+                delayedUntil(begun.plus(message.delay()));
+            }
+        }
+    }
+
+    /** Fails unless the manual gives a reason for the rejection. */
+    void rejected(List<Outgoing> sent, RejectedException rejection) {
+        var hasReason = scenario.has(FULL_QUEUE)
+                || sent.stream()
+                        .anyMatch(message ->
+                                mayBeOversize(message) || (scenario.sender().isHttp() && !isSelected(message)));
+        if (!hasReason) {
+            throw new AssertionError("a valid send was rejected: " + rejection.getMessage(), rejection);
+        }
+    }
+
+    void delayedUntil(Instant time) {
+        due = Collections.max(List.of(due, time));
+    }
+
+    void removed() {
+        messages.clear();
+        due = Instant.EPOCH;
+    }
+
+    /** Records the messages that were found among the dead letters because of their size. */
+    void foundOversize(List<Received> found) {
+        for (var letter : found) {
+            var message = messages.stream()
+                    .filter(any -> mayBeOversize(any) && any.asReceived().equals(letter))
+                    .findFirst();
+            assertThat(message).as("dead letter %s", letter).isPresent();
+            messages.remove(message.orElseThrow());
+        }
+        assertThat(messages).as("messages above maxMsgSize").noneMatch(this::exceedsQueueLimit);
+    }
+
+    int count() {
+        return messages.size();
+    }
+
+    /** Returns how long a consumer may have to wait for a message. */
+    Duration patience() {
+        return Client.PATIENCE.plusSeconds(
+                Math.max(0, Duration.between(Instant.now(), due).toSeconds()));
+    }
+
+    /** Fails unless these are the expected messages, in the promised order, and not before their time. */
+    void verify(List<Received> received) {
+        var expected = messages.stream().map(Outgoing::asReceived).toList();
+        // The messages of a login that has moved can overtake those that still wait on its former shard.
+        if (scenario.isOrdered()
+                && (producerShards.size() <= 1 || scenario.sender().isHttp())) {
+            assertThat(received).containsExactlyElementsOf(expected);
+        } else {
+            assertThat(received).containsExactlyInAnyOrderElementsOf(expected);
+        }
+        assertThat(Instant.now()).as("the end of the delay").isAfter(due.minus(CLOCK_TOLERANCE));
+    }
+
+    /** Works like {@link #verify} for pushed messages, which can be repeated. */
+    void verifyAtLeastOnce(List<Received> pushed) {
+        assertThat(Set.copyOf(pushed))
+                .isEqualTo(messages.stream().map(Outgoing::asReceived).collect(Collectors.toSet()));
+    }
+
+    private boolean isSelected(Outgoing message) {
+        return message.isRed() || !scenario.has(SELECTOR);
+    }
+
+    private boolean exceedsQueueLimit(Outgoing message) {
+        return scenario.has(SIZE_LIMIT) && Size.exceedsQueueLimit(message.bytes());
+    }
+
+    private boolean mayBeOversize(Outgoing message) {
+        var shards = Stream.concat(
+                Stream.concat(
+                        producerShards.stream(),
+                        Stream.of(cluster.shardOfProducer(scenario.zones().charAt(0)))),
+                scenario.zones().chars().skip(1).mapToObj(zone -> cluster.shardOf((char) zone)));
+        return (scenario.has(SIZE_LIMIT) && Size.mayExceedQueueLimit(message.bytes(), scenario.sender()))
+                || (Size.mayExceedForwardingLimit(message.bytes())
+                        && shards.distinct().count() > 1);
+    }
+
+    private boolean isSentThroughOutbox() {
+        var zones = scenario.zones();
+        return !scenario.sender().isHttp()
+                && cluster.shardOfProducer(zones.charAt(0)) != cluster.shardOf(zones.charAt(1));
+    }
+}

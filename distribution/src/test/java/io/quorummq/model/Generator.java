@@ -1,0 +1,139 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.model;
+
+import io.quorummq.model.Scenario.Flag;
+import io.quorummq.model.Scenario.Removal;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Generates rounds from a seed, and prefers the scenarios that combine things which have not met yet. */
+final class Generator {
+    private static final int SCENARIOS_PER_ROUND = 60;
+    private static final int CANDIDATES = 100;
+    private static final int ATTEMPTS_PER_CHAIN = 200;
+
+    /** Several copies of each huge message are in memory at once. */
+    private static final int HUGE_SCENARIOS_MAX = 3;
+
+    private static final int SURVEYED_ROUNDS = 3_000;
+
+    private final SplittableRandom random;
+    private final Set<String> covered = new HashSet<>();
+
+    Generator(long seed) {
+        random = new SplittableRandom(seed);
+    }
+
+    /** Returns the pairs that can meet in a scenario, by drawing so many scenarios that each of them appears. */
+    static Set<String> possiblePairs() {
+        var survey = new Generator(0);
+        for (var n = 0; n < SURVEYED_ROUNDS; n++) {
+            var round = survey.emptyRound(true);
+            Stream.generate(() -> survey.scenario(round, true))
+                    .limit(10)
+                    .forEach(any -> survey.covered.addAll(round.pairsOf(any)));
+        }
+        return survey.covered;
+    }
+
+    Set<String> coveredPairs() {
+        return covered;
+    }
+
+    /**
+     * Returns the next round.
+     *
+     * @param mayBeLong whether it may have three nodes, or wait for delays of minutes
+     */
+    Round next(boolean mayBeLong) {
+        var round = emptyRound(mayBeLong);
+        var mayWait = mayBeLong && random.nextInt(3) == 0;
+        var scenarios = new ArrayList<Scenario>();
+        while (scenarios.size() < SCENARIOS_PER_ROUND) {
+            var mayBeHuge =
+                    scenarios.stream().filter(any -> any.size().isHuge()).count() < HUGE_SCENARIOS_MAX;
+            // The scenarios that are left to chance combine more than pairs.
+            var best = Stream.generate(() -> scenario(round, mayWait))
+                    .filter(any -> mayBeHuge || !any.size().isHuge())
+                    .limit(random.nextBoolean() ? CANDIDATES : 1)
+                    .max(Comparator.comparingLong(any -> round.pairsOf(any).stream()
+                            .filter(pair -> !covered.contains(pair))
+                            .count()))
+                    .orElseThrow();
+            covered.addAll(round.pairsOf(best));
+            scenarios.add(best);
+        }
+        return round.with(scenarios);
+    }
+
+    private Round emptyRound(boolean mayHaveThreeNodes) {
+        var isOwnTenant = random.nextInt(4) == 0;
+        var disruptions = new ArrayList<Disruption>();
+        while (disruptions.size() < Scenario.STEPS - 1) {
+            // Few scenarios use the steps in the middle, while all have messages at rest before the last one.
+            var isQuiet = disruptions.size() >= Scenario.SEND_STEPS && random.nextBoolean();
+            var next = isQuiet && disruptions.size() < Scenario.STEPS - 2 ? Disruption.NONE : any(Disruption.values());
+            var isPossible = switch (next) {
+                case SPLIT -> !disruptions.contains(next);
+                case FAILOVER -> mayHaveThreeNodes && random.nextBoolean();
+                case RECREATED_TENANT -> isOwnTenant && disruptions.isEmpty();
+                default -> true;
+            };
+            if (isPossible) {
+                disruptions.add(next);
+            }
+        }
+        return new Round(isOwnTenant, disruptions, List.of());
+    }
+
+    private Scenario scenario(Round round, boolean mayWait) {
+        // The features are chosen first, or else those with many restrictions would be rare.
+        while (true) {
+            var features = Stream.generate(() -> any(Feature.values()))
+                    .filter(feature -> mayWait || !feature.takesMinutes())
+                    .distinct()
+                    .limit(random.nextInt(1, Scenario.FEATURES_MAX + 1))
+                    .toList();
+            var found = Stream.generate(() -> scenario(features))
+                    .limit(ATTEMPTS_PER_CHAIN)
+                    .filter(any -> new ScenarioRules(round, any).allow())
+                    .findFirst();
+            if (found.isPresent()) {
+                return found.get();
+            }
+        }
+    }
+
+    private Scenario scenario(List<Feature> features) {
+        var flags = EnumSet.noneOf(Flag.class);
+        Stream.of(Flag.values()).filter(flag -> random.nextInt(5) < 2).forEach(flags::add);
+        var names =
+                2 + features.stream().filter(Feature::leadsToNextDestination).count();
+        var zones = Stream.generate(() -> any("a", "b", "c")).limit(names).collect(Collectors.joining());
+        var removal = random.nextInt(4) == 0 ? any(Removal.CLEAR, Removal.RECREATE) : Removal.NONE;
+        var steps = Scenario.SEND_STEPS
+                + (int) features.stream().filter(Feature::needsClient).count();
+        return new Scenario(
+                any(Protocol.values()),
+                any(Protocol.values()),
+                any(Size.values()),
+                flags,
+                features,
+                zones,
+                removal,
+                removal == Removal.NONE ? 0 : random.nextInt(steps),
+                random.nextLong());
+    }
+
+    @SafeVarargs
+    private <T> T any(T... choices) {
+        return choices[random.nextInt(choices.length)];
+    }
+}

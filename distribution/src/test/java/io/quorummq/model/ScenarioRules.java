@@ -1,0 +1,138 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.model;
+
+import static io.quorummq.model.Feature.DEAD_LETTER;
+import static io.quorummq.model.Feature.DIVERT;
+import static io.quorummq.model.Feature.DUPLICATE_ID;
+import static io.quorummq.model.Feature.EXPIRY;
+import static io.quorummq.model.Feature.FULL_QUEUE;
+import static io.quorummq.model.Feature.HALF_MESSAGE;
+import static io.quorummq.model.Feature.LONG_DELAY;
+import static io.quorummq.model.Feature.LONG_RELEASE;
+import static io.quorummq.model.Feature.MOVE;
+import static io.quorummq.model.Feature.NO_LOCAL;
+import static io.quorummq.model.Feature.ORDERED_GROUP;
+import static io.quorummq.model.Feature.PAGING;
+import static io.quorummq.model.Feature.PREPARED;
+import static io.quorummq.model.Feature.PUSH;
+import static io.quorummq.model.Feature.REDRIVE;
+import static io.quorummq.model.Feature.REPLAY;
+import static io.quorummq.model.Feature.SELECTOR;
+import static io.quorummq.model.Feature.SHORT_DELAY;
+import static io.quorummq.model.Feature.SHORT_RELEASE;
+import static io.quorummq.model.Feature.SIZE_LIMIT;
+import static io.quorummq.model.Feature.TOPIC;
+import static io.quorummq.model.Feature.WILDCARD;
+
+import io.quorummq.model.Scenario.Flag;
+import io.quorummq.model.Scenario.Removal;
+import java.util.Set;
+
+/** Excludes the scenarios that a client cannot express, and those for which the manual promises no definite result. */
+record ScenarioRules(Round round, Scenario scenario) {
+    boolean allow() {
+        return canSend() && canReceive() && hasValidChain() && hasValidOptions() && hasValidRemoval() && fitsRound();
+    }
+
+    private boolean canSend() {
+        var sender = scenario.sender();
+        var isDelayed = scenario.has(SHORT_DELAY, LONG_DELAY);
+        var isPublish = scenario.isTopic(0);
+        if (scenario.has(Flag.TRANSACTED)
+                && (sender == Protocol.MQTT
+                        || scenario.has(HALF_MESSAGE, PREPARED, DUPLICATE_ID, SIZE_LIMIT, FULL_QUEUE))) {
+            return false;
+        }
+        if (sender.isHttp()) {
+            return scenario.size() != Size.EMPTY
+                    && scenario.size().compareTo(scenario.has(Flag.TRANSACTED) ? Size.SMALL : Size.JOURNAL_BUFFER) <= 0
+                    && !(isDelayed && (isPublish || scenario.has(EXPIRY)))
+                    && !scenario.has(Flag.NON_PERSISTENT)
+                    && !scenario.has(PREPARED)
+                    && !(scenario.has(HALF_MESSAGE) && sender == Protocol.REST);
+        }
+        return !scenario.has(HALF_MESSAGE)
+                && (sender == Protocol.CORE || !scenario.has(PREPARED))
+                && (sender.sendsProperties() || !scenario.has(SELECTOR, DUPLICATE_ID))
+                && (sender != Protocol.MQTT
+                        || !(isDelayed || scenario.has(ORDERED_GROUP) || scenario.has(Flag.NON_PERSISTENT)));
+    }
+
+    private boolean canReceive() {
+        var receiver = scenario.receiver();
+        if (scenario.has(SELECTOR, WILDCARD, NO_LOCAL) && !receiver.isJms()) {
+            return false;
+        }
+        if (scenario.has(PUSH) && (receiver != Protocol.REST || scenario.size().compareTo(Size.LARGE) > 0)) {
+            return false;
+        }
+        // An MQTT client can neither reject a message nor learn when its acknowledgement is durable.
+        return receiver != Protocol.BARE_AMQP
+                && !(receiver == Protocol.MQTT && scenario.has(DEAD_LETTER, REPLAY))
+                && !(scenario.size().isHuge()
+                        && (receiver.isHttp()
+                                || scenario.has(MOVE, REDRIVE, SHORT_RELEASE, LONG_RELEASE, REPLAY, FULL_QUEUE)));
+    }
+
+    private boolean hasValidChain() {
+        var chain = scenario.features().stream()
+                .filter(feature -> feature.kind() != Feature.Kind.OPTION)
+                .toList();
+        for (var i = 1; i < chain.size(); i++) {
+            var previous = chain.get(i - 1);
+            var next = chain.get(i);
+            var isNextATopic = next == TOPIC || next.kind() == Feature.Kind.SUBSCRIBER;
+            // Subscriptions and moves lead straight into a queue, and a message expires only in its first one.
+            if (previous.kind() == Feature.Kind.SUBSCRIBER
+                    || (isNextATopic && previous != DIVERT)
+                    || (next == DIVERT
+                            && (previous == TOPIC || previous == MOVE || previous.kind() == Feature.Kind.IN_QUEUE))
+                    || (next == EXPIRY && scenario.links().indexOf(EXPIRY) != scenario.firstQueue())
+                    || (next == EXPIRY && chain.subList(0, i).stream().anyMatch(Feature::needsClient))) {
+                return false;
+            }
+        }
+        // A redriven message is a new one, so a replay would also return the original.
+        return !(scenario.has(REDRIVE) && scenario.has(REPLAY));
+    }
+
+    private boolean hasValidOptions() {
+        var needsQueue = scenario.has(FULL_QUEUE, SIZE_LIMIT, ORDERED_GROUP, HALF_MESSAGE);
+        return !(scenario.hasSubscriber() && (needsQueue || scenario.has(Flag.NON_PERSISTENT)))
+                && !(scenario.has(SHORT_DELAY) && scenario.has(LONG_DELAY))
+                && !(scenario.has(HALF_MESSAGE, SIZE_LIMIT) && scenario.firstQueue() > 0)
+                && !(scenario.has(HALF_MESSAGE, PREPARED) && scenario.has(DUPLICATE_ID, SIZE_LIMIT, FULL_QUEUE, EXPIRY))
+                && !(scenario.has(SIZE_LIMIT) && scenario.has(DEAD_LETTER, FULL_QUEUE, DUPLICATE_ID))
+                && !(scenario.has(FULL_QUEUE)
+                        && scenario.has(PAGING, REDRIVE, REPLAY, DUPLICATE_ID, LONG_DELAY, SHORT_DELAY))
+                && !(scenario.has(ORDERED_GROUP)
+                        && scenario.has(SHORT_RELEASE, LONG_RELEASE)
+                        && !scenario.clientSteps().get(0).name().endsWith("RELEASE"))
+                && !(scenario.has(ORDERED_GROUP) && scenario.has(SHORT_RELEASE, LONG_RELEASE) && scenario.has(EXPIRY));
+    }
+
+    private boolean hasValidRemoval() {
+        if (scenario.removal() == Removal.NONE) {
+            return scenario.removalStep() == 0;
+        }
+        var place = scenario.restingPlace(scenario.removalStep());
+        var isNamedInSettings = place > 0
+                && Set.of(DEAD_LETTER, EXPIRY, DIVERT).contains(scenario.links().get(place - 1));
+        // A removal does not reach the messages that wait for a topic or divert before a full queue.
+        var mayWaitUpstream =
+                scenario.has(FULL_QUEUE) && place > (scenario.sender().isHttp() ? 1 : 0);
+        return !scenario.isTopic(place)
+                && !(mayWaitUpstream && place == scenario.firstQueue())
+                && !(scenario.removal() == Removal.RECREATE && isNamedInSettings)
+                && !(scenario.has(HALF_MESSAGE, PREPARED) && scenario.removalStep() == 0)
+                && !(scenario.has(SIZE_LIMIT) || scenario.size() == Size.FORWARDING_LIMIT);
+    }
+
+    private boolean fitsRound() {
+        var usesMqtt = scenario.sender() == Protocol.MQTT || scenario.receiver() == Protocol.MQTT;
+        var first = round.disruptions().get(0);
+        return !(round.isOwnTenant() && usesMqtt)
+                && !(scenario.has(PREPARED) && first == Disruption.SPLIT)
+                && !(scenario.has(PREPARED, HALF_MESSAGE) && first == Disruption.RECREATED_TENANT);
+    }
+}

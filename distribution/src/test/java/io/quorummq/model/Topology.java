@@ -1,0 +1,218 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.model;
+
+import static io.quorummq.model.Feature.DEAD_LETTER;
+import static io.quorummq.model.Feature.DIVERT;
+import static io.quorummq.model.Feature.EXPIRY;
+import static io.quorummq.model.Feature.FULL_QUEUE;
+import static io.quorummq.model.Feature.HALF_MESSAGE;
+import static io.quorummq.model.Feature.ORDERED_GROUP;
+import static io.quorummq.model.Feature.PAGING;
+import static io.quorummq.model.Feature.PUSH;
+import static io.quorummq.model.Feature.REDRIVE;
+import static io.quorummq.model.Feature.REPLAY;
+import static io.quorummq.model.Feature.SIZE_LIMIT;
+import static io.quorummq.model.Feature.TOPIC;
+
+import io.quorummq.push.TestEndpoint;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The destinations of one scenario, and the settings, diverts and subscriptions that connect them. */
+final class Topology implements AutoCloseable {
+    private final Scenario scenario;
+    private final ModelCluster cluster;
+    private final int number;
+    private final List<Destination> destinations;
+    private final Optional<TestEndpoint> endpoint;
+
+    Topology(Scenario scenario, ModelCluster cluster, int number) throws IOException {
+        this.scenario = scenario;
+        this.cluster = cluster;
+        this.number = number;
+        this.destinations = IntStream.rangeClosed(0, scenario.links().size())
+                .mapToObj(place -> new Destination(
+                        cluster.prefix(),
+                        "%c%d-%d.x".formatted(scenario.zones().charAt(place + 1), number, place),
+                        scenario.isTopic(place)))
+                .toList();
+        this.endpoint = scenario.has(PUSH) ? Optional.of(new TestEndpoint(() -> 200)) : Optional.empty();
+    }
+
+    Destination at(int place) {
+        return destinations.get(place);
+    }
+
+    Destination last() {
+        return at(destinations.size() - 1);
+    }
+
+    /** Returns the queue through which a redrive passes, which is in the zone of the producer. */
+    Destination redriveQueue() {
+        return new Destination(
+                cluster.prefix(), "%c%d-dead.x".formatted(scenario.zones().charAt(0), number), false);
+    }
+
+    /** Returns the queues for the messages that are too large for their way, if the scenario can have any. */
+    List<Destination> oversizeQueues() {
+        var hasOversize = scenario.has(SIZE_LIMIT) || scenario.size() == Size.FORWARDING_LIMIT;
+        return destinations.stream()
+                .filter(any -> hasOversize)
+                .map(Destination::deadLetters)
+                .toList();
+    }
+
+    List<Destination> queues() {
+        return Stream.of(
+                        destinations,
+                        oversizeQueues(),
+                        scenario.has(REDRIVE) ? List.of(redriveQueue()) : List.<Destination>of())
+                .flatMap(List::stream)
+                .filter(destination -> !destination.isTopic())
+                .toList();
+    }
+
+    /** Returns whether an outbox has messages for one of the destinations before the given one. */
+    boolean hasOutboxBefore(int place) {
+        var addresses =
+                destinations.stream().limit(place).map(Destination::address).toList();
+        return cluster.isSpread()
+                && cluster.outboxes().stream()
+                        .anyMatch(outbox -> addresses.stream().anyMatch(outbox.address()::startsWith));
+    }
+
+    List<TestEndpoint.Post> pushed() {
+        return endpoint.orElseThrow().posts;
+    }
+
+    String addressSettings() {
+        var xml = new StringBuilder();
+        for (var place = 0; place < destinations.size(); place++) {
+            var isDeadLettering = linkFrom(place, DEAD_LETTER);
+            xml.append("<address-setting match='%s'><dead-letter-address>%s</dead-letter-address>"
+                    .formatted(
+                            at(place).address(),
+                            (isDeadLettering ? at(place + 1) : at(place).deadLetters()).address()));
+            if (isDeadLettering) {
+                xml.append("<max-delivery-attempts>1</max-delivery-attempts>");
+            }
+            if (linkFrom(place, EXPIRY)) {
+                xml.append("<expiry-address>%s</expiry-address>"
+                        .formatted(at(place + 1).address()));
+            }
+            if (scenario.has(PAGING)) {
+                xml.append("<max-size-bytes>1</max-size-bytes><page-size-bytes>300K</page-size-bytes>");
+            }
+            if (scenario.has(FULL_QUEUE) && place == scenario.firstQueue()) {
+                xml.append("<max-size-messages>1</max-size-messages><address-full-policy>FAIL</address-full-policy>");
+            }
+            xml.append("</address-setting>");
+        }
+        return xml.toString();
+    }
+
+    String diverts() {
+        var place = scenario.links().indexOf(DIVERT);
+        return place < 0
+                ? ""
+                : """
+                  <divert name='%s-divert'><address>%1$s</address><forwarding-address>%s</forwarding-address>
+                  <exclusive>true</exclusive><routing-type>%s</routing-type></divert>
+                  """.formatted(
+                                at(place).address(),
+                                at(place + 1).address(),
+                                at(place + 1).isTopic() ? "MULTICAST" : "ANYCAST");
+    }
+
+    void create() throws Exception {
+        for (var destination : destinations) {
+            if (destination.isTopic()) {
+                cmq().call("DeclareTopic", destination, Map.of());
+            }
+        }
+        for (var queue : queues()) {
+            createQueue(queue);
+        }
+        if (endpoint.isPresent()) {
+            var push = Map.of("protocol", "http", "endpoint", endpoint.get().address(), "contentFormat", "SIMPLIFIED");
+            rest().call("PUT", last().path() + "/subscriptions/all", push);
+        } else if (scenario.hasSubscriber()) {
+            subscriber().subscribe(scenario, last(), 0, Duration.ZERO);
+        }
+    }
+
+    /** Creates a queue and the subscription that feeds it. */
+    void createQueue(Destination queue) throws Exception {
+        var place = destinations.indexOf(queue);
+        var isFirst = place == scenario.firstQueue();
+        rest().call("PUT", queue.path(), Map.of("orderedGroups", isFirst && scenario.has(ORDERED_GROUP)));
+        if (!(isFirst && scenario.has(SIZE_LIMIT))) {
+            rest().call("PATCH", queue.path(), "{\"maxMessageBytes\": null}");
+        }
+        if (isFirst && scenario.has(HALF_MESSAGE)) {
+            cmq().call("SetQueueAttributes", queue, Map.of("transaction", "1", "firstQueryInterval", "3600"));
+        }
+        if (scenario.has(REPLAY)
+                && place
+                        == scenario.restingPlace(
+                                Scenario.SEND_STEPS + scenario.clientSteps().indexOf(REPLAY))) {
+            rest().call("PATCH", queue.path(), Map.of("rewindSeconds", 7200));
+        }
+        if (linkFrom(place - 1, TOPIC)) {
+            rest().call(
+                            "PUT",
+                            at(place - 1).path() + "/subscriptions/all",
+                            Map.of("protocol", "queue", "endpoint", queue.name()));
+        }
+    }
+
+    /** Deletes the destinations, to which no settings may refer any more. */
+    void delete() throws Exception {
+        if (endpoint.isPresent()) {
+            rest().call("DELETE", last().path() + "/subscriptions/all");
+            pushed().clear();
+        } else if (scenario.hasSubscriber()) {
+            subscriber().unsubscribe(last());
+        }
+        for (var destination : Stream.concat(
+                        queues().stream(), destinations.stream().filter(Destination::isTopic))
+                .toList()) {
+            rest().call("DELETE", destination.path());
+        }
+    }
+
+    private boolean linkFrom(int place, Feature link) {
+        return place >= 0 && place == scenario.links().indexOf(link);
+    }
+
+    Client producer() {
+        return cluster.client(
+                scenario.sender(), cluster.producer(scenario.zones().charAt(0)), number);
+    }
+
+    Client consumer(Protocol protocol, Destination of) {
+        return cluster.client(protocol, cluster.consumer(of.zone()), number + 1);
+    }
+
+    JmsClient subscriber() {
+        return (JmsClient) consumer(scenario.receiver(), last());
+    }
+
+    RestClient rest() {
+        return (RestClient) consumer(Protocol.REST, last());
+    }
+
+    CmqApiClient cmq() {
+        return (CmqApiClient) consumer(Protocol.CMQ, last());
+    }
+
+    @Override
+    public void close() {
+        endpoint.ifPresent(TestEndpoint::close);
+    }
+}

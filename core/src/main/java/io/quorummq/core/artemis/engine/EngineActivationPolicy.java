@@ -63,6 +63,7 @@ final class EngineActivationPolicy extends PrimaryOnlyPolicy {
                 GroupingHandler groupingHandler,
                 Configuration configuration,
                 ActiveMQServer parentServer) {
+            WildcardIndex.install(postOffice, configuration.getWildcardConfiguration());
             return new EngineJournalLoader(server, queueFactory, context, repeatedSends, defersQueues);
         }
     }

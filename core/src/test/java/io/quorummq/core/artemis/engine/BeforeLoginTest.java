@@ -9,6 +9,7 @@ import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSSecurityException;
 import java.io.DataInputStream;
 import java.io.EOFException;
+import java.io.IOException;
 import java.net.SocketException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -110,13 +111,38 @@ final class BeforeLoginTest {
     }
 
     @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"XOAUTH2 | user=%s", "OAUTHBEARER | n,a=%s,"})
+    void repeatedFailuresOfATokenMechanismAreAnsweredLate(String mechanism, String user) throws Exception {
+        var response = user.formatted(ID) + "\1auth=Bearer %s\1\1";
+        try (var engine =
+                TestEngine.withBrokerXml(home, xml -> xml.replace("CORE,AMQP", "AMQP;saslMechanisms=" + mechanism))) {
+            for (var i = 0; i < FailedLoginPacer.PROMPT_FAILURES_MAX; i++) {
+                saslResponse(engine, mechanism, response.formatted("wrong"));
+            }
+            var start = System.nanoTime();
+            saslResponse(engine, mechanism, response.formatted("wrong"));
+
+            assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(FailedLoginPacer.DELAY);
+            assertThat(saslResponse(engine, mechanism, response.formatted(KEY))).endsWith(0x50, 0);
+        }
+    }
+
+    @ParameterizedTest
     @CsvSource({"'', 0", "AKIDengine, 0", "AKIDother, 1"})
     void plainLoginCannotClaimAnotherUser(String authorizationId, int outcome) throws Exception {
-        var response = authorizationId + "\0" + ID + "\0" + KEY;
-        var init = "\0\123\101\300" + (char) (10 + response.length()) + "\2\243\5PLAIN\240" + (char) response.length()
-                + response;
-        try (var engine = TestEngine.withLimits(home);
-                var client = new GatewayClient(engine.port())) {
+        try (var engine = TestEngine.withLimits(home)) {
+            assertThat(saslResponse(engine, "PLAIN", authorizationId + "\0" + ID + "\0" + KEY))
+                    .endsWith(0x50, outcome);
+        }
+    }
+
+    /** Returns the frame with which the engine responds to {@code sasl-init}. */
+    private static byte[] saslResponse(TestEngine engine, String mechanism, String response) throws IOException {
+        var fields = "\2\243" + (char) mechanism.length() + mechanism + "\240" + (char) response.length() + response;
+        var init = "\0\123\101\300" + (char) fields.length() + fields;
+        try (var client = new GatewayClient(engine.port())) {
             var input =
                     new DataInputStream(client.write("AMQP\3\1\0\0").socket().getInputStream());
             input.skipNBytes(8);
@@ -124,7 +150,7 @@ final class BeforeLoginTest {
 
             client.write("\0\0\0" + (char) (8 + init.length()) + "\2\1\0\0" + init);
 
-            assertThat(input.readNBytes(input.readInt() - 4)).endsWith(0x50, outcome);
+            return input.readNBytes(input.readInt() - 4);
         }
     }
 

@@ -16,6 +16,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
 public final class RequestParams {
     private final Map<String, String> values;
     private final Optional<Page.Window> window;
+    private final Consumer<String> onRead;
 
     /**
      * Wraps the given parameters.
@@ -37,8 +39,23 @@ public final class RequestParams {
 
     /** Wraps the parameters of a request that may have a {@linkplain #window() window}. */
     public RequestParams(Map<String, String> values, Optional<Page.Window> window) {
+        this(values, window, name -> {});
+    }
+
+    private RequestParams(Map<String, String> values, Optional<Page.Window> window, Consumer<String> onRead) {
         this.values = values;
         this.window = window;
+        this.onRead = onRead;
+    }
+
+    /** Returns the same parameters, which report the name of each one whose value is read. */
+    public RequestParams reportingReadsTo(Consumer<String> listener) {
+        return new RequestParams(values, window, listener);
+    }
+
+    /** Returns the parameters that an action derives from these. Their reads are reported to the same listener. */
+    public RequestParams derived(Map<String, String> others) {
+        return new RequestParams(others, Optional.empty(), onRead);
     }
 
     /**
@@ -61,6 +78,7 @@ public final class RequestParams {
 
     /** Returns the value of a parameter. An empty value counts as absent. */
     public Optional<String> text(String name) {
+        onRead.accept(name);
         return Optional.ofNullable(values.get(name)).filter(value -> !value.isEmpty());
     }
 
@@ -211,6 +229,7 @@ public final class RequestParams {
         for (var parameter : values.entrySet()) {
             var key = parameter.getKey();
             if (key.length() > name.length() && key.charAt(name.length()) == '.' && key.startsWith(name)) {
+                onRead.accept(key);
                 elements.put(index(key, name.length() + 1), parameter.getValue());
             }
         }

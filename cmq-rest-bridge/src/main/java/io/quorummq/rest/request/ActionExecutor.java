@@ -23,9 +23,11 @@ import io.quorummq.rest.action.Route;
 import io.quorummq.rest.action.ShardChoice;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -83,6 +85,7 @@ final class ActionExecutor {
         private final Broker broker;
         private final BiConsumer<CompletableFuture<?>, Duration> waits;
         private final CompletableFuture<Reply> reply = new CompletableFuture<>();
+        private final Set<String> usedParameters = ConcurrentHashMap.newKeySet(1);
         private @Nullable Action action;
 
         /** Whether the request's queue or move is on another shard, which executes and audits the request. */
@@ -100,7 +103,8 @@ final class ActionExecutor {
                         ? actions.namedByShard(request.action())
                         : actions.named(request.action());
                 action = named;
-                var params = request.params();
+                var params =
+                        named.isAudited() ? request.params().reportingReadsTo(usedParameters::add) : request.params();
                 var asked = params.text("tenant").map(TenantName::new);
                 var isOfActingTenant = named.shardChoice() == ShardChoice.ACTING_TENANT;
                 var own = isOfActingTenant ? queues.as(account(), asked) : queues.asTenantManager(account(), asked);
@@ -176,7 +180,7 @@ final class ActionExecutor {
                         request.callerId(),
                         action.name()
                                 + (performed == null ? ", with unknown outcome, " : " ")
-                                + request.formatParameters());
+                                + request.formatParameters(usedParameters));
             }
             if (performed != null) {
                 var didNothing = onlyReads()

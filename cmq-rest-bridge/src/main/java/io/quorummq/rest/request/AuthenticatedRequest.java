@@ -4,7 +4,9 @@ package io.quorummq.rest.request;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.core.Accounts;
+import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.Page;
+import io.quorummq.core.message.NameRules;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.RequestParams;
 import java.io.ByteArrayOutputStream;
@@ -110,17 +112,18 @@ public record AuthenticatedRequest(
     }
 
     /**
-     * Formats the action's own parameters, which are the only ones that begin with a lowercase letter, for the audit
-     * log. Resource names come first because the log truncates long lines.
+     * Formats the action's own parameters for the audit log: those that it has used, and the others that begin with a
+     * lowercase letter. The log truncates long lines, so unused parameters come last and resource names first.
      */
-    String formatParameters() {
-        return parameters.entrySet().stream()
-                .filter(parameter -> !parameter.getKey().isEmpty()
-                        && Character.isLowerCase(parameter.getKey().charAt(0)))
-                .sorted(Comparator.comparing((Map.Entry<String, String> parameter) ->
-                                !parameter.getKey().matches("(queue|topic|subscription)Name|targetQueue"))
-                        .thenComparing(Map.Entry::getKey))
-                .map(parameter -> parameter.getKey() + "=" + withoutSecrets(parameter.getKey(), parameter.getValue()))
+    String formatParameters(Set<String> used) {
+        return parameters.keySet().stream()
+                .filter(name -> used.contains(name) || (!name.isEmpty() && Character.isLowerCase(name.charAt(0))))
+                .sorted(Comparator.comparing((String name) -> !used.contains(name))
+                        .thenComparing(name -> !name.matches("(queue|topic|subscription)Name|targetQueue"))
+                        .thenComparing(Comparator.naturalOrder()))
+                .map(name -> name + "="
+                        + LineSanitizer.of(
+                                withoutSecrets(name, parameters.getOrDefault(name, "")), NameRules.LENGTH_MAX))
                 .collect(Collectors.joining(" "));
     }
 

@@ -34,8 +34,12 @@ final class QueueParams {
     private static RequestParams withWholePolicy(RequestParams params, QueueAttributes current) {
         var merged = new HashMap<String, String>();
         current.deadLetterPolicy().map(QueueParams::members).ifPresent(merged::putAll);
-        params.all().keySet().forEach(name -> params.text(name).ifPresent(value -> merged.put(name, value)));
-        var whole = new RequestParams(merged);
+        params.all().forEach((name, value) -> {
+            if (!value.isEmpty()) {
+                merged.put(name, value);
+            }
+        });
+        var whole = params.derived(merged);
         require(whole, QUEUE);
         require(whole, POLICY);
         var isByCount = whole.integer(POLICY).orElseThrow() == 0;

@@ -35,7 +35,7 @@ record V3ActionAdapter(String name, Action action, Map<String, String> renamed, 
             parameters.keySet().removeIf(key -> key.startsWith("msgTag"));
             parameters.put("routingKey", keys.get(0));
         }
-        return action.perform(queues, new RequestParams(parameters), caller).thenApply(reply -> {
+        return action.perform(queues, params.derived(parameters), caller).thenApply(reply -> {
             var members = V3ModelMapper.pick(reply.members(), answered);
             if (traffic() == TrafficClass.SEND) {
                 members.put("Result", true);

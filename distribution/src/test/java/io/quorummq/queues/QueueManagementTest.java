@@ -23,6 +23,8 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.LogManager;
@@ -200,6 +202,14 @@ final class QueueManagementTest {
             call("CreateTopic topicName=audited");
             call("Subscribe topicName=audited subscriptionName=hook protocol=http signatureKey=secretKey"
                     + " endpoint=https://hooks.example.invalid/secretPath");
+            call("CreateQueue queueName=sunk");
+            call("CreateQueue queueName=sink deadLetterQueueName=sunk policy=0 maxReceiveCount=3");
+            call("Subscribe topicName=audited subscriptionName=padded protocol=queue endpoint=sink a="
+                    + "p".repeat(5_000)
+                    + IntStream.range(0, 200)
+                            .mapToObj(i -> " b" + i + "=" + "padding".repeat(5))
+                            .collect(Collectors.joining()));
+            call("UnbindDeadLetterQueue queueName=sink");
             jms.createProducer()
                     .setProperty("_AMQ_ResourceName", "queue.com.seen")
                     .setProperty("_AMQ_OperationName", "removeAllMessages")
@@ -209,11 +219,14 @@ final class QueueManagementTest {
             logger.removeAppender(appender);
         }
 
-        assertThat(log.toString().lines())
+        assertThat(log.toString().lines().map(line -> line.replaceFirst("p{1000}… b0=padding.*", "...")))
                 .containsExactly(
                         ADMIN + ": PurgeQueue queueName=two?lines",
                         ADMIN + ": Subscribe subscriptionName=hook topicName=audited"
                                 + " endpoint=https://hooks.example.invalid/**** protocol=http signatureKey=****",
+                        ADMIN
+                                + ": Subscribe subscriptionName=padded topicName=audited endpoint=sink protocol=queue a=...",
+                        ADMIN + ": UnbindDeadLetterQueue queueName=sink",
                         ADMIN + ": removeAllMessages on queue.com.seen by activemq.management");
     }
 

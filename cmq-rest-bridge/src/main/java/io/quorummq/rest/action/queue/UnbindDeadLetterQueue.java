@@ -22,4 +22,9 @@ public final class UnbindDeadLetterQueue implements Action {
     public Route route(RequestParams params) {
         return Route.toQueue(params);
     }
+
+    @Override
+    public boolean isAudited() {
+        return true;
+    }
 }

@@ -2,21 +2,27 @@
 package io.quorummq.core.artemis.limit;
 
 import io.quorummq.core.artemis.protocol.selector.SelectorDepthLimit;
+import io.quorummq.core.artemis.protocol.selector.SelectorRewriter;
 import io.quorummq.core.artemis.protocol.selector.XPathCost;
 import io.quorummq.core.limit.ResourceLimit;
 import io.quorummq.core.limit.ResourceLimits;
+import java.util.Objects;
+import java.util.regex.Pattern;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the names and selectors that messaging clients choose. A name is repeated in memory, metrics and logs, and the
- * cost of matching an address is its number of words raised to the number of wildcards. The names of existing addresses
- * and queues are never rejected.
+ * Limits the names and selectors that messaging clients choose. A name is repeated in memory, metrics and logs, and
+ * each of its words is a node in the tree of addresses. The names of existing addresses and queues are never rejected.
  */
 public final class TextLimits {
+    /** Matches what Qpid JMS appends to the name of a shared subscription to make it the name of a link. */
+    private static final Pattern LINK_SUFFIX = Pattern.compile("\\|[a-z0-9-]{1,32}$");
+
     private final ActiveMQServer server;
     private final ResourceLimits limits;
     private final RejectionRecorder rejections;
@@ -56,9 +62,9 @@ public final class TextLimits {
     private void checkPart(SimpleString name, RemotingConnection client) throws LimitExceededException {
         if (server.getAddressInfo(name) == null && server.locateQueue(name) == null) {
             var delimiter = server.getConfiguration().getWildcardConfiguration().getDelimiter();
-            require(ResourceLimit.NAME_LENGTH, name.length(), "name", client);
-            require(ResourceLimit.NAME_WORDS, count(delimiter, name) + 1, "name", client);
-            require(ResourceLimit.NAME_WILDCARDS, wildcardsIn(name), "name", client);
+            require(ResourceLimit.NAME_LENGTH, name.length(), "name", client.getRemoteAddress());
+            require(ResourceLimit.NAME_WORDS, count(delimiter, name) + 1, "name", client.getRemoteAddress());
+            require(ResourceLimit.NAME_WILDCARDS, wildcardsIn(name), "name", client.getRemoteAddress());
         }
     }
 
@@ -81,28 +87,54 @@ public final class TextLimits {
         return name.chars().filter(character -> character == wanted).count();
     }
 
-    /** Checks a name that is not matched against patterns, such as a client id. */
+    /** Checks a name that is not matched against patterns, such as a client id, unless a subscription already has it. */
     public void checkLabel(String kind, @Nullable CharSequence label, RemotingConnection client)
             throws LimitExceededException {
-        require(ResourceLimit.NAME_LENGTH, label == null ? 0 : label.length(), kind, client);
-    }
-
-    /** Checks the selector of a consumer or the filter of a queue. */
-    public void checkSelector(@Nullable CharSequence selector, RemotingConnection client)
-            throws LimitExceededException {
-        if (selector != null) {
-            require(ResourceLimit.SELECTOR_LENGTH, selector.length(), "selector", client);
-            // The depth limit, which is checked later, also bounds the work of this scan.
-            if (!SelectorDepthLimit.isTooDeep(selector.toString())) {
-                require(ResourceLimit.XPATH_COST, XPathCost.of(selector), "selector", client);
-            }
+        if (label != null && label.length() > limits.max(ResourceLimit.NAME_LENGTH) && !isInNameOfQueue(label)) {
+            require(ResourceLimit.NAME_LENGTH, label.length(), kind, client.getRemoteAddress());
         }
     }
 
-    private void require(ResourceLimit limit, long actual, String kind, RemotingConnection client)
+    /** Each protocol joins the client id and the subscription name in its own way, and may escape them. */
+    private boolean isInNameOfQueue(CharSequence label) {
+        var part = LINK_SUFFIX.matcher(label).replaceFirst("");
+        return server.getPostOffice()
+                .getAllBindings()
+                .map(Binding::getUniqueName)
+                .filter(name -> name.length() >= part.length())
+                .anyMatch(name -> name.toString().replace("\\", "").contains(part.replace("\\", "")));
+    }
+
+    /** Checks the filter of a queue, unless it exists with this filter. Clients declare a subscription to resume it. */
+    public void checkFilter(SimpleString queue, @Nullable SimpleString filter, RemotingConnection client)
             throws LimitExceededException {
+        var existing = filter == null ? null : server.locateQueue(queue);
+        var stored = existing == null ? null : existing.getFilter();
+        if (stored == null || !Objects.equals(filter, SelectorRewriter.asSent(stored.getFilterString()))) {
+            checkSelector(filter, client);
+        }
+    }
+
+    /** Checks the selector of a consumer. */
+    public void checkSelector(@Nullable CharSequence selector, RemotingConnection client)
+            throws LimitExceededException {
+        if (selector != null) {
+            checkSelector(selector, client.getRemoteAddress());
+        }
+    }
+
+    /** Checks a selector, and names its origin in the log if it is rejected. */
+    public void checkSelector(CharSequence selector, String client) throws LimitExceededException {
+        require(ResourceLimit.SELECTOR_LENGTH, selector.length(), "selector", client);
+        // The depth limit, which is checked later, also bounds the work of this scan.
+        if (!SelectorDepthLimit.isTooDeep(selector.toString())) {
+            require(ResourceLimit.XPATH_COST, XPathCost.of(selector), "selector", client);
+        }
+    }
+
+    private void require(ResourceLimit limit, long actual, String kind, String client) throws LimitExceededException {
         if (actual > limits.max(limit)) {
-            throw rejections.reject(limit, client.getRemoteAddress()).withConsequence("The " + kind + " has " + actual);
+            throw rejections.reject(limit, client).withConsequence("The " + kind + " has " + actual);
         }
     }
 }

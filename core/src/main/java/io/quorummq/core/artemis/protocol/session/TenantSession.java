@@ -268,7 +268,7 @@ public final class TenantSession extends ServerSessionImpl {
         var address = removePrefix(queue.getAddress());
 
         admission.limits().texts().checkName(name, remotingConnection);
-        admission.limits().texts().checkSelector(queue.getFilterString(), remotingConnection);
+        admission.limits().texts().checkFilter(name, queue.getFilterString(), remotingConnection);
         var isNested = admission.security().owners().isMultiTenant() && CompositeAddress.isFullyQualified(name);
         // The next leader would not know which tenant owns an address with a random name.
         if (isNested

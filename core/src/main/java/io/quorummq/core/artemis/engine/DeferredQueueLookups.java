@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.engine;
 import io.quorummq.core.artemis.extension.AddressLookups;
 import io.quorummq.core.artemis.extension.DeferredQueues;
 import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.artemis.protocol.selector.ManagementFilters;
 import java.util.List;
 import java.util.function.Predicate;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -49,23 +50,29 @@ final class DeferredQueueLookups {
         }
     }
 
-    /** Intercepts the lookups of management requests. Must be called before the first control is registered. */
-    static void install(ManagementService management, DeferredQueues deferred) {
-        PrivateField.replace(ManagementServiceImpl.class, "registries", management, new Controls(deferred));
+    /**
+     * Intercepts the lookups of management requests, and applies {@link ManagementFilters} to the controls of queues.
+     * Must be called before the first control is registered.
+     */
+    static void install(ManagementService management, DeferredQueues deferred, ManagementFilters.Limit limit) {
+        PrivateField.replace(ManagementServiceImpl.class, "registries", management, new Controls(deferred, limit));
     }
 
     private static final class Controls extends ControlRegistries {
         private final DeferredQueues deferred;
+        private final ManagementFilters.Limit limit;
 
-        Controls(DeferredQueues deferred) {
+        Controls(DeferredQueues deferred, ManagementFilters.Limit limit) {
             this.deferred = deferred;
+            this.limit = limit;
         }
 
         /** Returns the control with a name such as {@code queue.orders}. */
         @Override
         public @Nullable Object getByName(String name) {
             load(name.substring(name.indexOf('.') + 1));
-            return super.getByName(name);
+            var control = super.getByName(name);
+            return control instanceof QueueControl queue ? ManagementFilters.guard(queue, limit) : control;
         }
 
         @Override

@@ -242,7 +242,11 @@ final class EngineServer extends TenantSessionServer {
     @Override
     public PagingManager createPagingManager() throws Exception {
         replaceQueueFactory(new GateQueueFactory(this, context, branches, paging));
-        DeferredQueueLookups.install(getManagementService(), deferredQueues());
+        DeferredQueueLookups.install(
+                getManagementService(),
+                deferredQueues(),
+                filter ->
+                        context.part(ResourceLimitEngine.class).texts().checkSelector(filter, "a management request"));
         paging.limitGlobalSize(getConfiguration());
         return super.createPagingManager();
     }

@@ -14,6 +14,7 @@ import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
 import io.quorummq.core.artemis.feature.management.MessageSelector;
 import io.quorummq.core.limit.ResourceLimit;
 import jakarta.jms.JMSException;
+import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
 import java.io.IOException;
@@ -24,6 +25,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.api.jms.management.JMSManagementHelper;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,6 +58,10 @@ final class ClientTextTest {
 
     private interface Request {
         void send(TestEngine engine, String text) throws Exception;
+    }
+
+    private interface SubscriptionRequest {
+        MessageConsumer send(Session session) throws JMSException;
     }
 
     private interface SessionRequest {
@@ -276,6 +283,86 @@ final class ClientTextTest {
                     assertThat(consumer.receive(30_000).getBody(String.class)).isEqualTo("z");
                 }
             }
+        }
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void filterOfAManagementOperationIsCheapAndLimited() throws Exception {
+        try (var engine = TestEngine.withLimits(home);
+                var connection = engine.core()) {
+            engine.create();
+            var session = connection.createSession();
+            var producer = session.createProducer(session.createQueue("orders"));
+            for (var last : List.of("y", "z")) {
+                var message = session.createTextMessage(last);
+                message.setStringProperty("note", "a".repeat(300) + last);
+                producer.send(message);
+            }
+
+            assertThat(manage(session, "countMessages", EXPENSIVE)).isEqualTo("[1]");
+            assertThat(manage(session, "countMessages", "")).isEqualTo("[2]");
+            assertThat(manage(session, "listMessagesAsJSON", EXPENSIVE)).containsOnlyOnce("note");
+            assertThat(manage(session, "changeMessagesPriority", EXPENSIVE, 7)).isEqualTo("[1]");
+            assertThat(manage(session, "moveMessages", "NOT (" + EXPENSIVE + ")", "DLQ"))
+                    .isEqualTo("[1]");
+            assertThat(manage(session, "removeMessages", "note =")).contains("Invalid filter: note =");
+            assertThat(manage(session, "removeMessages", "XPATH '//a[count(//a[count(//a) > 0]) > 0]'"))
+                    .contains("xpath-cost-max");
+            assertThat(manage(session, "removeMessages", EXPENSIVE)).isEqualTo("[1]");
+            assertThat(engine.take("DLQ", 1)).containsExactly("y");
+        }
+    }
+
+    private static String manage(Session session, String operation, Object... parameters) throws JMSException {
+        var replies = session.createTemporaryQueue();
+        var request = session.createMessage();
+        JMSManagementHelper.putOperationInvocation(request, "queue.orders", operation, parameters);
+        request.setJMSReplyTo(replies);
+        session.createProducer(session.createQueue("activemq.management")).send(request);
+        return session.createConsumer(replies).receive(30_000).getBody(String.class);
+    }
+
+    /** Artemis matches settings with a regular expression that has nested repetitions, which a line break fails. */
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void wildcardsInSettingsAreCheapForANameThatAlmostMatches() throws Exception {
+        var settings = "<address-settings><address-setting match='a.#'/><address-setting match='*.*.*.*.#'/>";
+        try (var engine = TestEngine.withBrokerXml(home, xml -> xml.replace("<address-settings>", settings));
+                var clients = new ProtocolTestClients(engine)) {
+            var name = "a.".repeat(126) + "\u2028z";
+
+            clients.send(Protocol.AMQP, name, "served");
+
+            assertThat(engine.engine().server().getAddressInfo(SimpleString.of(name)))
+                    .isNotNull();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"core, false", "core, true", "AMQP, false", "AMQP, true"})
+    void storedSubscriptionWithLongerTextsCanBeResumed(String protocol, boolean isShared) throws Exception {
+        var id = "client." + "c".repeat(3_000);
+        var name = "name." + "n".repeat(3_000);
+        var selector = "a IS NULL OR a = '" + "x".repeat(300) + "'";
+        SubscriptionRequest subscribe = session -> isShared
+                ? session.createSharedDurableConsumer(session.createTopic("news"), name, selector)
+                : session.createDurableConsumer(session.createTopic("news"), name, selector, false);
+        try (var engine = TestEngine.withLimits(home, "name-length-max=10000");
+                var connection = protocol.equals("core") ? engine.core(id) : engine.amqp(id)) {
+            subscribe.send(connection.createSession());
+        }
+        try (var engine = TestEngine.withLimits(home, "selector-length-max=256");
+                var connection = protocol.equals("core") ? engine.core(id) : engine.amqp(id)) {
+            var session = connection.createSession();
+            var topic = session.createTopic("news");
+            session.createProducer(topic).send(session.createTextMessage("kept"));
+
+            var consumer = subscribe.send(session);
+
+            assertThat(consumer.receive(30_000).getBody(String.class)).isEqualTo("kept");
+            assertThatThrownBy(() -> session.createDurableConsumer(topic, name + "2"))
+                    .hasMessageContaining("name-length-max");
         }
     }
 }

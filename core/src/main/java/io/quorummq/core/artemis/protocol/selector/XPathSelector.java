@@ -37,9 +37,10 @@ public final class XPathSelector extends JAXPXPathEvaluator {
         super(expression, newParser());
     }
 
-    /** Must be called before the first selector is parsed, because Artemis caches them. */
+    /** Must be called before the first selector is parsed. */
     public static void install() {
-        XPathExpression.XPATH_EVALUATOR_FACTORY = XPathSelector::new;
+        XPathExpression.XPATH_EVALUATOR_FACTORY =
+                expression -> ManagementFilters.evaluatorOf(expression).orElseGet(() -> new XPathSelector(expression));
     }
 
     private static DocumentBuilder newParser() {

@@ -160,6 +160,16 @@ final class ConsoleTest {
     }
 
     @Test
+    void guessesDoNotLockOutAKeyThatHasJustLoggedIn() throws Exception {
+        stranger.loggedIn(add("regular", KEY));
+
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> stranger.logIn("regular", "wrong").statusCode() == 429);
+
+        assertThat(stranger.logIn("regular", KEY).statusCode()).isLessThan(300);
+    }
+
+    @Test
     void callsUseCurrentPermissionsOfLoggedInUser() throws Exception {
         var user = stranger.loggedIn(add("limited", KEY));
         var create = Map.of("queueName", "made", "SecretId", TestNode.CREDENTIAL.secretId());

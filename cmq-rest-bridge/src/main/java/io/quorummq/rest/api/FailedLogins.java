@@ -1,12 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.api;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.quorummq.core.credential.FailedLoginPacer;
+import io.quorummq.rest.transport.RecentLogins;
 import java.net.InetAddress;
-import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -14,6 +11,7 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -27,29 +25,51 @@ final class FailedLogins {
 
     private static final int FAILURES_OF_USER_MAX = 5;
     private static final int FAILURES_OF_ADDRESS_MAX = 30;
+    private static final Duration WAIT_MAX = Duration.ofSeconds(10);
     private static final int IPV6_NETWORK_BYTES = 8;
 
     /** The user name under which all failures of an address are counted. No credential has it. */
     private static final String ANY_USER = "";
 
     private final InstantSource clock;
+    private final RecentLogins recent;
 
     /** In the order of creation, which is also the order of expiry. */
     private final Map<Client, Failures> failures = new LinkedHashMap<>();
 
     FailedLogins(InstantSource clock) {
         this.clock = clock;
+        this.recent = new RecentLogins(clock);
     }
 
     /**
-     * Returns whether the key may be verified. Repeating one wrong key is not guessing, so a client with an outdated
-     * key does not block those that share its address and user name.
+     * Returns the time after which the key may be verified, or an empty result if it is rejected unverified. After
+     * several wrong keys, new keys take turns, however many connections send them. Repeating one wrong key is not
+     * guessing, so a client with an outdated key does not delay those that share its address and user name.
      */
-    synchronized boolean allows(InetAddress address, String user, String key) {
-        var known = failures.isEmpty() ? null : current(Client.of(address, user));
-        return known == null
-                || known.count < FAILURES_OF_USER_MAX
-                || (known.wrongKeys.size() < FAILURES_OF_USER_MAX && !known.wrongKeys.contains(fingerprint(key)));
+    synchronized Optional<Duration> reserveTurn(InetAddress address, String user, String key) {
+        var client = Client.of(address, user);
+        var known = failures.isEmpty() ? null : current(client);
+        if (known == null || known.count < FAILURES_OF_USER_MAX || recent.contains(client.fingerprint(key))) {
+            return Optional.of(Duration.ZERO);
+        }
+        if (known.wrongKeys.contains(client.fingerprint(key))) {
+            return Optional.empty();
+        }
+        if (known.wrongKeys.size() < FAILURES_OF_USER_MAX) {
+            return Optional.of(Duration.ZERO);
+        }
+        var now = clock.instant();
+        var turn = (known.lastTurn.isAfter(now) ? known.lastTurn : now).plus(FailedLoginPacer.DELAY);
+        if (turn.isAfter(now.plus(WAIT_MAX))) {
+            return Optional.empty();
+        }
+        known.lastTurn = turn;
+        return Optional.of(Duration.between(now, turn));
+    }
+
+    void succeeded(InetAddress address, String user, String key) {
+        recent.add(Client.of(address, user).fingerprint(key));
     }
 
     /**
@@ -58,13 +78,15 @@ final class FailedLogins {
      * @param exists whether the user exists; an address gets only a few entries for invented names
      */
     synchronized boolean failed(InetAddress address, String user, String key, boolean exists) {
+        var client = Client.of(address, user);
+        recent.remove(client.fingerprint(key));
         var isOverLimit = ++entry(Client.of(address, ANY_USER)).count > FAILURES_OF_ADDRESS_MAX;
         if (isOverLimit && !exists) {
             return true;
         }
-        var ofUser = entry(Client.of(address, user));
+        var ofUser = entry(client);
         if (ofUser.wrongKeys.size() < FAILURES_OF_USER_MAX) {
-            ofUser.wrongKeys.add(fingerprint(key));
+            ofUser.wrongKeys.add(client.fingerprint(key));
         }
         return ++ofUser.count > FAILURES_OF_USER_MAX || isOverLimit;
     }
@@ -98,20 +120,15 @@ final class FailedLogins {
         return created;
     }
 
-    private static long fingerprint(String text) {
-        try {
-            return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)))
-                    .getLong();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this Java runtime does not support SHA-256", e);
-        }
-    }
-
     /** A user name at an IPv4 address or in an IPv6 network, since one machine can use a whole such network. */
     private record Client(String network, String user) {
         static Client of(InetAddress address, String user) {
             var bytes = address.getAddress();
             return new Client(HexFormat.of().formatHex(bytes, 0, Math.min(bytes.length, IPV6_NETWORK_BYTES)), user);
+        }
+
+        long fingerprint(String key) {
+            return RecentLogins.fingerprint(network, user, key);
         }
     }
 
@@ -119,6 +136,7 @@ final class FailedLogins {
         private final Instant since;
         private final Set<Long> wrongKeys = new HashSet<>(2);
         private long count;
+        private Instant lastTurn = Instant.MIN;
 
         Failures(Instant since) {
             this.since = since;

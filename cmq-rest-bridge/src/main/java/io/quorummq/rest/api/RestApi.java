@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
@@ -54,7 +55,12 @@ public final class RestApi {
             InstantSource clock,
             SecureRandom random) {
         this.requests = requests;
-        this.authenticator = new RestAuthenticator(credentials, settings.restAllowsPlaintext(), clock, random);
+        this.authenticator = new RestAuthenticator(
+                credentials,
+                settings.restAllowsPlaintext(),
+                clock,
+                random,
+                wait -> CompletableFuture.delayedExecutor(wait.toMillis(), TimeUnit.MILLISECONDS));
         this.bodyBytesMax = settings.maxRequestBytes();
         this.credentials = credentials;
     }

@@ -11,10 +11,13 @@ import io.quorummq.rest.transport.HttpLogins;
 import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.eclipse.jetty.http.HttpFields;
 
 /** Authenticates the requests of the REST API with a built-in credential or an external login. */
@@ -31,8 +34,15 @@ final class RestAuthenticator {
     private final FailedLogins failedExternalLogins;
 
     private final RejectionLog rejections;
+    private final Function<Duration, Executor> delays;
 
-    RestAuthenticator(Credentials credentials, boolean allowsPlaintext, InstantSource clock, SecureRandom random) {
+    RestAuthenticator(
+            Credentials credentials,
+            boolean allowsPlaintext,
+            InstantSource clock,
+            SecureRandom random,
+            Function<Duration, Executor> delays) {
+        this.delays = delays;
         this.credentials = credentials;
         this.allowsPlaintext = allowsPlaintext;
         this.passwords = new PasswordVerifier(random);
@@ -43,7 +53,7 @@ final class RestAuthenticator {
 
     /**
      * Returns the {@linkplain Credential#account account} of the request's user. A {@link Problem} is thrown or fails
-     * the future. Only an external login that is not cached completes later, on a thread that must not be blocked.
+     * the future. An external login that is not cached, and a login that waits for its turn, complete later, on a thread that must not be blocked.
      */
     CompletableFuture<String> authenticate(
             HttpFields headers, InetAddress client, boolean isTls, List<X509Certificate> certificates) {
@@ -63,18 +73,15 @@ final class RestAuthenticator {
             throw loginRequired();
         }
         var user = name.substring(0, Math.min(name.length(), USER_CHARACTERS_MAX));
-        verify(user, password, client);
-        return CompletableFuture.completedFuture(user);
+        return turnOf(failedLogins, user, password, client).thenApply(turn -> verify(user, password, client));
     }
 
     /** The error does not reveal whether the user exists; the log does. */
-    private void verify(String user, String password, InetAddress client) {
-        if (!failedLogins.allows(client, user, password)) {
-            throw tooManyFailures(user, client);
-        }
+    private String verify(String user, String password, InetAddress client) {
         var keys = credentials.find(user).map(Credential::keys).orElse(List.of());
         if (keys.stream().anyMatch(key -> passwords.matches(key, password))) {
-            return;
+            failedLogins.succeeded(client, user, password);
+            return user;
         }
         if (failedLogins.failed(client, user, password, !keys.isEmpty())) {
             throw tooManyFailures(user, client);
@@ -89,21 +96,28 @@ final class RestAuthenticator {
     private CompletableFuture<String> verifyExternal(
             LoginRequest login, String user, String password, InetAddress client) {
         var counted = HttpLogins.throttledName(user);
-        if (!failedExternalLogins.allows(client, counted, password)) {
-            throw tooManyFailures(counted, client);
-        }
-        return logIn(login, client).thenApply(result -> {
-            // Guesses that were sent at the same time have all passed the first check.
-            if (!failedExternalLogins.allows(client, counted, password)) {
-                throw tooManyFailures(counted, client);
-            }
-            if (result instanceof LoginResult.Accepted accepted) {
-                return accepted.credential().account();
-            }
-            throw failedExternalLogins.failed(client, counted, password, true)
-                    ? tooManyFailures(counted, client)
-                    : wrongKey();
-        });
+        return turnOf(failedExternalLogins, counted, password, client)
+                .thenCompose(turn -> logIn(login, client))
+                // Guesses that were sent at the same time have all had their first turn at once.
+                .thenCompose(result ->
+                        turnOf(failedExternalLogins, counted, password, client).thenApply(turn -> result))
+                .thenApply(result -> {
+                    if (result instanceof LoginResult.Accepted accepted) {
+                        failedExternalLogins.succeeded(client, counted, password);
+                        return accepted.credential().account();
+                    }
+                    throw failedExternalLogins.failed(client, counted, password, true)
+                            ? tooManyFailures(counted, client)
+                            : wrongKey();
+                });
+    }
+
+    /** Completes when the key may be verified. */
+    private CompletableFuture<Void> turnOf(FailedLogins failures, String user, String key, InetAddress client) {
+        var wait = failures.reserveTurn(client, user, key).orElseThrow(() -> tooManyFailures(user, client));
+        return wait.isZero()
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.runAsync(() -> {}, delays.apply(wait));
     }
 
     /** Tokens and certificates cannot be guessed, so their failures are not limited. */

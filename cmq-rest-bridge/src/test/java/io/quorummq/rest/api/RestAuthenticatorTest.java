@@ -11,12 +11,15 @@ import io.quorummq.rest.http.FakeDirectory;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.eclipse.jetty.http.HttpFields;
@@ -33,6 +36,7 @@ final class RestAuthenticatorTest {
             "imported",
             new Credential("imported", HashedKey.hashPassword("secret", RANDOM)));
 
+    private final List<Duration> delays = new ArrayList<>();
     private Instant now = Instant.EPOCH;
     private RestAuthenticator authenticator = authenticator(false);
 
@@ -64,16 +68,33 @@ final class RestAuthenticatorTest {
     }
 
     @Test
-    void guessingBlocksOnlyThatUserAtThatAddressForAMinute() {
+    void guessingDelaysOnlyThatUserAtThatAddressForAMinute() {
         for (var i = 0; i < 5; i++) {
             assertThat(login("shop:guess" + i, "2001:db8::" + i)).isEqualTo("UNAUTHENTICATED");
         }
 
-        assertThat(login("shop:older", "2001:db8::99")).isEqualTo("TOO_MANY_FAILED_LOGINS");
+        assertThat(login("shop:guess5", "2001:db8::99")).isEqualTo("TOO_MANY_FAILED_LOGINS");
+        assertThat(login("shop:new:er", "2001:db8::99")).isEqualTo("shop");
         assertThat(login("imported:secret", "2001:db8::99")).isEqualTo("imported");
         assertThat(login("shop:older", "2001:db8:1::1")).isEqualTo("shop");
         now = now.plusSeconds(60);
         assertThat(login("shop:older", "2001:db8::99")).isEqualTo("shop");
+        assertThat(delays).containsExactly(Duration.ofSeconds(1), Duration.ofSeconds(2));
+    }
+
+    @Test
+    void floodOfGuessesIsNotVerifiedAndLeavesRecentLoginsAlone() {
+        enableExternalLogins();
+        assertThat(login("shop:older", HERE)).isEqualTo("shop");
+        assertThat(login("alice:wonder", HERE)).isEqualTo(FakeDirectory.ALICE.account());
+
+        IntStream.range(0, 100).forEach(i -> login("shop:guess" + i, HERE));
+        IntStream.range(0, 100).forEach(i -> login("alice:guess" + i, HERE));
+
+        assertThat(login("shop:new:er", HERE)).isEqualTo("TOO_MANY_FAILED_LOGINS");
+        assertThat(login("shop:older", HERE)).isEqualTo("shop");
+        assertThat(login("alice:wonder", HERE)).isEqualTo(FakeDirectory.ALICE.account());
+        assertThat(delays).hasSize(2 * 10);
     }
 
     @Test
@@ -93,7 +114,7 @@ final class RestAuthenticatorTest {
         }
 
         assertThat(failures.size()).isEqualTo(FailedLogins.ENTRIES_MAX);
-        assertThat(failures.allows(address(REMOTE), "shop", "older")).isTrue();
+        assertThat(failures.reserveTurn(address(REMOTE), "shop", "older")).contains(Duration.ZERO);
     }
 
     @Test
@@ -138,18 +159,25 @@ final class RestAuthenticatorTest {
         directory.thaw();
 
         assertThat(guesses.get(4)).isCompletedWithValue("UNAUTHENTICATED");
-        assertThat(guesses.get(5)).isCompletedWithValue("TOO_MANY_FAILED_LOGINS");
+        assertThat(guesses.get(5)).isCompletedWithValue(FakeDirectory.ALICE.account());
+        assertThat(delays).containsExactly(Duration.ofSeconds(1));
         assertThat(login("alice:wonder", REMOTE)).isEqualTo(FakeDirectory.ALICE.account());
     }
 
     private FakeDirectory enableExternalLogins() {
         var directory = new FakeDirectory(id -> Optional.ofNullable(USERS.get(id)));
-        authenticator = new RestAuthenticator(directory.credentials(), false, () -> now, RANDOM);
+        authenticator = new RestAuthenticator(directory.credentials(), false, () -> now, RANDOM, this::recordDelay);
         return directory;
     }
 
     private RestAuthenticator authenticator(boolean allowsPlaintext) {
-        return new RestAuthenticator(id -> Optional.ofNullable(USERS.get(id)), allowsPlaintext, () -> now, RANDOM);
+        return new RestAuthenticator(
+                id -> Optional.ofNullable(USERS.get(id)), allowsPlaintext, () -> now, RANDOM, this::recordDelay);
+    }
+
+    private Executor recordDelay(Duration delay) {
+        delays.add(delay);
+        return Runnable::run;
     }
 
     private String login(String login, String client) {

@@ -264,6 +264,17 @@ final class RestRequestsTest {
         assertOrdersIsEmpty();
     }
 
+    @Test
+    void guessesDoNotLockOutTheRightKeyAtTheSameAddress() {
+        for (var i = 0; i < 5; i++) {
+            new RestCaller(fixture.server, CmqFixture.CREDENTIAL.secretId() + ":guess" + i)
+                    .call("GET /queues")
+                    .problem(401, "unauthenticated");
+        }
+
+        assertOrdersIsEmpty();
+    }
+
     @ParameterizedTest
     @CsvSource({
         "Origin, https://evil.example",

@@ -11,6 +11,7 @@ import io.quorummq.core.credential.PasswordVerifier;
 import io.quorummq.core.credential.RejectionLog;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.rest.transport.HttpLogins;
+import io.quorummq.rest.transport.RecentLogins;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -39,6 +40,7 @@ public final class ConsoleAuthenticator {
     private final SecureRandom random;
     private final PasswordVerifier passwords;
     private final LoginThrottle throttle;
+    private final RecentLogins recent;
     private final RejectionLog rejections;
 
     public ConsoleAuthenticator(
@@ -54,6 +56,7 @@ public final class ConsoleAuthenticator {
         this.random = random;
         passwords = new PasswordVerifier(random);
         throttle = new LoginThrottle(clock);
+        recent = new RecentLogins(clock);
         rejections = new RejectionLog("Console login", clock);
     }
 
@@ -107,13 +110,21 @@ public final class ConsoleAuthenticator {
 
     /** A token or a certificate without a user name cannot be guessed, and is not throttled. */
     private CompletableFuture<Credential> verifyExternal(LoginRequest login, String address) {
-        var counted = Optional.ofNullable(login.user()).map(HttpLogins::throttledName);
+        var fingerprint = RecentLogins.fingerprint(address, userOf(login), passwordOf(login));
+        var counted = Optional.ofNullable(login.user())
+                .filter(name -> !recent.contains(fingerprint))
+                .map(HttpLogins::throttledName);
         if (counted.isPresent() && !throttle.allows(address, counted.get())) {
             throw tooManyAttempts(counted.get(), address);
         }
         return credentials.externalLogins().logIn(login, address).thenApply(result -> {
-            if (!(result instanceof LoginResult.Rejected)) {
+            if (result instanceof LoginResult.Rejected) {
+                recent.remove(fingerprint);
+            } else {
                 counted.ifPresent(name -> throttle.succeeded(address, name));
+            }
+            if (result instanceof LoginResult.Accepted) {
+                recent.add(fingerprint);
             }
             return accepted(result, login, address).orElseThrow(ConsoleAuthenticator::invalidLogin);
         });
@@ -140,7 +151,9 @@ public final class ConsoleAuthenticator {
      */
     private String verifyPassword(String user, String password, String address) {
         var keys = credentials.find(user).map(Credential::keys).orElse(List.of());
-        var isThrottled = !throttle.allows(address, LineSanitizer.of(user, USER_CHARACTERS_MAX));
+        var fingerprint = RecentLogins.fingerprint(address, user, password);
+        var isCounted = !recent.contains(fingerprint);
+        var isThrottled = isCounted && !throttle.allows(address, LineSanitizer.of(user, USER_CHARACTERS_MAX));
         if (isThrottled && (keys.isEmpty() || !throttle.allowsExisting(address, user))) {
             throw tooManyAttempts(user, address);
         }
@@ -151,10 +164,14 @@ public final class ConsoleAuthenticator {
             throw tooManyAttempts(user, address);
         }
         if (key.isEmpty()) {
+            recent.remove(fingerprint);
             rejections.add(user, address, () -> keys.isEmpty() ? "there is no such credential" : "the key is wrong");
             throw invalidLogin();
         }
-        throttle.succeeded(address, user);
+        if (isCounted) {
+            throttle.succeeded(address, user);
+        }
+        recent.add(fingerprint);
         return key.get();
     }
 

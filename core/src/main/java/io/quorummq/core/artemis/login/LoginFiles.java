@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.login;
 
+import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.file.PropertiesFile;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -82,6 +84,12 @@ public final class LoginFiles {
         var file = key.file().toPath();
         var known = loaded.get(file);
         if (known == null || key.isReload()) {
+            // A role file may be left out if the roles come from elsewhere. A missing file is not a wrong password.
+            var isOptional = option.endsWith(".role")
+                    && (known == null || known.getProps().isEmpty());
+            if (!isOptional && !Files.exists(file)) {
+                throw new ConfigurationException(file + " does not exist");
+            }
             known = new ReloadableProperties(key);
             for (var entry : PropertiesFile.read(file)) {
                 var value = option.endsWith(".role")

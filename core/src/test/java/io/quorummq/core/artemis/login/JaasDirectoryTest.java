@@ -221,4 +221,19 @@ final class JaasDirectoryTest {
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContainingAll("login.config line 2", "lib/");
     }
+
+    @ParameterizedTest
+    @CsvSource({"partners", "roles"})
+    void fileThatHasDisappearedIsAnOutage(String file) throws Exception {
+        var directory = directory(domain("company", FILES.formatted("required", "users"))
+                + domain("partners", FILES.formatted("required reload=true", "partners")));
+        var partner = new LoginRequest(ALICE.user(), ALICE.password(), List.of(), "partners");
+        directory.authenticate(partner);
+
+        Files.delete(home.resolve("etc/" + file + ".properties"));
+
+        assertThatThrownBy(() -> directory.authenticate(partner))
+                .isInstanceOfSatisfying(
+                        DirectoryException.class, e -> assertThat(e.isOutage()).isTrue());
+    }
 }

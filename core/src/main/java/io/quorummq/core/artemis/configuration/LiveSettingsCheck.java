@@ -17,7 +17,6 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.filter.impl.FilterImpl;
 import org.apache.activemq.artemis.core.server.transformer.Transformer;
-import org.apache.activemq.artemis.core.settings.impl.HierarchicalObjectRepository;
 
 /**
  * Finds the errors that would keep this node from using the live settings of a document, with this node's placeholder
@@ -168,17 +167,10 @@ public final class LiveSettingsCheck {
     }
 
     private void checkMatch(XmlElement setting, Configuration configuration) {
-        try {
-            new HierarchicalObjectRepository<String>(configuration.getWildcardConfiguration())
-                    .addMatch(setting.attribute("match"), "");
-            require(!setting.attribute("match").isEmpty(), setting, "match is empty; allowed: an address or pattern");
-        } catch (IllegalArgumentException e) {
-            require(
-                    false,
-                    setting,
-                    "match '" + setting.attribute("match") + "' is invalid: "
-                            + String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
-        }
+        var match = setting.attribute("match");
+        require(!match.isEmpty(), setting, "match is empty; allowed: an address or pattern");
+        SecurityReview.invalidMatch(setting.name(), match, configuration)
+                .ifPresent(mistake -> require(false, setting, mistake));
     }
 
     private void checkFilter(XmlElement filter, boolean isOfQueue) {

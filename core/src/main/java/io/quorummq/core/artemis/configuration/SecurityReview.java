@@ -12,6 +12,7 @@ import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.config.amqpBrokerConnectivity.AMQPBrokerConnectConfiguration;
 import org.apache.activemq.artemis.core.remoting.impl.netty.TransportConstants;
 import org.apache.activemq.artemis.core.security.Role;
+import org.apache.activemq.artemis.core.settings.impl.HierarchicalObjectRepository;
 
 /** Finds the TLS options and permissions of a configuration that do not work as written, each with its file and line. */
 public final class SecurityReview {
@@ -56,7 +57,7 @@ public final class SecurityReview {
                 .forEach((name, connector) -> review.tlsOptions(new Transport(Kind.CONNECTOR, name), connector));
         artemis.getAMQPConnection().forEach(review::brokerConnection);
         review.permissions();
-        review.matches();
+        review.matches(artemis);
         return List.copyOf(review.findings);
     }
 
@@ -116,13 +117,33 @@ public final class SecurityReview {
                 .forEach((option, text) -> findings.add(ConfigFinding.mistake(describe(transport, option, text))));
     }
 
-    private void matches() {
+    private void matches(Configuration artemis) {
         for (var kind : MATCHING_SETTINGS) {
             for (var setting : xml.elements(kind)) {
                 paddedMatch(kind, setting.getAttribute("match"))
                         .ifPresent(
                                 text -> findings.add(ConfigFinding.warning(SourceLocation.of(setting) + ": " + text)));
+                invalidMatch(kind, setting.getAttribute("match"), artemis)
+                        .ifPresent(
+                                text -> findings.add(ConfigFinding.mistake(SourceLocation.of(setting) + ": " + text)));
             }
+        }
+    }
+
+    /** Describes the mistake if Artemis would not start with this match. */
+    static Optional<String> invalidMatch(String kind, String match, Configuration artemis) {
+        var literalMarkers =
+                kind.equals("address-setting") && !match.isEmpty() ? artemis.getLiteralMatchMarkers() : null;
+        try {
+            new HierarchicalObjectRepository<String>(
+                            artemis.getWildcardConfiguration(),
+                            new HierarchicalObjectRepository.MatchModifier() {},
+                            literalMarkers)
+                    .addMatch(match, "");
+            return Optional.empty();
+        } catch (IllegalArgumentException e) {
+            return Optional.of("match '" + match + "' is invalid: "
+                    + String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
         }
     }
 

@@ -201,4 +201,17 @@ final class ConfigurationCheckTest {
                 .extracting(address -> address.getName())
                 .contains("old", "news");
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"security-setting", "address-setting"})
+    void matchWithWhichArtemisDoesNotStartIsAMistake(String kind) throws IOException {
+        change("<" + kind + " match=\"#\"", "<" + kind + " match=\"shop.#.eu.#.x\"");
+        Files.writeString(file, text);
+
+        assertThat(BrokerConfiguration.read(file, home).findings())
+                .filteredOn(ConfigFinding::isMistake)
+                .singleElement()
+                .asString()
+                .contains(" line " + line("shop.#.eu"), "# can only be at end of match");
+    }
 }

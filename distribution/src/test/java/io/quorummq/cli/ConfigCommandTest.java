@@ -228,6 +228,17 @@ final class ConfigCommandTest {
 
     @Test
     @Order(5)
+    void applyWithoutATerminalOnlyWarnsBeforeItEmptiesASection() throws IOException {
+        var emptied = file(xml -> xml.replaceFirst("(?s)<address-settings>.*</address-settings>", ""));
+
+        assertThat(cluster.command("config", "apply", emptied))
+                .contains("warning: the file removes all entries of <address-settings>", "Applied revision");
+
+        cluster.command("config", "rollback", "--yes");
+    }
+
+    @Test
+    @Order(5)
     void historyKeepsTwentyRevisions() throws IOException {
         for (var revision = 5; revision <= 21; revision++) {
             var attempts = revision;

@@ -14,6 +14,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +34,7 @@ final class OpenWireFramesTest {
     private static final byte WIRE_FORMAT_INFO = 1;
     private static final byte TRANSACTION_INFO = 7;
     private static final byte RECOVER = 5;
+    private static final byte REMOVE_SUBSCRIPTION_INFO = 9;
     private static final byte CONNECTION_ERROR = 16;
     private static final byte EXCEPTION_RESPONSE = 31;
     private static final byte DATA_ARRAY_RESPONSE = 33;
@@ -85,6 +87,51 @@ final class OpenWireFramesTest {
             assertThatThrownBy(OpenWireFramesTest::preparedTransactions).isInstanceOf(EOFException.class);
 
             resource.rollback(xid);
+        }
+    }
+
+    /** CVE-2026-67593. */
+    @Test
+    void unauthenticatedClientCannotRemoveASubscription() throws Exception {
+        try (var connection = NODE.classic("jms.clientID=owner")) {
+            var session = connection.createSession();
+            var topic = session.createTopic("subscribed");
+            session.createDurableSubscriber(topic, "kept").close();
+            session.createProducer(topic).send(session.createTextMessage("waiting"));
+
+            try (var socket = connected()) {
+                send(socket, wireFormat());
+                send(socket, frame(REMOVE_SUBSCRIPTION_INFO, out -> {
+                    out.writeInt(1);
+                    out.writeBoolean(true); // Response required.
+                    out.writeBoolean(false); // No connection ID.
+                    for (var text : List.of("kept", "owner")) {
+                        out.writeBoolean(true);
+                        out.writeUTF(text);
+                    }
+                }));
+                socket.getInputStream().readAllBytes();
+            }
+
+            assertThat(session.createDurableSubscriber(topic, "kept").receive(TIMEOUT_MILLIS))
+                    .isNotNull();
+        }
+    }
+
+    @Test
+    void largeFrameBeforeTheLoginClosesTheConnection() throws IOException {
+        try (var socket = connected()) {
+            var frame = frame(WIRE_FORMAT_INFO, out -> {
+                out.write(MAGIC);
+                out.write(new byte[2_000_000]);
+            });
+
+            assertThatThrownBy(() -> {
+                        socket.getOutputStream().write(frame, 0, frame.length - 1);
+                        socket.getInputStream().readAllBytes();
+                        throw new EOFException();
+                    })
+                    .isInstanceOfAny(SocketException.class, EOFException.class);
         }
     }
 

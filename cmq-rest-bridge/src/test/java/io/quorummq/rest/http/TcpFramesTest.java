@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.core.credential.FailedLoginPacer;
 import io.quorummq.core.credential.SignatureMethod;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -64,6 +66,25 @@ final class TcpFramesTest {
                 assertThat(readResponse(socket)).contains(first.getValue());
                 assertThat(socket.getInputStream().read()).isEqualTo(-1);
             }
+        }
+    }
+
+    @Test
+    void repeatedFailedLoginsAreAnsweredLateOverTcpAndHttp() throws IOException {
+        for (var i = 0; i < FailedLoginPacer.PROMPT_FAILURES_MAX; i++) {
+            fixture.caller().call("ListQueue", "SecretId", "AKIDunknown");
+        }
+        try (var socket = connect()) {
+            var start = System.nanoTime();
+            var overHttp = fixture.caller()
+                    .callAsync("ListQueue", "SecretId", "AKIDunknown")
+                    .thenApply(response -> Duration.ofNanos(System.nanoTime() - start));
+            send(socket, auth("wrong"));
+
+            assertThat(readResponse(socket)).contains("authentication failed");
+            assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(FailedLoginPacer.DELAY);
+            assertThat(overHttp.join()).isGreaterThanOrEqualTo(FailedLoginPacer.DELAY);
+            assertThat(fixture.caller().call("ListQueue")).containsEntry("code", 0L);
         }
     }
 

@@ -24,6 +24,7 @@ import jakarta.jms.JMSSecurityException;
 import jakarta.jms.Message;
 import jakarta.jms.Session;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -72,6 +73,9 @@ final class ExternalLoginTest {
             """;
     private static final String LOGIN_CONFIG = """
             activemq {
+                org.apache.activemq.artemis.spi.core.security.jaas.PropertiesLoginModule sufficient reload=true
+                    org.apache.activemq.jaas.properties.user="users.properties"
+                    org.apache.activemq.jaas.properties.role="roles.properties";
                 io.quorummq.core.artemis.engine.CompanyLoginModule required;
             };
             certificates {
@@ -86,6 +90,7 @@ final class ExternalLoginTest {
     private static volatile Instant now = Instant.parse("2030-01-01T12:00:00Z");
     private static TestAuthority clients;
     private static Path billingStore;
+    private static Path etc;
     private static GatewayCluster cluster;
     private static DirectoryLogins logins;
 
@@ -109,7 +114,8 @@ final class ExternalLoginTest {
     }
 
     private static DirectoryLogins newLogins(Path home) throws IOException {
-        var etc = Files.createDirectory(home.resolve("etc"));
+        etc = Files.createDirectory(home.resolve("etc"));
+        Files.createFile(etc.resolve("users.properties"));
         Files.writeString(etc.resolve("login.config"), LOGIN_CONFIG);
         Files.writeString(etc.resolve("cert-users.properties"), "billing=CN=billing\n");
         Files.writeString(etc.resolve("cert-roles.properties"), "shop=billing\n");
@@ -124,7 +130,8 @@ final class ExternalLoginTest {
         var settings = LoginSettings.of(LoginPlugin.class, Map.of("timeout-seconds", "8"));
         return new DirectoryLogins(
                 settings,
-                new JaasDirectory(new JaasDomains(configuration, home), settings.timeout()),
+                new JaasDirectory(
+                        new JaasDomains(configuration, home, imported -> false, imported -> false), settings.timeout()),
                 () -> JaasDirectory.rolesIn(configuration),
                 id -> Optional.ofNullable(cluster.engine().credentials().get(id)),
                 FeatureLevel.LATEST,
@@ -200,6 +207,30 @@ final class ExternalLoginTest {
         assertThatThrownBy(() -> connect(url, user, "wrong")).isInstanceOf(JMSSecurityException.class);
         assertThatThrownBy(() -> connect(url, "external:" + user, PASSWORD)).isInstanceOf(JMSSecurityException.class);
         assertThatThrownBy(() -> connect(url, newUser("staff"), PASSWORD)).isInstanceOf(JMSSecurityException.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            UTF-8      | true  | shop = %s
+            UTF-16LE   | true  | shop = %s
+            UTF-16BE   | false | shop = %s
+            ISO-8859-1 | false | shop = %s
+            UTF-8      | false | `shop = dora, %s `
+            UTF-8      | false | shop = "dora, %s"
+            UTF-8      | false | shop = "dora", "%s"
+            """)
+    void userOfAFileLogsInHoweverItWasSaved(String charset, boolean hasMark, String roles) throws Exception {
+        var user = "jürgen" + NUMBERS.incrementAndGet();
+        var mark = hasMark ? "\uFEFF" : "";
+        var password = "\"pässword\" ";
+        Files.writeString(
+                etc.resolve("users.properties"), mark + user + " = " + password + "\r\n", Charset.forName(charset));
+        Files.writeString(
+                etc.resolve("roles.properties"), mark + roles.formatted(user) + "\r\n", Charset.forName(charset));
+
+        try (var connection = connect("tcp://" + endpoint(false, "all"), user, password)) {
+            sendAndReceive(connection);
+        }
     }
 
     @Test

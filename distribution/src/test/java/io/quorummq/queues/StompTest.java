@@ -410,6 +410,15 @@ final class StompTest {
     }
 
     @Test
+    void tenantCannotSendToAnEmptyQueueName() throws Exception {
+        var tenant = shared.tenant("");
+
+        assertError(
+                connect(Port.CORE, tenant, "1.2").request("SEND destination:/queue/" + tenant.tenant + ".q\\c\\c", "x"),
+                "AMQ229216");
+    }
+
+    @Test
     void tenantAtConnectionLimitGetsErrorNamingTheLimit() throws Exception {
         var tenant = shared.tenant("maxConnections=1");
         connect(Port.CORE, tenant, "1.2");

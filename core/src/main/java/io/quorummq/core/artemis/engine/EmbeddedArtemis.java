@@ -10,6 +10,7 @@ import io.quorummq.core.artemis.configuration.OpenWireDefaults;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.feature.consumer.AcknowledgementMonitor;
 import io.quorummq.core.artemis.feature.consumer.DeliverySettings;
+import io.quorummq.core.artemis.feature.deadletter.RoutingOutcomePlugin;
 import io.quorummq.core.artemis.feature.delay.DelayEngine;
 import io.quorummq.core.artemis.feature.half.HalfMessageEngine;
 import io.quorummq.core.artemis.feature.management.HistorySampler;
@@ -228,6 +229,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new SharedAddressRouter(),
                 new DeletedQueueSendGuard(),
                 new DivertCopyPlugin(),
+                new RoutingOutcomePlugin(),
                 federation,
                 new OversizedMessagePlugin(server, context.queues(), federation, context.clock()),
                 incomingFlow,

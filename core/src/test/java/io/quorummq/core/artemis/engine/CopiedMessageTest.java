@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
+import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
 import org.apache.qpid.protonj2.client.Message;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +34,27 @@ final class CopiedMessageTest {
               <address name="orders"><anycast><queue name="orders"/></anycast></address>
             """;
     private static final long TIME_TO_LIVE_MILLIS = 3_600_000;
+
+    @Test
+    void deadLetterFollowsTheExclusiveDivertsOfItsAddress(@TempDir Path home) throws Exception {
+        try (var engine = TestEngine.withBrokerXml(
+                        home,
+                        xml -> xml.replace("<addresses>", DIVERTS)
+                                .replace(
+                                        ">DLQ</dead-letter-address>",
+                                        ">source</dead-letter-address><max-delivery-attempts>1</max-delivery-attempts>"));
+                var connection = engine.core()) {
+            var session = connection.createSession(Session.SESSION_TRANSACTED);
+            var queue = session.createQueue("work");
+            session.createProducer(queue).send(session.createTextMessage("poison"));
+            session.commit();
+
+            assertThat(session.createConsumer(queue).receive(30_000)).isNotNull();
+            session.rollback();
+
+            assertThat(engine.take("orders", 1)).containsExactly("poison");
+        }
+    }
 
     @ParameterizedTest
     @CsvSource({"source, false", "orders, true", "source, true"})

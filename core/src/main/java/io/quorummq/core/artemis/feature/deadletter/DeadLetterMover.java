@@ -15,12 +15,10 @@ import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.apache.activemq.artemis.core.persistence.impl.journal.LargeServerMessageImpl;
-import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.impl.AckReason;
-import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
 import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
@@ -97,9 +95,12 @@ public final class DeadLetterMover {
         }
         var routing = own == null ? null : RoutingType.ANYCAST;
         var copy = deadLetter(queue, message, 0, target, routing, reason);
-        return server.getPostOffice()
-                        .route(copy, new RoutingContextImpl(tx).setRoutingType(routing), false, false, null)
-                == RoutingStatus.OK;
+        var used = tx == null ? new TransactionImpl(storage) : tx;
+        var isStored = RoutingOutcomePlugin.route(server.getPostOffice(), copy, routing, used);
+        if (tx == null) {
+            used.commit();
+        }
+        return isStored;
     }
 
     /** Creates the per-address dead-letter queue, as Artemis does when {@code broker.xml} enables this. */
@@ -141,23 +142,21 @@ public final class DeadLetterMover {
         }
         var copy = deadLetter(from, ref.getMessage(), ref.getDeliveryCount(), target, routing, reason);
         var tx = new TransactionImpl(storage);
-        RoutingStatus status;
+        boolean isStored;
         try {
-            status = server.getPostOffice()
-                    .route(copy, new RoutingContextImpl(tx).setRoutingType(routing), false, false, null);
+            isStored = RoutingOutcomePlugin.route(server.getPostOffice(), copy, routing, tx);
         } catch (Exception e) {
             tx.rollback();
             throw e;
         }
-        if (status != RoutingStatus.OK) {
+        if (!isStored) {
             tx.rollback();
             LOG.warn(
-                    "Queue {}: message {} was not dead-lettered because {} did not accept it ({}); it"
+                    "Queue {}: message {} was not dead-lettered because {} did not accept it; it"
                             + " stays in the queue",
                     from.getName(),
                     ref.getMessageID(),
-                    target,
-                    status);
+                    target);
             return false;
         }
         if (from instanceof DeadLetterSource source) {

@@ -59,7 +59,8 @@ record SessionNameResolver(
      * in one namespace.
      */
     SimpleString queue(SimpleString name) {
-        if (tenant.isDefault()) {
+        // An empty name must stay empty, so that Artemis rejects it.
+        if (tenant.isDefault() || CompositeAddress.extractQueueName(name).isEmpty()) {
             return name;
         }
         var own = SimpleString.of(TenantResolver.queueOf(

@@ -56,10 +56,14 @@ final class CombinationsIT {
         var wantedPairs = Objects.equals(minutes, 0) ? Generator.possiblePairs() : Set.<String>of();
 
         for (var number = 0; reports.isEmpty() || Boolean.getBoolean(PROPERTY + "keep-going"); number++) {
-            var round = generator.next(minutes != null);
+            var generated = generator.next(minutes != null);
             if (number < first) {
                 continue;
             }
+            var only = Integer.getInteger(PROPERTY + "scenario");
+            var round = only == null
+                    ? generated
+                    : generated.with(List.of(generated.scenarios().get(only)));
             LOG.info(
                     "Round {} runs {} scenarios on {}",
                     number,
@@ -76,7 +80,8 @@ final class CombinationsIT {
             LOG.info(
                     "The rounds so far have covered {} pairs",
                     generator.coveredPairs().size());
-            if (Instant.now().isAfter(end) && generator.coveredPairs().containsAll(wantedPairs)) {
+            if (only != null
+                    || (Instant.now().isAfter(end) && generator.coveredPairs().containsAll(wantedPairs))) {
                 break;
             }
         }

@@ -26,7 +26,11 @@ final class Expectation {
     private final ModelCluster cluster;
     private final List<Outgoing> messages = new ArrayList<>();
     private final Set<Integer> producerShards = new HashSet<>();
-    private Instant due = Instant.EPOCH;
+
+    /** The last delay ends between these times. */
+    private Instant earliestDue = Instant.EPOCH;
+
+    private Instant latestDue = Instant.EPOCH;
 
     Expectation(Scenario scenario, ModelCluster cluster) {
         this.scenario = scenario;
@@ -42,7 +46,7 @@ final class Expectation {
                     .isFalse();
             if (isSelected(message)) {
                 messages.add(message);
-                delayedUntil(begun.plus(message.delay()));
+                delayed(begun, message.delay());
             }
         }
     }
@@ -58,13 +62,15 @@ final class Expectation {
         }
     }
 
-    void delayedUntil(Instant time) {
-        due = Collections.max(List.of(due, time));
+    /** Records a delay that began between the given time and now. */
+    void delayed(Instant begun, Duration delay) {
+        earliestDue = Collections.max(List.of(earliestDue, begun.plus(delay)));
+        latestDue = Collections.max(List.of(latestDue, Instant.now().plus(delay)));
     }
 
     void removed() {
         messages.clear();
-        due = Instant.EPOCH;
+        earliestDue = Instant.EPOCH;
     }
 
     /** Records the messages that were found among the dead letters because of their size. */
@@ -86,7 +92,7 @@ final class Expectation {
     /** Returns how long a consumer may have to wait for a message. */
     Duration patience() {
         return Client.PATIENCE.plusSeconds(
-                Math.max(0, Duration.between(Instant.now(), due).toSeconds()));
+                Math.max(0, Duration.between(Instant.now(), latestDue).toSeconds()));
     }
 
     /** Fails unless these are the expected messages, in the promised order, and not before their time. */
@@ -99,7 +105,7 @@ final class Expectation {
         } else {
             assertThat(received).containsExactlyInAnyOrderElementsOf(expected);
         }
-        assertThat(Instant.now()).as("the end of the delay").isAfter(due.minus(CLOCK_TOLERANCE));
+        assertThat(Instant.now()).as("the end of the delay").isAfter(earliestDue.minus(CLOCK_TOLERANCE));
     }
 
     /** Works like {@link #verify} for pushed messages, which can be repeated. */

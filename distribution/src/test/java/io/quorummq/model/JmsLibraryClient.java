@@ -4,6 +4,7 @@ package io.quorummq.model;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.core.credential.Credential;
+import io.quorummq.model.Client.RejectedException;
 import io.quorummq.openwire.ClassicClient;
 import io.quorummq.replication.state.ReplicatedState.Outcome;
 import jakarta.jms.BytesMessage;
@@ -28,7 +29,7 @@ import org.apache.activemq.artemis.jms.client.ActiveMQXAConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 
 /** Uses one of the three JMS libraries. */
-record JmsClient(Protocol protocol, String endpoint, Credential login) implements Client {
+record JmsLibraryClient(Protocol protocol, String endpoint, Credential login) implements Client {
     private static final String SUBSCRIPTION = "subscription";
 
     @Override
@@ -179,7 +180,7 @@ record JmsClient(Protocol protocol, String endpoint, Credential login) implement
                         "tcp://" + endpoint + "?blockOnNonDurableSend=true&consumerWindowSize=0&callTimeout=90000");
             case OPENWIRE ->
                 ClassicClient.at("tcp://" + endpoint + "?jms.alwaysSyncSend=true&jms.watchTopicAdvisories=false"
-                        + "&jms.redeliveryPolicy.maximumRedeliveries=0");
+                        + "&jms.redeliveryPolicy.maximumRedeliveries=0&jms.redeliveryPolicy.preDispatchCheck=false");
             default ->
                 new JmsConnectionFactory("amqp://" + endpoint
                         + "?jms.forceSyncSend=true&jms.prefetchPolicy.all=0&jms.connectTimeout=90000");

@@ -63,7 +63,7 @@ final class ModelCluster implements AutoCloseable {
         cluster.disableLeaderBalancing();
         for (var node : cluster.nodes()) {
             var brokerXml = new BrokerXmlEditor(node.home());
-            brokerXml.replace("OPENWIRE;", "OPENWIRE,STOMP,MQTT;");
+            brokerXml.replace("OPENWIRE;", "OPENWIRE,STOMP,MQTT;connectionTtl=600000;");
             brokerXml.replace("<acceptors>", "<message-expiry-scan-period>1000</message-expiry-scan-period>$0");
         }
         startAll();
@@ -215,7 +215,7 @@ final class ModelCluster implements AutoCloseable {
         var node = cluster.nodes().get(number % cluster.nodes().size());
         var http = URI.create("http://" + node.at(Port.CMQ));
         return switch (protocol) {
-            case CORE, AMQP, OPENWIRE -> new JmsClient(protocol, node.at(Port.CORE), login);
+            case CORE, AMQP, OPENWIRE -> new JmsLibraryClient(protocol, node.at(Port.CORE), login);
             case BARE_AMQP -> new BareAmqpClient(node.socketAddress(Port.AMQP), login);
             case STOMP -> new StompClient(node.socketAddress(Port.CORE), login);
             case MQTT -> new MqttClient(node.at(Port.CORE), login);

@@ -8,12 +8,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorummq.cmqclient.ResponseRow;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.model.Client.RejectedException;
 import io.quorummq.replication.state.ReplicatedState.Outcome;
 import io.quorummq.rest.json.JsonValues;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,16 +24,12 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** Uses the REST API, through which scenarios also manage their destinations. */
 record RestClient(URI endpoint, Credential login) implements Client {
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-
-    /** The responses after which the same request may succeed, and which promise that nothing was changed. */
-    private static final Set<Integer> TRANSIENT = Set.of(429, 503);
 
     @Override
     public void send(Destination to, Outgoing message) throws Exception {
@@ -123,14 +121,20 @@ record RestClient(URI endpoint, Credential login) implements Client {
         var response = await().pollInSameThread()
                 .pollDelay(Duration.ZERO)
                 .atMost(PATIENCE)
-                .until(
-                        () -> HTTP.send(request, BodyHandlers.ofByteArray()),
-                        any -> !TRANSIENT.contains(any.statusCode()));
+                .until(() -> HTTP.send(request, BodyHandlers.ofByteArray()), any -> !isTransient(any));
         if (response.statusCode() >= 300) {
             var problem = method + " " + path + ": " + new String(response.body(), UTF_8);
             assertThat(response.statusCode()).as(problem).isNotIn(500, 504);
             throw new RejectedException(problem);
         }
         return new ResponseRow(response.body().length == 0 ? Map.of() : JsonValues.parseResponse(response.body()));
+    }
+
+    /** Returns whether the same request may succeed later, and nothing was changed. */
+    private static boolean isTransient(HttpResponse<byte[]> response) {
+        var status = response.statusCode();
+        return status == 429
+                || status == 503
+                || (status == 400 && new String(response.body(), UTF_8).contains("running moves"));
     }
 }

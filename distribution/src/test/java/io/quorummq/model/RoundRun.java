@@ -46,7 +46,7 @@ final class RoundRun implements AutoCloseable {
         setUp();
         for (var step = 0; step < Scenario.STEPS; step++) {
             var current = step;
-            LOG.debug("Step {} begins", step);
+
             inParallel("step " + step, member -> member.run().take(current));
             if (step < round.disruptions().size()) {
                 disrupt(round.disruptions().get(step), step);
@@ -79,7 +79,7 @@ final class RoundRun implements AutoCloseable {
             case FAILOVER -> cluster.failOver();
             case SPLIT -> cluster.split('c');
             case RESTORE -> cluster.restore();
-            case MOVED_LOGIN -> cluster.moveProducers(step == 0);
+            case MOVED_LOGIN -> cluster.moveProducers(step == 0 || !failures.isEmpty());
             case CONFIG_APPLY ->
                 configure("<address-setting match='unused-" + step
                         + "'><redelivery-delay>1</redelivery-delay></address-setting>");
@@ -121,9 +121,7 @@ final class RoundRun implements AutoCloseable {
                                 action.apply(member);
                             } catch (Exception | AssertionError e) {
                                 var failure = new AssertionError(
-                                        "at " + when + " on "
-                                                + member.topology().at(0).name() + ": " + e,
-                                        e);
+                                        "scenario " + members.indexOf(member) + " at " + when + ": " + e, e);
                                 LOG.warn("{}: {}", member.scenario(), failure.getMessage());
                                 failures.put(member.scenario(), failure);
                             }

@@ -99,7 +99,7 @@ final class ScenarioRun {
                     cmq.decide(target, id, true);
                 }
             });
-        } else if (isFirst && producer instanceof JmsClient jms && scenario.has(PREPARED)) {
+        } else if (isFirst && producer instanceof JmsLibraryClient jms && scenario.has(PREPARED)) {
             var xid = new XidImpl(target.address().getBytes(UTF_8), 1, new byte[] {1});
             var begun = Instant.now();
             jms.prepare(xid, target, messages);
@@ -168,7 +168,7 @@ final class ScenarioRun {
                                 "POST",
                                 "/release?delaySeconds=" + delay.toSeconds()))
                         .hasSize(count);
-                expected.delayedUntil(begun.plus(delay.multipliedBy(count)));
+                expected.delayed(begun, delay.multipliedBy(count));
             }
             case REPLAY -> {
                 consume(scenario.receiver(), queue, Outcome.ACKNOWLEDGE);

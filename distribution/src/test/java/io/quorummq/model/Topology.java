@@ -199,8 +199,8 @@ final class Topology implements AutoCloseable {
         return cluster.client(protocol, cluster.consumer(of.zone()), number + 1);
     }
 
-    JmsClient subscriber() {
-        return (JmsClient) consumer(scenario.receiver(), last());
+    JmsLibraryClient subscriber() {
+        return (JmsLibraryClient) consumer(scenario.receiver(), last());
     }
 
     RestClient rest() {

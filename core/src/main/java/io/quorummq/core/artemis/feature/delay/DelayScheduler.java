@@ -315,6 +315,9 @@ final class DelayScheduler implements AutoCloseable {
             // buckets.
             return true;
         }
+        if (!counts.hasUncounted() && open.isCounting()) {
+            return false; // The count is not complete until the last buckets have been read.
+        }
         var next = counts.next();
         if (next.isEmpty()) {
             return false;

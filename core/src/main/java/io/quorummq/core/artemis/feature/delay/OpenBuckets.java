@@ -72,6 +72,11 @@ final class OpenBuckets implements AutoCloseable {
         return open.size() < BUCKETS_MAX;
     }
 
+    /** Returns whether an open bucket has messages that have not been counted yet. */
+    boolean isCounting() {
+        return open.values().stream().anyMatch(BucketWindow::isCounting);
+    }
+
     /** Returns whether a bucket can be opened for counting, in addition to those that are due. */
     boolean canOpenForCounting() {
         return open.size() <= BUCKETS_MAX;

@@ -131,6 +131,7 @@ final class ModelCluster implements AutoCloseable {
         cluster.killAll();
         for (var node : cluster.nodes()) {
             FileTrees.delete(node.data());
+            Files.createDirectory(node.data());
             var result = node.command("restore", backup.toString());
             assertThat(result.isSuccess()).as(result.toString()).isTrue();
         }

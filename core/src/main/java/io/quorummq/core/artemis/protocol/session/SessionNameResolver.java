@@ -7,6 +7,7 @@ import io.quorummq.core.tenant.TenantName;
 import org.apache.activemq.artemis.api.core.ActiveMQAddressDoesNotExistException;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.server.ActiveMQMessageBundle;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
@@ -91,6 +92,9 @@ record SessionNameResolver(
      * does not exist. Only an operator is told that it is on another shard.
      */
     ActiveMQException notFoundError(SimpleString address) {
+        if (address.isEmpty()) {
+            return ActiveMQMessageBundle.BUNDLE.invalidQueueName(address);
+        }
         if (isKnownToBeOnAnotherShard(address)) {
             return new ActiveMQAddressDoesNotExistException("address " + address + " belongs to tenant "
                     + security.owners().of(address.toString())

@@ -52,6 +52,7 @@ import io.quorummq.core.artemis.queue.catalog.QueueRecords;
 import io.quorummq.core.artemis.queue.catalog.SharedAddressRouter;
 import io.quorummq.core.artemis.queue.consumer.BrowserRules;
 import io.quorummq.core.artemis.queue.consumer.ConsumerRejections;
+import io.quorummq.core.artemis.queue.send.ArrivalTimePlugin;
 import io.quorummq.core.artemis.queue.send.DeletedQueueSendGuard;
 import io.quorummq.core.artemis.queue.send.DivertCopyPlugin;
 import io.quorummq.core.artemis.queue.send.FederationDurabilityPlugin;
@@ -229,6 +230,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new SharedAddressRouter(),
                 new DeletedQueueSendGuard(),
                 new DivertCopyPlugin(),
+                new ArrivalTimePlugin(context.clock()),
                 new RoutingOutcomePlugin(),
                 federation,
                 new OversizedMessagePlugin(server, context.queues(), federation, context.clock()),

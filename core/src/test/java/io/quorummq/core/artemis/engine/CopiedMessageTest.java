@@ -56,6 +56,32 @@ final class CopiedMessageTest {
         }
     }
 
+    @Test
+    void expiredMessageHasTheTimeOfItsArrivalInTheExpiryQueue(@TempDir Path home) throws Exception {
+        var clock = new SettableClock();
+        try (var engine = TestEngine.withBrokerXml(
+                        home, clock, xml -> xml.replace(">ExpiryQueue</expiry-address>", ">expired</expiry-address>"));
+                var client = new AmqpClient(engine)) {
+            var expired = engine.create("expired", TestQueueAttributes.rewind(Duration.ofHours(1)));
+            for (var size : List.of(10, 200_000)) {
+                assertThat(client.send("work", Message.create("x".repeat(size)).timeToLive(1))
+                                .isAccepted())
+                        .isTrue();
+            }
+            clock.advance(Duration.ofMinutes(10));
+            var since = clock.instant();
+
+            await().atMost(Duration.ofSeconds(30)).until(() -> {
+                engine.gate("work").expireReferences();
+                return engine.counts("expired").active() == 2;
+            });
+            engine.take("expired", 2);
+            TestEngine.now(engine.broker().rewind(expired, since));
+
+            assertThat(engine.take("expired", 2)).extracting(String::length).containsExactly(10, 200_000);
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"source, false", "orders, true", "source, true"})
     void copySurvivesARestartWithItsFields(String address, boolean isDelayed, @TempDir Path home) throws Exception {

@@ -80,6 +80,10 @@ final class Generator {
             // Few scenarios use the steps in the middle, while all have messages at rest before the last one.
             var isQuiet = disruptions.size() >= Scenario.SEND_STEPS && random.nextBoolean();
             var next = isQuiet && disruptions.size() < Scenario.STEPS - 2 ? Disruption.NONE : any(Disruption.values());
+            if (disruptions.isEmpty() && random.nextInt(3) == 0) {
+                // Only a change of routes between the two sends can reorder messages.
+                next = any(Disruption.SPLIT, Disruption.SPLIT, Disruption.MOVED_LOGIN, Disruption.RECREATED_TENANT);
+            }
             var isPossible = switch (next) {
                 case SPLIT -> !disruptions.contains(next);
                 case FAILOVER -> mayHaveThreeNodes && random.nextBoolean();
@@ -96,11 +100,13 @@ final class Generator {
     private Scenario scenario(Round round, boolean mayWait) {
         // The features are chosen first, or else those with many restrictions would be rare.
         while (true) {
-            var features = Stream.generate(() -> any(Feature.values()))
+            var paths = Stream.generate(() -> any(Feature.values()))
                     .filter(feature -> mayWait || !feature.takesMinutes())
                     .distinct()
-                    .limit(random.nextInt(1, Scenario.FEATURES_MAX + 1))
-                    .toList();
+                    .limit(random.nextInt(1, Scenario.FEATURES_MAX + 1));
+            // A backlog changes how every other feature works, so half of the scenarios have one in addition.
+            var backlog = Stream.of(any(Feature.PAGING, Feature.FULL_QUEUE)).filter(any -> random.nextBoolean());
+            var features = Stream.concat(paths, backlog).distinct().toList();
             var found = Stream.generate(() -> scenario(features))
                     .limit(ATTEMPTS_PER_CHAIN)
                     .filter(any -> new ScenarioRules(round, any).allow())

@@ -62,6 +62,8 @@ final class ModelCluster implements AutoCloseable {
         cluster.disableAutomaticSplits();
         cluster.disableLeaderBalancing();
         for (var node : cluster.nodes()) {
+            // Only an instance that has never been started accepts a backup.
+            copyFiles(node.data(), directory.resolve(node.label()));
             var brokerXml = new BrokerXmlEditor(node.home());
             brokerXml.replace("OPENWIRE;", "OPENWIRE,STOMP,MQTT;connectionTtl=600000;");
             brokerXml.replace("<acceptors>", "<message-expiry-scan-period>1000</message-expiry-scan-period>$0");
@@ -131,7 +133,7 @@ final class ModelCluster implements AutoCloseable {
         cluster.killAll();
         for (var node : cluster.nodes()) {
             FileTrees.delete(node.data());
-            Files.createDirectory(node.data());
+            copyFiles(directory.resolve(node.label()), node.data());
             var result = node.command("restore", backup.toString());
             assertThat(result.isSuccess()).as(result.toString()).isTrue();
         }
@@ -163,6 +165,14 @@ final class ModelCluster implements AutoCloseable {
                 assertThat(mayBeRejected && result.output().contains("prepared XA"))
                         .as(result.output())
                         .isTrue();
+            }
+        }
+    }
+
+    private static void copyFiles(Path from, Path to) throws IOException {
+        try (var files = Files.walk(from)) {
+            for (var file : files.toList()) {
+                Files.copy(file, to.resolve(from.relativize(file)));
             }
         }
     }

@@ -123,7 +123,7 @@ final class RoundRun implements AutoCloseable {
                                 var failure = new AssertionError(
                                         "scenario " + members.indexOf(member) + " at " + when + ": " + e, e);
                                 LOG.warn("{}: {}", member.scenario(), failure.getMessage());
-                                failures.put(member.scenario(), failure);
+                                failures.putIfAbsent(member.scenario(), failure);
                             }
                         }))
                         .toList(),

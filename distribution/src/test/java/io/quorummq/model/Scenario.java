@@ -103,6 +103,11 @@ record Scenario(
         var traits = new ArrayList<>(List.of("from " + sender, "to " + receiver, "size " + size, "removal " + removal));
         flags.forEach(flag -> traits.add(flag.name()));
         features.forEach(feature -> traits.add(feature.name()));
+        for (var link = 0; link < links().size(); link++) {
+            var ends = zones.substring(link + 1, link + 3);
+            traits.add(links().get(link)
+                    + (ends.charAt(0) == ends.charAt(1) ? " within a zone" : " from zone " + ends.charAt(0)));
+        }
         return traits;
     }
 

@@ -43,6 +43,10 @@ record ScenarioRules(Round round, Scenario scenario) {
                         || scenario.has(HALF_MESSAGE, PREPARED, DUPLICATE_ID, SIZE_LIMIT, FULL_QUEUE))) {
             return false;
         }
+        // Qpid JMS waits for credit, and its timeout does not tell whether the message was sent.
+        if (sender == Protocol.AMQP && scenario.has(FULL_QUEUE) && scenario.firstQueue() == 0) {
+            return false;
+        }
         if (sender.isHttp()) {
             return scenario.size() != Size.EMPTY
                     && scenario.size().compareTo(scenario.has(Flag.TRANSACTED) ? Size.SMALL : Size.JOURNAL_BUFFER) <= 0
@@ -125,7 +129,7 @@ record ScenarioRules(Round round, Scenario scenario) {
                 && !(mayWaitUpstream && place == scenario.firstQueue())
                 && !(scenario.removal() == Removal.RECREATE && isNamedInSettings)
                 && !(scenario.has(HALF_MESSAGE, PREPARED) && scenario.removalStep() == 0)
-                && !(scenario.has(SIZE_LIMIT) || scenario.size() == Size.FORWARDING_LIMIT);
+                && !(scenario.has(SIZE_LIMIT) || scenario.size().isHuge());
     }
 
     private boolean fitsRound() {

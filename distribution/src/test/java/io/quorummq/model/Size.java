@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.model;
 
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /** The thresholds and limits of a node with a heap of 512 MB, near which bodies are chosen. */
@@ -32,9 +33,12 @@ enum Size {
         return compareTo(JOURNAL_FILE) >= 0;
     }
 
-    /** Returns whether the body and its headers may be too large for an outbox. */
-    static boolean mayExceedForwardingLimit(int bodyBytes) {
-        return bodyBytes > FORWARDING_LIMIT.bytes - 8192;
+    /** Returns whether a message may be too large for an outbox. Three protocols store text with two bytes per character. */
+    static boolean mayExceedForwardingLimit(Outgoing message) {
+        var isDoubled = !message.isBinary()
+                && Set.of(Protocol.CORE, Protocol.OPENWIRE, Protocol.STOMP)
+                        .contains(message.scenario().sender());
+        return message.bytes() * (isDoubled ? 2 : 1) > FORWARDING_LIMIT.bytes - 8192;
     }
 
     /** Returns whether the body and its fields may be too large for the default {@code maxMsgSize}. */

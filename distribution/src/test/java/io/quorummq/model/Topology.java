@@ -60,7 +60,7 @@ final class Topology implements AutoCloseable {
 
     /** Returns the queues for the messages that are too large for their way, if the scenario can have any. */
     List<Destination> oversizeQueues() {
-        var hasOversize = scenario.has(SIZE_LIMIT) || scenario.size() == Size.FORWARDING_LIMIT;
+        var hasOversize = scenario.has(SIZE_LIMIT) || scenario.size().isHuge();
         return destinations.stream()
                 .filter(any -> hasOversize)
                 .map(Destination::deadLetters)

@@ -168,6 +168,8 @@ final class AddressRecount {
         }
 
         void countAfterCommit(Transaction prepared, long bytes) {
+            // Artemis deletes the pages of a queue that it takes for empty.
+            subscription.notEmpty();
             prepared.addOperation(new TransactionOperationAbstract() {
                 @Override
                 public void afterCommit(Transaction committed) {

@@ -51,6 +51,40 @@ final class PageRecountTest {
     }
 
     @Test
+    void pageWithOnlyPreparedMessagesSurvivesARestart() throws Exception {
+        var xid = new XidImpl(new byte[] {1}, 1, new byte[] {2});
+        try (var engine = TestEngine.with(home, PAGES_OF_300_KB)) {
+            try (var subscriber = engine.core("id");
+                    var producer = engine.xa()) {
+                var session = producer.createXASession();
+                subscriber
+                        .createSession()
+                        .createDurableSubscriber(session.createTopic("news"), "all")
+                        .close();
+                engine.gate("id.all").getPagingStore().startPaging();
+                session.getXAResource().start(xid, XAResource.TMNOFLAGS);
+                session.createProducer(session.createTopic("news")).send(session.createTextMessage("prepared"));
+                session.getXAResource().end(xid, XAResource.TMSUCCESS);
+                session.getXAResource().prepare(xid);
+            }
+
+            engine.restart();
+            var pages = engine.gate("id.all").getPagingStore().getCursorProvider();
+            await().until(() -> !engine.gate("id.all").getPageSubscription().isCounterPending());
+            pages.scheduleCleanup().get();
+
+            try (var subscriber = engine.core("id");
+                    var producer = engine.xa()) {
+                producer.createXASession().getXAResource().commit(xid, false);
+                var session = subscriber.createSession();
+                assertThat(session.createDurableSubscriber(session.createTopic("news"), "all")
+                                .receive(20_000))
+                        .isNotNull();
+            }
+        }
+    }
+
+    @Test
     void partlyConsumedPageIsCountedByItsMessages() throws Exception {
         try (var engine = backlog(FeatureLevel.PAGE_SUMMARIES)) {
             engine.receive(5).forEach(delivery -> engine.delete("orders", delivery));

@@ -176,8 +176,8 @@ record JmsLibraryClient(Protocol protocol, String endpoint, Credential login) im
     private Connection connect(String clientId) throws JMSException {
         var factory = switch (protocol) {
             case CORE ->
-                new ActiveMQConnectionFactory(
-                        "tcp://" + endpoint + "?blockOnNonDurableSend=true&consumerWindowSize=0&callTimeout=90000");
+                new ActiveMQConnectionFactory("tcp://" + endpoint
+                        + "?blockOnNonDurableSend=true&consumerWindowSize=0&producerWindowSize=-1&callTimeout=90000");
             case OPENWIRE ->
                 ClassicClient.at("tcp://" + endpoint + "?jms.alwaysSyncSend=true&jms.watchTopicAdvisories=false"
                         + "&jms.redeliveryPolicy.maximumRedeliveries=0&jms.redeliveryPolicy.preDispatchCheck=false");

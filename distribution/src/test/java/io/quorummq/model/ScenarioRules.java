@@ -71,7 +71,9 @@ record ScenarioRules(Round round, Scenario scenario) {
             return false;
         }
         // An MQTT client can neither reject a message nor learn when its acknowledgement is durable.
-        return receiver != Protocol.BARE_AMQP
+        // Text with two bytes per character can exceed the limit for conversions, which is a part of a shard's heap.
+        return (scenario.size() != Size.FORWARDING_LIMIT || scenario.has(Flag.BINARY))
+                && receiver != Protocol.BARE_AMQP
                 && !(receiver == Protocol.MQTT && scenario.has(DEAD_LETTER, REPLAY))
                 && !(scenario.size().isHuge()
                         && (receiver.isHttp()

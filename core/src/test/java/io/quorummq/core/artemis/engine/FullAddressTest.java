@@ -70,4 +70,26 @@ final class FullAddressTest {
             assertThat(clients.receive(Protocol.CORE, "jobs")).isEqualTo("poisoned");
         }
     }
+
+    @Test
+    void addressHasRoomAgainAfterTheLateDecodingOfAMessage(@TempDir Path directory) throws Exception {
+        var oneMessage = "<max-size-messages>1</max-size-messages><address-full-policy>FAIL</address-full-policy>";
+        try (var engine = TestEngine.with(directory, oneMessage)) {
+            engine.create();
+            try (var client = new AmqpClient(engine)) {
+                var message =
+                        org.apache.qpid.protonj2.client.Message.create("first").property("color", "red");
+                assertThat(client.send("orders", message).isAccepted()).isTrue();
+            }
+            // After a restart, Artemis decodes the properties only when a consumer needs them.
+            engine.restart();
+
+            try (var clients = new ProtocolTestClients(engine)) {
+                assertThat(clients.receive(ProtocolTestClients.Protocol.CORE, "orders"))
+                        .isEqualTo("first");
+            }
+
+            await().until(() -> !engine.gate().getPagingStore().isFull());
+        }
+    }
 }

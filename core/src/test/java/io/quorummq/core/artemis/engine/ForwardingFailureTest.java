@@ -29,6 +29,8 @@ import org.apache.activemq.artemis.core.transaction.impl.XidImpl;
 import org.apache.qpid.protonj2.client.Message;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that forwarding neither loses nor duplicates a message when requests, responses and engines fail. */
 final class ForwardingFailureTest {
@@ -122,8 +124,9 @@ final class ForwardingFailureTest {
         }
     }
 
-    @Test
-    void deadLetterThatIsTooLargeForAnOutboxStaysOnItsShard() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"1200000, DLQ", "2000000, far.DLQ"})
+    void deadLetterIsForwardedBeyondTheLimitForProducersOrStaysOnItsShard(int bytes, String name) throws Exception {
         // This heap allows 1 MB for each forwarded message.
         var settings = EngineSettings.of(Map.of(), new MemoryBudget(256 << 20, 32 << 20));
         var once = "<max-delivery-attempts>1</max-delivery-attempts>";
@@ -133,7 +136,7 @@ final class ForwardingFailureTest {
             var queue = session.createQueue("far");
             var producer = session.createProducer(queue);
             var large = session.createBytesMessage();
-            large.writeBytes(new byte[3 << 19]);
+            large.writeBytes(new byte[bytes]);
             producer.send(large, DeliveryMode.PERSISTENT, 4, 1);
             producer.send(large, DeliveryMode.PERSISTENT, 4, 0);
             session.commit();
@@ -145,10 +148,13 @@ final class ForwardingFailureTest {
             }
 
             await().atMost(PATIENCE).until(() -> shards.owner.gate("far").getMessageCount() == 0);
-            var kept = session.createConsumer(session.createQueue("far.DLQ"));
             for (var n = 0; n < 2; n++) {
-                assertThat(kept.receive(PATIENCE.toMillis()).getBody(byte[].class))
-                        .hasSize(3 << 19);
+                try (var reader = (name.startsWith("far") ? shards.owner : shards.source).core()) {
+                    var reading = reader.createSession();
+                    var message =
+                            reading.createConsumer(reading.createQueue(name)).receive(PATIENCE.toMillis());
+                    assertThat(message.getBody(byte[].class)).hasSize(bytes);
+                }
             }
         }
     }

@@ -122,7 +122,9 @@ final class RemoteRouting implements ActiveMQServerMessagePlugin {
                 throw new SendRejectedException(
                         "the queue name in " + address + ":: is empty; allowed: ADDRESS::QUEUE");
             }
-            if (message.getWholeMessageSize() > messageBytesMax) {
+            // A dead letter has grown by its headers, and may have been sent without passing an outbox.
+            if (message.getWholeMessageSize() > messageBytesMax
+                    && (message.getWholeMessageSize() > messageBytesMax * 3 / 2 || !isDeadLetter(message))) {
                 throw new SendRejectedException("the message to " + address + " has " + message.getWholeMessageSize()
                         + " bytes; allowed for an address on another shard: " + messageBytesMax
                         + ". Send it with a credential that has --near for this address");
@@ -148,19 +150,21 @@ final class RemoteRouting implements ActiveMQServerMessagePlugin {
         }
     }
 
-    /**
-     * Returns the queue of this shard for a dead letter or an expired message that no outbox takes. Its producer was
-     * confirmed long ago, so nobody could act on an error.
-     */
-    private Optional<SimpleString> localDeadLetterName(Message message) {
+    /** Returns whether the message is a dead letter or has expired, so that no producer could act on an error. */
+    private boolean isDeadLetter(Message message) {
         var mode = ForwardMode.markOf(message).map(ForwardMode.Mark::mode).orElse(ForwardMode.BROKER);
-        var origin = message.getBrokerProperty(Message.HDR_ORIGINAL_ADDRESS);
         // The copy that a divert makes can look like a dead letter, but its producer is still waiting.
-        var isDeadLetter = MessageMapper.deadLetter(message)
-                .filter(letter -> !(server.getPostOffice().getBinding(SimpleString.of(letter.sourceQueue()))
-                        instanceof DivertBinding))
-                .isPresent();
-        if ((mode != ForwardMode.BROKER && mode != ForwardMode.UNDELIVERABLE) || origin == null || !isDeadLetter) {
+        return (mode == ForwardMode.BROKER || mode == ForwardMode.UNDELIVERABLE)
+                && MessageMapper.deadLetter(message)
+                        .filter(letter -> !(server.getPostOffice().getBinding(SimpleString.of(letter.sourceQueue()))
+                                instanceof DivertBinding))
+                        .isPresent();
+    }
+
+    /** Returns the queue of this shard for a dead letter or an expired message that no outbox takes. */
+    private Optional<SimpleString> localDeadLetterName(Message message) {
+        var origin = message.getBrokerProperty(Message.HDR_ORIGINAL_ADDRESS);
+        if (origin == null || !isDeadLetter(message)) {
             return Optional.empty();
         }
         // A range can begin between a name and its first candidate.

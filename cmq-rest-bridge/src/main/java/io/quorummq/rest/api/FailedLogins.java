@@ -50,13 +50,13 @@ final class FailedLogins {
     synchronized Optional<Duration> reserveTurn(InetAddress address, String user, String key) {
         var client = Client.of(address, user);
         var known = failures.isEmpty() ? null : current(client);
-        if (known == null || known.count < FAILURES_OF_USER_MAX || recent.contains(client.fingerprint(key))) {
+        if (known == null || known.count < FAILURES_OF_USER_MAX) {
             return Optional.of(Duration.ZERO);
         }
         if (known.wrongKeys.contains(client.fingerprint(key))) {
             return Optional.empty();
         }
-        if (known.wrongKeys.size() < FAILURES_OF_USER_MAX) {
+        if (known.wrongKeys.size() < FAILURES_OF_USER_MAX || recent.exempts(client.network(), user, key)) {
             return Optional.of(Duration.ZERO);
         }
         var now = clock.instant();

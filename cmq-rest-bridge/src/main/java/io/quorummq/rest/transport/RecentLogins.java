@@ -19,11 +19,15 @@ import java.util.Map;
 public final class RecentLogins {
     private static final Duration LIFETIME = Duration.ofMinutes(5);
     private static final int ENTRIES_MAX = 10_000;
+    private static final Duration MISS_WINDOW = Duration.ofMinutes(1);
+    private static final int MISSES_MAX = 100;
 
     private final InstantSource clock;
 
     /** In the order of their last success. */
     private final Map<Long, Instant> successes = new LinkedHashMap<>();
+
+    private final Map<Long, Misses> misses = new LinkedHashMap<>();
 
     public RecentLogins(InstantSource clock) {
         this.clock = clock;
@@ -40,7 +44,28 @@ public final class RecentLogins {
         }
     }
 
-    public synchronized boolean contains(long fingerprint) {
+    /**
+     * Returns whether the key has recently logged in from the address. The answer tells a guess from the right key, so
+     * it is always no once the address has tried too many other keys for the user.
+     */
+    public synchronized boolean exempts(String address, String user, String key) {
+        var now = clock.instant();
+        var client = fingerprint(address, user, "");
+        var known = misses.get(client);
+        var count = known == null || Duration.between(known.since(), now).abs().compareTo(MISS_WINDOW) >= 0
+                ? new Misses(now, 0)
+                : known;
+        if (count.keys() < MISSES_MAX && contains(fingerprint(address, user, key))) {
+            return true;
+        }
+        if (misses.remove(client) == null && misses.size() >= ENTRIES_MAX) {
+            misses.remove(misses.keySet().iterator().next());
+        }
+        misses.put(client, new Misses(count.since(), count.keys() + 1));
+        return false;
+    }
+
+    private boolean contains(long fingerprint) {
         var success = successes.get(fingerprint);
         return success != null
                 && Duration.between(success, clock.instant()).abs().compareTo(LIFETIME) < 0;
@@ -56,4 +81,6 @@ public final class RecentLogins {
     public synchronized void remove(long fingerprint) {
         successes.remove(fingerprint);
     }
+
+    private record Misses(Instant since, long keys) {}
 }

@@ -112,7 +112,7 @@ public final class ConsoleAuthenticator {
     private CompletableFuture<Credential> verifyExternal(LoginRequest login, String address) {
         var fingerprint = RecentLogins.fingerprint(address, userOf(login), passwordOf(login));
         var counted = Optional.ofNullable(login.user())
-                .filter(name -> !recent.contains(fingerprint))
+                .filter(name -> !recent.exempts(address, userOf(login), passwordOf(login)))
                 .map(HttpLogins::throttledName);
         if (counted.isPresent() && !throttle.allows(address, counted.get())) {
             throw tooManyAttempts(counted.get(), address);
@@ -152,7 +152,7 @@ public final class ConsoleAuthenticator {
     private String verifyPassword(String user, String password, String address) {
         var keys = credentials.find(user).map(Credential::keys).orElse(List.of());
         var fingerprint = RecentLogins.fingerprint(address, user, password);
-        var isCounted = !recent.contains(fingerprint);
+        var isCounted = !recent.exempts(address, user, password);
         var isThrottled = isCounted && !throttle.allows(address, LineSanitizer.of(user, USER_CHARACTERS_MAX));
         if (isThrottled && (keys.isEmpty() || !throttle.allowsExisting(address, user))) {
             throw tooManyAttempts(user, address);

@@ -97,12 +97,13 @@ public final class TextLimits {
 
     /** Each protocol joins the client id and the subscription name in its own way, and may escape them. */
     private boolean isInNameOfQueue(CharSequence label) {
-        var part = LINK_SUFFIX.matcher(label).replaceFirst("");
+        var part = LINK_SUFFIX.matcher(label).replaceFirst("").replace("\\", "");
         return server.getPostOffice()
                 .getAllBindings()
                 .map(Binding::getUniqueName)
-                .filter(name -> name.length() >= part.length())
-                .anyMatch(name -> name.toString().replace("\\", "").contains(part.replace("\\", "")));
+                // Clients cannot create such names any more, so they cannot make this search expensive.
+                .filter(name -> name.length() > limits.max(ResourceLimit.NAME_LENGTH) && name.length() >= part.length())
+                .anyMatch(name -> name.toString().replace("\\", "").contains(part));
     }
 
     /** Checks the filter of a queue, unless it exists with this filter. Clients declare a subscription to resume it. */

@@ -119,7 +119,7 @@ public record AuthenticatedRequest(
         return parameters.keySet().stream()
                 .filter(name -> used.contains(name) || (!name.isEmpty() && Character.isLowerCase(name.charAt(0))))
                 .sorted(Comparator.comparing((String name) -> !used.contains(name))
-                        .thenComparing(name -> !name.matches("(queue|topic|subscription)Name|targetQueue"))
+                        .thenComparing(name -> !name.matches("(queue|sourceQueue|topic|subscription)Name|targetQueue"))
                         .thenComparing(Comparator.naturalOrder()))
                 .map(name -> name + "="
                         + LineSanitizer.of(

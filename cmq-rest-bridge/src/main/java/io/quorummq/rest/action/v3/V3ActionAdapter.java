@@ -26,6 +26,8 @@ record V3ActionAdapter(String name, Action action, Map<String, String> renamed, 
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         var parameters = withVersion2Names(params);
+        // The action reads them under their other names, but the audit entry must list them as used.
+        renamed.keySet().forEach(params::text);
         if (action instanceof PublishMessage
                 && queues.topics().get(params.topicName()).filterType() == FilterType.ROUTING_KEY) {
             var keys = params.texts("msgTag");

@@ -203,8 +203,8 @@ final class TenantShards implements OtherShards, ReplyMerger.Shards {
         return callAll(false, shard -> callIfAvailable(shard, same -> call(OptionalInt.of(shard), command)))
                 .thenAccept(replies -> {
                     if (replies.values().stream().anyMatch(DiscardWaitingMessages::hasMore)) {
-                        throw CmqError.INTERNAL_ERROR.explained("other shards have deleted only a part of the messages"
-                                + " that wait for the queue; repeat the request");
+                        throw CmqError.INTERNAL_ERROR.explained("other shards have not yet deleted all messages"
+                                + " that wait for the queue; repeat the request, or see 'quorummq shard outboxes'");
                     }
                 });
     }

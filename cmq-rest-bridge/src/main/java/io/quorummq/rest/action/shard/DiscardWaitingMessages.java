@@ -19,7 +19,7 @@ public final class DiscardWaitingMessages implements Action {
         return Map.of("queueName", name.value());
     }
 
-    /** Returns whether time ran out while the shard was still discarding, so that a repetition will get further. */
+    /** Returns whether time ran out before the shard had discarded all messages. */
     public static boolean hasMore(Map<String, Object> members) {
         return members.containsKey(MORE);
     }
@@ -28,7 +28,7 @@ public final class DiscardWaitingMessages implements Action {
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         return queues.references()
                 .discardLocalMessagesFor(params.queueName("queueName").withTenant(queues.tenant()))
-                .thenApply(result -> result.isComplete() || result.discarded() == 0 ? Reply.done() : Reply.of(MORE, 1));
+                .thenApply(result -> result.isComplete() ? Reply.done() : Reply.of(MORE, 1));
     }
 
     @Override

@@ -118,7 +118,7 @@ final class RangeSplitTest {
         assertThat(queuesOn(cluster, 3)).containsExactly("plant.orders");
         assertThat(queuesOn(cluster, 0)).contains("DLQ").doesNotContain("plant.orders");
         assertThat(retained(cluster, "yard/state")).isEqualTo("stays");
-        cluster.command("credential", "set", OPERATOR.secretId(), "--near=plant");
+        cluster.command("credential", "set", OPERATOR.secretId(), "--near=plant", "--yes");
         assertThat(retained(cluster, "plant/state")).isEqualTo("moves");
         assertThat(failure(cluster, "tenant create plant")).contains("conflicts with");
         cluster.command("tenant", "create", "plants", "--shard=0");

@@ -118,6 +118,9 @@ final class SpreadChangesTest {
         connectMqtt(true);
         run("shard split --tenant=default --prefix=sensors --dry-run");
         connectMqtt(false);
+        run("tenant create plant --shard=0");
+        run("credential set AKIDdevice --near=plant.a");
+        assertThat(failure("shard split --tenant=plant")).contains("MQTT sessions", "AKIDdevice");
         run("credential set AKIDdevice --near=m --yes");
     }
 

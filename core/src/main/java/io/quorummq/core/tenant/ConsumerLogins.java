@@ -18,6 +18,9 @@ public interface ConsumerLogins {
     /** Returns the logins that own persistent MQTT sessions, which only a move of the whole default tenant takes along. */
     Set<String> sessionOwners();
 
+    /** Returns the logins that would lose a persistent MQTT session if the whole tenant moved. */
+    List<String> separatedFromSessionsBy(TenantName tenant);
+
     /** Returns the logins that would lose an MQTT session, or a name that they consume, if the whole tenant moved. */
     List<String> separatedBy(TenantName tenant);
 

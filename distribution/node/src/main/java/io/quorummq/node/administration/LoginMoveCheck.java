@@ -42,7 +42,8 @@ public record LoginMoveCheck(Shards shards, ReplicatedLayout layout, FeatureLeve
                 .exceptionally(failure -> "the shard is unavailable, and may have its transactions or MQTT sessions")
                 .thenCompose(obstacle -> obstacle.isEmpty()
                         ? CompletableFuture.completedFuture(null)
-                        : CompletableFuture.failedFuture(new PeerRejectedException("cannot move " + before.secretId()
-                                + " away from shard " + old + ": " + obstacle + "; --yes moves it anyway")));
+                        : CompletableFuture.failedFuture(
+                                new PeerRejectedException("cannot move " + before.secretId() + " away from shard " + old
+                                        + ": " + obstacle + "; 'quorummq credential set' with --yes moves it anyway")));
     }
 }

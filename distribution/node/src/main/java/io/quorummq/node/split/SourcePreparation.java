@@ -95,7 +95,9 @@ final class SourcePreparation {
         var consumers = leader.broker().broker().tenants().orElseThrow().consumerLogins();
         var logins = split.range()
                 .map(range -> consumers.separatedBy(split.tenant(), range))
-                .orElseGet(() -> split.isAutomatic() ? consumers.separatedBy(split.tenant()) : List.of());
+                .orElseGet(() -> split.isAutomatic()
+                        ? consumers.separatedBy(split.tenant())
+                        : consumers.separatedFromSessionsBy(split.tenant()));
         if (logins.isEmpty() || split.trigger() == ShardSplit.Trigger.CONFIRMED) {
             return Optional.empty();
         }

@@ -243,12 +243,26 @@ public final class ConsumerTracker implements EnginePart, ActiveMQServerConsumer
         return consumers().stream()
                 .filter(consumer -> {
                     var moves = ShardBoundary.anchorOf(consumer.login()).equals(tenant);
-                    return (consumer.hasSessions() && tenant.isDefault() != moves)
+                    return losesSessions(consumer, tenant)
                             || consumer.pairs().stream()
                                     .anyMatch(pair -> tenantOf(pair).equals(tenant) != moves);
                 })
                 .map(consumer -> consumer.login().secretId())
                 .toList();
+    }
+
+    @Override
+    public List<String> separatedFromSessionsBy(TenantName tenant) {
+        return consumers().stream()
+                .filter(consumer -> losesSessions(consumer, tenant))
+                .map(consumer -> consumer.login().secretId())
+                .toList();
+    }
+
+    private static boolean losesSessions(LoginPairs consumer, TenantName moving) {
+        return consumer.hasSessions()
+                && moving.isDefault()
+                        != ShardBoundary.anchorOf(consumer.login()).equals(moving);
     }
 
     /** Returns the relevant pairs of each login that this shard serves, ordered by login. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.fault;
 
+import io.quorummq.cluster.SplitStatus;
 import io.quorummq.cluster.SplitStep;
 import java.util.List;
 
@@ -54,7 +55,18 @@ final class RangeSplitFault extends AbstractSplitFault {
         var prefix = RandomChoices.one(ground.random(), prefixes);
         var role = RandomChoices.one(ground.random(), List.of(FaultTargetRole.values()));
         ground.note("splitting off " + prefix + " and striking the " + role.label());
-        var split = splits.run(ground, number.getAsLong(), role, tenant.name().value(), "--prefix=" + prefix);
+        SplitStatus split;
+        try {
+            split = splits.run(ground, number.getAsLong(), role, tenant.name().value(), "--prefix=" + prefix);
+        } catch (FaultFailure e) {
+            if (!String.valueOf(e.getMessage()).contains("would overtake them")) {
+                throw e;
+            }
+            splits.skip(ground, "because the outboxes of the range had a backlog");
+            ground.awaitHealthy();
+            ground.awaitService();
+            return;
+        }
         if (split.step() == SplitStep.FINISHED) {
             requireQueues(ground, split.target());
             tenant.moved(prefix, split.target());

@@ -22,6 +22,9 @@ public final class RecentLogins {
     private static final Duration MISS_WINDOW = Duration.ofMinutes(1);
     private static final int MISSES_MAX = 100;
 
+    /** The length of a generated key. */
+    private static final int UNGUESSABLE_CHARACTERS = 32;
+
     private final InstantSource clock;
 
     /** In the order of their last success. */
@@ -46,7 +49,7 @@ public final class RecentLogins {
 
     /**
      * Returns whether the key has recently logged in from the address. The answer tells a guess from the right key, so
-     * it is always no once the address has tried too many other keys for the user.
+     * for a short key it is always no once the address has tried too many other keys for the user.
      */
     public synchronized boolean exempts(String address, String user, String key) {
         var now = clock.instant();
@@ -55,7 +58,8 @@ public final class RecentLogins {
         var count = known == null || Duration.between(known.since(), now).abs().compareTo(MISS_WINDOW) >= 0
                 ? new Misses(now, 0)
                 : known;
-        if (count.keys() < MISSES_MAX && contains(fingerprint(address, user, key))) {
+        if ((count.keys() < MISSES_MAX || key.length() >= UNGUESSABLE_CHARACTERS)
+                && contains(fingerprint(address, user, key))) {
             return true;
         }
         if (misses.remove(client) == null && misses.size() >= ENTRIES_MAX) {

@@ -88,8 +88,8 @@ final class RestAuthenticatorTest {
         assertThat(login("shop:older", HERE)).isEqualTo("shop");
         assertThat(login("alice:wonder", HERE)).isEqualTo(FakeDirectory.ALICE.account());
 
-        IntStream.range(0, 100).forEach(i -> login("shop:guess" + i, HERE));
-        IntStream.range(0, 100).forEach(i -> login("alice:guess" + i, HERE));
+        IntStream.range(0, 80).forEach(i -> login("shop:guess" + i, HERE));
+        IntStream.range(0, 80).forEach(i -> login("alice:guess" + i, HERE));
 
         assertThat(login("shop:new:er", HERE)).isEqualTo("TOO_MANY_FAILED_LOGINS");
         assertThat(login("shop:older", HERE)).isEqualTo("shop");

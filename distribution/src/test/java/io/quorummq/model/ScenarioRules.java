@@ -98,6 +98,10 @@ record ScenarioRules(Round round, Scenario scenario) {
                 return false;
             }
         }
+        // A dead letter that no subscriber selects has no definite place.
+        if (scenario.has(SELECTOR) && scenario.has(DEAD_LETTER, EXPIRY)) {
+            return false;
+        }
         // A redriven message is a new one, so a replay would also return the original.
         return !(scenario.has(REDRIVE) && scenario.has(REPLAY));
     }

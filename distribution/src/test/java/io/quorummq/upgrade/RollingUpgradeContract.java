@@ -171,9 +171,9 @@ abstract class RollingUpgradeContract {
             install(n3, old);
             assertThat(levels())
                     .isEqualTo(new ClusterFeatureLevels(able, Map.of("n1", able, "n2", able, "n3", former)));
-            // With release 0.2.0, the command only refers to the node's log for the reason.
+            // From release 0.2.0 on, the command only refers to the node's log for the reason.
             assertThat(transfer(n3).err())
-                    .contains(release == ReleaseFixtures.LEVEL_3 ? "failed to start serving" : "too old");
+                    .contains(release == ReleaseFixtures.LEVEL_1 ? "too old" : "failed to start serving");
             install(cluster.awaitLeader(PATIENCE), today);
             assertThat(cluster.awaitLeader(PATIENCE)).isNotEqualTo(n3);
         }

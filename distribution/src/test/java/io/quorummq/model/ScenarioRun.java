@@ -206,6 +206,10 @@ final class ScenarioRun {
     private void remove(int place) throws Exception {
         awaitUpstream(place);
         var queue = topology.at(place);
+        if (place > scenario.firstQueue()) {
+            // A message that is being moved is in neither queue's count until its transaction is durable.
+            awaitCount(queue, expected.count());
+        }
         if (scenario.removal() == Removal.CLEAR) {
             topology.rest().call("POST", queue.path() + "/purge");
         } else {
@@ -257,6 +261,15 @@ final class ScenarioRun {
         if (!topology.oversizeQueues().isEmpty()) {
             awaitUpstream(place);
             awaitForwarded(place);
+            if (!topology.at(place).isTopic()) {
+                eventually(() -> {
+                    var count = topology.rest().count(topology.at(place));
+                    for (var queue : topology.oversizeQueues()) {
+                        count += topology.rest().count(queue);
+                    }
+                    assertThat(count).as("messages and oversized dead letters").isEqualTo(expected.count());
+                });
+            }
             var found = new ArrayList<Received>();
             for (var queue : topology.oversizeQueues()) {
                 var count = (int) topology.rest().count(queue);

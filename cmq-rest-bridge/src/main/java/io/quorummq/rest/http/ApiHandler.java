@@ -88,9 +88,12 @@ final class ApiHandler extends Handler.Abstract {
         } else if (path == null || !PATHS.contains(path)) {
             Response.writeError(request, response, done, 404);
         } else if (!"GET".equals(method) && !"POST".equals(method)) {
-            rejectAndClose(response, done, CmqError.HTTP_METHOD.naming(method));
+            rejectAndClose(response, discardingBody(request, done), CmqError.HTTP_METHOD.naming(method));
         } else if (encoding != null) {
-            rejectAndClose(response, done, CmqError.CANNOT_PARSE.because("body", encoding, "no Content-Encoding"));
+            rejectAndClose(
+                    response,
+                    discardingBody(request, done),
+                    CmqError.CANNOT_PARSE.because("body", encoding, "no Content-Encoding"));
         } else if ("GET".equals(method)) {
             serveCmq(request, NO_BODY, timed(request, response), done);
         } else {
@@ -110,18 +113,22 @@ final class ApiHandler extends Handler.Abstract {
 
     /** Reads the body only after the request has been authenticated by its headers. */
     private void serveRest(Request request, Response response, Callback callback) {
-        var afterRejection = Callback.from(
-                () -> RequestBody.discard(request, bounds, scheduler, callback::succeeded), callback::failed);
         rest.admit(
                 request,
                 response,
-                afterRejection,
+                discardingBody(request, callback),
                 login -> readBody(
                         request,
                         response,
                         callback,
                         !login.account().isEmpty(),
                         (body, end) -> rest.dispatch(request, login, body, timed(request, response), end)));
+    }
+
+    /** Returns the callback for a response that is sent before the body has been read. */
+    private Callback discardingBody(Request request, Callback callback) {
+        return Callback.from(
+                () -> RequestBody.discard(request, bounds, scheduler, callback::succeeded), callback::failed);
     }
 
     private void readBody(

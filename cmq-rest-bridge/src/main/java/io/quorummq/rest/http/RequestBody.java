@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the body of one request without blocking, subject to a size limit, a timeout, and a memory limit shared by all
- * requests. A moderately oversized body is read to its end and discarded, because a client that is still sending would
- * not see the error response.
+ * requests. A moderately oversized body, or one for which there is no memory, is read to its end and discarded, because
+ * a client that is still sending would not see the error response.
  *
  * <p>Memory is reserved as the bytes arrive. A small body needs no reservation, because the number of connections bounds
  * those. A CMQ request proves its sender only with its whole body, so such bodies leave a share to the other ones.
@@ -35,6 +35,7 @@ final class RequestBody extends CompletableFuture<byte[]> implements Runnable {
     private byte[] bytes = {};
     private int length;
     private boolean isDiscarding;
+    private boolean lacksMemory;
     private long discarded;
     private long reserved;
     private Scheduler.@Nullable Task timeout;
@@ -114,18 +115,20 @@ final class RequestBody extends CompletableFuture<byte[]> implements Runnable {
     /** Appends or discards a chunk of the body, and returns whether reading should continue. */
     private boolean append(ByteBuffer content) {
         var more = content.remaining();
-        if (isDiscarding || more > bounds.bodyBytes - length) {
+        isDiscarding |= more > bounds.bodyBytes - length;
+        if (!isDiscarding && more > bytes.length - length && !reserve(Math.max(length + more, grownSize()))) {
+            lacksMemory = true;
             isDiscarding = true;
+        }
+        if (isDiscarding) {
             discarded += more;
             bytes = new byte[0];
+            release();
             if (discarded > bounds.discardedBytes) {
                 completeExceptionally(tooLarge());
                 return false;
             }
             return true;
-        }
-        if (more > bytes.length - length && !reserve(Math.max(length + more, grownSize()))) {
-            return false;
         }
         content.get(bytes, length, more);
         length += more;
@@ -141,7 +144,6 @@ final class RequestBody extends CompletableFuture<byte[]> implements Runnable {
         var more = size <= UNRESERVED_BYTES_MAX ? 0 : size - reserved;
         if (more > 0 && bounds.reservedBytes.addAndGet(more) > allBodiesBytesMax) {
             bounds.reservedBytes.addAndGet(-more);
-            completeExceptionally(CmqError.INTERFACE_FREQUENCY.naming("too many concurrent large requests"));
             return false;
         }
         reserved += more;
@@ -150,7 +152,9 @@ final class RequestBody extends CompletableFuture<byte[]> implements Runnable {
     }
 
     private void finish() {
-        if (isDiscarding) {
+        if (lacksMemory && length + discarded <= bounds.bodyBytes) {
+            completeExceptionally(CmqError.INTERFACE_FREQUENCY.naming("too many concurrent large requests"));
+        } else if (isDiscarding) {
             completeExceptionally(tooLarge());
         } else {
             complete(bytes.length == length ? bytes : Arrays.copyOf(bytes, length));

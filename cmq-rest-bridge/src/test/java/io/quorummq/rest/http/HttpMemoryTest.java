@@ -94,15 +94,28 @@ final class HttpMemoryTest {
     @Test
     void smallBodiesAreServedWhileStalledOnesFillTheMemory() throws IOException {
         cmq.call("CreateQueue", "queueName", "orders");
+        fillBodyMemory();
+
+        assertThat(cmq.call("SendMessage", "queueName", "orders", "msgBody", "hello"))
+                .containsEntry("code", 0L);
+    }
+
+    @Test
+    void clientThatIsStillSendingLearnsThatTheMemoryIsFull() {
+        fillBodyMemory();
+
+        for (var i = 0; i < 50; i++) {
+            assertThat(cmq.call("ListQueue", "padding", "x".repeat(1_000_000))).containsEntry("code", 4480L);
+        }
+    }
+
+    private void fillBodyMemory() {
         await().atMost(Duration.ofSeconds(30)).until(() -> {
             send("POST /v2/index.php HTTP/1.1\r\nHost: x\r\nContent-Length: 65536\r\n\r\n" + "x".repeat(65_535));
             return cmq.call("ListQueue", "padding", "x".repeat(60_000))
                     .get("code")
                     .equals(4480L);
         });
-
-        assertThat(cmq.call("SendMessage", "queueName", "orders", "msgBody", "hello"))
-                .containsEntry("code", 0L);
     }
 
     private Socket send(String bytes) throws IOException {

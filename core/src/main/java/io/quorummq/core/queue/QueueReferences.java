@@ -82,12 +82,11 @@ public final class QueueReferences {
         requireNoDeadLetters(Stream.concat(policies(target), subscriptions(target)));
         var remote = queues.remote().referencesTo(target);
         requireNoDeadLetters(remote.stream());
-        if (!remote.isEmpty()) {
-            queues.management().requireRemovable(queue.value());
-            queues.remote().deleteSubscriptionsOf(queue);
-        }
         if (queues.part().isPresent()) {
             queues.management().requireRemovable(queue.value());
+            if (!remote.isEmpty()) {
+                queues.remote().deleteSubscriptionsOf(queue);
+            }
             discardWaitingMessages(queue);
         }
     }
@@ -97,7 +96,9 @@ public final class QueueReferences {
      * stay if something else at the address could get them too.
      */
     void discardWaitingMessages(QueueName queue) {
-        if (broker.level().allows(FeatureLevel.OUTBOX_CONTROL) && broker.isOnlyReceiver(queue)) {
+        if (queues.part().isPresent()
+                && broker.level().allows(FeatureLevel.OUTBOX_CONTROL)
+                && broker.isOnlyReceiver(queue)) {
             queues.remote().discardMessagesFor(queue);
         }
     }

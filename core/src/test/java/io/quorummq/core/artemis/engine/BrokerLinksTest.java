@@ -8,6 +8,7 @@ import io.quorummq.core.Limits;
 import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
 import io.quorummq.core.queue.AttributeChanges;
 import io.quorummq.core.queue.QueueAttribute;
+import io.quorummq.core.queue.QueueAttributes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -145,6 +146,29 @@ class BrokerLinksTest {
     }
 
     @Test
+    void oversizedMessageOfABridgeToATopicIsADeadLetterOnlyOfTheQueueThatLimitsIt(
+            @TempDir Path nearHome, @TempDir Path farHome) {
+        var bodies = List.of("x".repeat(2000), "small");
+        var toTopic = "news</forwarding-address><routing-type>MULTICAST</routing-type>";
+        try (var far = TestEngine.withBrokerXml(farHome, file -> file.replace("<addresses>", QUEUES));
+                var near = linkedTo(far, nearHome, LINKS.replace("inbox</forwarding-address>", toTopic))) {
+            var topics = new TestTopics(far);
+            topics.create("news");
+            for (var queue : List.of("limited", "unlimited")) {
+                far.create(queue, QueueAttributes.DEFAULT);
+                topics.subscribe("news", queue, queue);
+            }
+            limitSize(far, "limited");
+
+            bodies.forEach(body -> near.sendTo("outbox", body, Duration.ZERO));
+
+            assertThat(far.take("unlimited", 2)).isEqualTo(bodies);
+            assertThat(far.take("limited", 1)).containsExactly("small");
+            assertThat(far.take("DLQ", 1)).containsExactly(bodies.get(0));
+        }
+    }
+
+    @Test
     void oversizedMessageOfABridgeIsAcceptedIfThereIsNoDeadLetterQueue(@TempDir Path nearHome, @TempDir Path farHome) {
         try (var far = TestEngine.withBrokerXml(
                         farHome, file -> file.replace("<addresses>", QUEUES).replace(">DLQ<", ">missing<"));
@@ -158,7 +182,11 @@ class BrokerLinksTest {
     }
 
     private static TestEngine linkedTo(TestEngine far, Path home) {
-        var links = LINKS.formatted(far.port(), TestEngine.CREDENTIAL.secretId(), TestEngine.CREDENTIAL.secretKey());
+        return linkedTo(far, home, LINKS);
+    }
+
+    private static TestEngine linkedTo(TestEngine far, Path home, String template) {
+        var links = template.formatted(far.port(), TestEngine.CREDENTIAL.secretId(), TestEngine.CREDENTIAL.secretKey());
         return TestEngine.withBrokerXml(home, file -> file.replace("<addresses>", links));
     }
 

@@ -5,6 +5,7 @@ import io.quorummq.core.artemis.extension.ForwardMode;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.feature.tenant.TenantResolver;
 import io.quorummq.core.artemis.protocol.convert.MessageCopier;
+import io.quorummq.core.artemis.queue.send.OversizedMessagePlugin;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.message.QueueName;
 import java.time.InstantSource;
@@ -68,6 +69,7 @@ final class QueueForwarder implements Divert {
         copy.removeExtraBytesProperty(Message.HDR_ROUTE_TO_IDS);
         MessageMapper.stamp(copy, clock.millis());
         copy.reencode();
+        OversizedMessagePlugin.passClaim(message, copy);
         if (isRemote) {
             ForwardMode.SUBSCRIPTION.applyTo(copy);
         }

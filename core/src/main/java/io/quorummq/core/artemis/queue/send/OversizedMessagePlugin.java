@@ -41,21 +41,31 @@ public final class OversizedMessagePlugin implements ActiveMQServerMessagePlugin
     }
 
     /**
-     * Takes over the size check if the message comes from a bridge, and returns whether it does. This must be called
-     * before routing, which removes the bridge's property.
+     * Takes over the size check if the message comes from a bridge. This must be called before routing, which removes
+     * the bridge's property.
      */
-    static boolean claimIfBridged(Message message) {
-        var isBridged = message.getExtraBytesProperty(Message.HDR_BRIDGE_DUPLICATE_ID) != null;
-        if (isBridged) {
+    static void claimIfBridged(Message message) {
+        if (message.getExtraBytesProperty(Message.HDR_BRIDGE_DUPLICATE_ID) != null) {
             message.setUserContext(OversizedMessagePlugin.class, true);
         }
-        return isBridged;
+    }
+
+    /** Returns whether this plugin checks the size of the message, so that it must not be rejected for it. */
+    static boolean hasClaimed(Message message) {
+        return message.getUserContext(OversizedMessagePlugin.class) != null;
+    }
+
+    /** Applies the size check of a published message to its copy for a subscribed queue. */
+    public static void passClaim(Message original, Message copy) {
+        if (hasClaimed(original)) {
+            copy.setUserContext(OversizedMessagePlugin.class, true);
+        }
     }
 
     /** Never throws, because Artemis has already recorded the duplicate id and would accept a retry without storing it. */
     @Override
     public void beforeMessageRoute(Message message, RoutingContext context, boolean direct, boolean rejectDuplicates) {
-        var isFromBroker = message.getUserContext(OversizedMessagePlugin.class) != null || federation.isStoring();
+        var isFromBroker = hasClaimed(message) || federation.isStoring();
         // The dead letter itself is routed without rejecting duplicates.
         if (!isFromBroker || !rejectDuplicates || context.getQueueCount() == 0) {
             return;

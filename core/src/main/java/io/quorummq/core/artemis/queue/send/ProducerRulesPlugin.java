@@ -90,6 +90,7 @@ public final class ProducerRulesPlugin implements ActiveMQServerMessagePlugin {
         var changed = offset > 0 && !ClassicDelayHandler.isClassic(session) && delays.shift(message, offset);
         changed |= classicDelays.apply(session, message);
         changed |= delays.apply(message);
+        OversizedMessagePlugin.claimIfBridged(message);
         var governed = false;
         var target = lookup.targetOf(message, address);
         if (target.isPresent()) {
@@ -104,8 +105,7 @@ public final class ProducerRulesPlugin implements ActiveMQServerMessagePlugin {
                 }
                 return;
             }
-            var isBridged = OversizedMessagePlugin.claimIfBridged(message);
-            policy.check(isBridged ? SendPath.BRIDGE_QUEUE : SendPath.CLIENT_QUEUE, send.withQueue(queue));
+            policy.check(SendPath.CLIENT_QUEUE, send.withQueue(queue));
             governed = queue.rules().record().filter(QueueRecord::governed).isPresent();
             if (governed) {
                 MessageMapper.stamp(message, clock.millis());

@@ -63,9 +63,6 @@ public final class SendPath {
     /** Replaces {@link #CLIENT_BROKER} for a message to the management address, which the memory alarm exempts. */
     static final SendPath CLIENT_MANAGEMENT = new SendPath(DISK);
 
-    /** Replaces {@link #CLIENT_QUEUE} for a core bridge. {@link OversizedMessagePlugin} checks the size instead. */
-    static final SendPath BRIDGE_QUEUE = new SendPath(QUEUE_DELAYS, QUEUE_LENGTH);
-
     private final List<Step> steps;
 
     private SendPath(Step... steps) {
@@ -86,7 +83,7 @@ public final class SendPath {
         ADDRESS_BLOCKED,
         /** An address that is full and would silently drop the message. */
         ADDRESS_DROPPING,
-        /** The queue's {@code maxMsgSize}. */
+        /** The queue's {@code maxMsgSize}. For a core bridge, {@link OversizedMessagePlugin} checks it instead. */
         BODY_SIZE,
         /** The queue's {@code maxMsgHeapNum}. */
         QUEUE_LENGTH,

@@ -111,7 +111,11 @@ public final class SendPolicy {
     private static void checkBodySize(Send<?> send) {
         var rules = send.rules();
         if (rules != null && rules.limitsSize()) {
-            send.messages().forEach(message -> BodySizeRule.check(rules, message));
+            for (var message : send.messages()) {
+                if (!OversizedMessagePlugin.hasClaimed(message)) {
+                    BodySizeRule.check(rules, message);
+                }
+            }
         }
     }
 

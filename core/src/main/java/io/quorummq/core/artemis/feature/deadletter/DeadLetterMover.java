@@ -19,6 +19,7 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.impl.AckReason;
+import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
 import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
@@ -95,12 +96,32 @@ public final class DeadLetterMover {
         }
         var routing = own == null ? null : RoutingType.ANYCAST;
         var copy = deadLetter(queue, message, 0, target, routing, reason);
-        var used = tx == null ? new TransactionImpl(storage) : tx;
-        var isStored = RoutingOutcomePlugin.route(server.getPostOffice(), copy, routing, used);
-        if (tx == null) {
-            used.commit();
+        if (tx != null) {
+            return route(copy, routing, tx);
+        }
+        var alone = new TransactionImpl(storage);
+        var isStored = routeOrRollBack(copy, routing, alone);
+        if (isStored) {
+            alone.commit();
         }
         return isStored;
+    }
+
+    private boolean route(Message copy, @Nullable RoutingType routing, Transaction tx) throws Exception {
+        return RoutingOutcomePlugin.route(
+                server.getPostOffice(), copy, new RoutingContextImpl(tx).setRoutingType(routing), null);
+    }
+
+    private boolean routeOrRollBack(Message copy, @Nullable RoutingType routing, Transaction tx) throws Exception {
+        var isStored = false;
+        try {
+            isStored = route(copy, routing, tx);
+            return isStored;
+        } finally {
+            if (!isStored) {
+                tx.rollback();
+            }
+        }
     }
 
     /** Creates the per-address dead-letter queue, as Artemis does when {@code broker.xml} enables this. */
@@ -142,15 +163,7 @@ public final class DeadLetterMover {
         }
         var copy = deadLetter(from, ref.getMessage(), ref.getDeliveryCount(), target, routing, reason);
         var tx = new TransactionImpl(storage);
-        boolean isStored;
-        try {
-            isStored = RoutingOutcomePlugin.route(server.getPostOffice(), copy, routing, tx);
-        } catch (Exception e) {
-            tx.rollback();
-            throw e;
-        }
-        if (!isStored) {
-            tx.rollback();
+        if (!routeOrRollBack(copy, routing, tx)) {
             LOG.warn(
                     "Queue {}: message {} was not dead-lettered because {} did not accept it; it"
                             + " stays in the queue",

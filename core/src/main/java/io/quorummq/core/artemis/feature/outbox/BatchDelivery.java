@@ -6,6 +6,7 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.extension.ForwardMode;
 import io.quorummq.core.artemis.feature.deadletter.DeadLetterMover;
+import io.quorummq.core.artemis.feature.deadletter.RoutingOutcomePlugin;
 import io.quorummq.core.artemis.feature.topic.TopicEngine;
 import io.quorummq.core.artemis.feature.trace.ForwardOrigin;
 import io.quorummq.core.artemis.protocol.convert.DurabilityUpgrade;
@@ -14,6 +15,7 @@ import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.send.ApiSend;
 import io.quorummq.core.artemis.queue.send.BodySizeRule;
+import io.quorummq.core.artemis.queue.send.ClientSend;
 import io.quorummq.core.artemis.queue.send.DeletedQueueSendGuard;
 import io.quorummq.core.artemis.queue.send.SendPath;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
@@ -22,7 +24,6 @@ import io.quorummq.core.artemis.storage.message.DeadLetterHistory;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.message.DeadLetter;
 import io.quorummq.core.message.DeadLetterEvent;
-import io.quorummq.core.queue.QueueRecord;
 import io.quorummq.core.queue.SendRules;
 import io.quorummq.core.tenant.TrafficClass;
 import java.nio.ByteBuffer;
@@ -31,6 +32,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
@@ -47,6 +49,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Stores the messages of one forwarded batch in one transaction, under the rules of their queue or topic. */
 final class BatchDelivery {
+    private static final String UNDELIVERABLE_TO = "undeliverable to ";
+
     private final ActiveMQServer server;
     private final EngineContext context;
     private final SendPolicy policy;
@@ -83,12 +87,20 @@ final class BatchDelivery {
         try {
             var destination = destinations.resolve(envelope);
             requireCapacity(envelope, destination);
-            var message = envelope.message().decode(server.getStorageManager());
+            if (envelope.mode() == ForwardMode.UNDELIVERABLE) {
+                storeUndeliverable(envelope.address(), () -> decode(envelope));
+                return;
+            }
+            var message = decode(envelope);
+            boolean isDropped;
             try {
-                store(envelope, destination, message);
+                isDropped = !store(envelope, destination, message);
             } catch (NotStoredException e) {
                 EncodedMessage.discard(message);
                 throw e;
+            }
+            if (isDropped && envelope.isDeadLetter()) {
+                throw NotStoredException.permanent("no queue of the address accepts the message");
             }
         } catch (NotStoredException e) {
             if (!e.isPermanent()) {
@@ -96,6 +108,10 @@ final class BatchDelivery {
             }
             deadLetter(envelope, e.reason());
         }
+    }
+
+    private Message decode(Envelope envelope) throws Exception {
+        return envelope.message().decode(server.getStorageManager());
     }
 
     private void requireCapacity(Envelope envelope, DestinationResolver.Destination destination) throws Exception {
@@ -148,31 +164,20 @@ final class BatchDelivery {
     }
 
     private static @Nullable SendRules rulesOf(@Nullable Queue queue) {
-        return queue instanceof GateQueue gate
-                ? gate.rules()
-                        .record()
-                        .filter(QueueRecord::governed)
-                        .map(SendRules::of)
-                        .orElse(null)
-                : null;
+        return queue instanceof GateQueue gate ? ClientSend.rulesOf(gate).orElse(null) : null;
     }
 
-    private void store(Envelope envelope, DestinationResolver.Destination destination, Message message)
+    /** Returns whether a queue has taken the message, or has done so before. */
+    private boolean store(Envelope envelope, DestinationResolver.Destination destination, Message message)
             throws Exception {
         var address = destination.address();
         var id = envelope.deduplicates() ? message.getDuplicateIDBytes() : null;
         if (id != null && isDuplicate(address, id)) {
             EncodedMessage.discard(message);
-            return;
-        }
-        if (envelope.mode() == ForwardMode.UNDELIVERABLE) {
-            storeUndeliverable(destination, message);
-            return;
+            return true;
         }
         if (!envelope.isDeadLetter()) {
             applyRules(destination, message);
-        } else if (!destinations.accepts(address, message)) {
-            throw NotStoredException.permanent("no queue of the address accepts the message");
         }
         if (dueMillis(envelope) != envelope.dueMillis()) {
             message.setScheduledDeliveryTime(dueMillis(envelope));
@@ -182,11 +187,12 @@ final class BatchDelivery {
             message.setRoutingType(destination.routing());
             context.part(MqttEngine.class).retain(message, tx);
         }
-        route(destination, message, envelope.mark().user(), envelope.deduplicates());
+        var isStored = route(destination, message, envelope.mark().user(), envelope.deduplicates());
         if (id != null) {
             duplicateIds.add(new DuplicateId(address, ByteBuffer.wrap(id)));
             repeatedSends.claimOnCommit(tx, address, id);
         }
+        return isStored;
     }
 
     private boolean isDuplicate(SimpleString address, byte[] id) throws NotStoredException {
@@ -228,12 +234,20 @@ final class BatchDelivery {
     /** Sends a message that cannot be stored to the dead-letter address, which may be on yet another shard. */
     void deadLetter(Envelope envelope, String cause) throws Exception {
         var target = destinations.deadLetterAddress(envelope.address());
-        var isRemote = destinations.tenants().owners().isRemote(target.toString());
-        if (!isRemote) {
+        if (destinations.tenants().owners().isRemote(target.toString())) {
+            var letter = undeliverable(envelope, target, cause);
+            var stored = LargeServerMessageImpl.checkLargeMessage(letter, server.getStorageManager());
+            ForwardMode.UNDELIVERABLE.applyTo(stored);
+            route(DestinationResolver.Destination.anyAt(stored.getAddressSimpleString()), stored, "", false);
+        } else {
             requireNotDropping(target);
+            storeUndeliverable(target, () -> undeliverable(envelope, target, cause));
         }
-        var message = envelope.message().decode(server.getStorageManager());
-        var reason = "undeliverable to " + envelope.address() + ": " + cause;
+    }
+
+    private Message undeliverable(Envelope envelope, SimpleString target, String cause) throws Exception {
+        var message = decode(envelope);
+        var reason = UNDELIVERABLE_TO + envelope.address() + ": " + cause;
         // A rejected dead letter keeps its source queue, so that a redrive returns it there.
         var earlier = MessageMapper.deadLetter(message).filter(letter -> envelope.isDeadLetter());
         var queue = earlier.map(DeadLetter::sourceQueue)
@@ -245,32 +259,34 @@ final class BatchDelivery {
         if (!message.isDurable()) {
             DurabilityUpgrade.makeDurable(message);
         }
-        message.setAddress(target);
+        // A divert of the dead-letter address may be what has sent the message here, and would do so without end.
+        var isRepeated = earlier.filter(letter -> letter.reason().startsWith(UNDELIVERABLE_TO))
+                .isPresent();
+        message.setAddress(isRepeated ? CompositeAddress.toFullyQualified(target, target) : target);
         message.setExpiration(0);
         message.setScheduledDeliveryTime(0L);
         message.setRoutingType(null);
         MessageMapper.setDeadLetterReason(message, reason);
         message.reencode();
-        var destination = new DestinationResolver.Destination(target, null, null, false);
-        if (isRemote) {
-            var stored = LargeServerMessageImpl.checkLargeMessage(message, server.getStorageManager());
-            ForwardMode.UNDELIVERABLE.applyTo(stored);
-            route(destination, stored, "", false);
-        } else {
-            storeUndeliverable(destination, message);
+        return message;
+    }
+
+    /**
+     * Stores a message that must not be dropped. One that names its queue bypasses the diverts of the address.
+     *
+     * @param messages creates the message, because Artemis deletes the body of a large one that it cannot route
+     */
+    private void storeUndeliverable(SimpleString address, Callable<Message> messages) throws Exception {
+        var message = messages.call();
+        if (CompositeAddress.isFullyQualified(message.getAddressSimpleString())) {
+            route(destinations.lastResort(address), message, "", false);
+        } else if (!route(DestinationResolver.Destination.anyAt(address), message, "", false)) {
+            route(destinations.lastResort(address), messages.call(), "", false);
         }
     }
 
-    private void storeUndeliverable(DestinationResolver.Destination destination, Message message) throws Exception {
-        var address = destination.address();
-        route(
-                destinations.accepts(address, message) ? destination : destinations.lastResort(address),
-                message,
-                "",
-                false);
-    }
-
-    private void route(DestinationResolver.Destination destination, Message message, String user, boolean deduplicates)
+    private boolean route(
+            DestinationResolver.Destination destination, Message message, String user, boolean deduplicates)
             throws Exception {
         // Retention begins now, or a message that has waited long in its outbox would be deleted on arrival.
         MessageMapper.stamp(message, context.now());
@@ -287,11 +303,12 @@ final class BatchDelivery {
         var routing = new RoutingContextImpl(tx).setRoutingType(destination.routing());
         routing.setAddress(destination.address());
         routing.setDuplicateDetection(deduplicates);
-        server.getPostOffice().route(stored, routing, false, false, binding);
+        var isStored = RoutingOutcomePlugin.route(server.getPostOffice(), stored, routing, binding);
         routed++;
         if (queue != null) {
             DeletedQueueSendGuard.requireOpen(queue);
         }
+        return isStored;
     }
 
     private record DuplicateId(SimpleString address, ByteBuffer id) {}

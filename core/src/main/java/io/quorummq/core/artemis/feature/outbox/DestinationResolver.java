@@ -97,13 +97,6 @@ record DestinationResolver(ActiveMQServer server, TenantEngine tenants, Credenti
                         : binding.isExclusive());
     }
 
-    /** Returns whether any queue or divert of the address accepts the message. */
-    boolean accepts(SimpleString address, Message message) throws Exception {
-        return bindings(address).stream()
-                .anyMatch(binding ->
-                        binding.getFilter() == null || binding.getFilter().match(message));
-    }
-
     private Collection<Binding> bindings(SimpleString address) throws Exception {
         var bindings = server.getPostOffice().lookupBindingsForAddress(CompositeAddress.extractAddressName(address));
         return bindings == null ? List.of() : bindings.getBindings();
@@ -231,6 +224,10 @@ record DestinationResolver(ActiveMQServer server, TenantEngine tenants, Credenti
             @Nullable RoutingType routing,
             @Nullable Queue queue,
             boolean isDirect) {
+        static Destination anyAt(SimpleString address) {
+            return new Destination(address, null, null, false);
+        }
+
         static Destination exactly(Queue queue) {
             return new Destination(queue.getAddress(), queue.getRoutingType(), queue, true);
         }

@@ -37,15 +37,19 @@ record Envelope(
         EncodedMessage message) {
     private static final int HEADER_BYTES = 256;
 
-    /** Wraps a message that is being routed. */
-    static Envelope of(Message message, RoutingContext context) throws Exception {
+    /**
+     * Wraps a message that is being routed.
+     *
+     * @param isExtraCopy whether a divert has made it in addition to the original, so that it is no dead letter itself
+     */
+    static Envelope of(Message message, RoutingContext context, boolean isExtraCopy) throws Exception {
         var session = context.getServerSession();
         var mark = ForwardMode.markOf(message)
                 .orElseGet(() -> new ForwardMode.Mark(
                         ForwardMode.BROKER, session == null ? "" : CredentialSecurityManager.accountOf(session)));
         var isClient = mark.mode().isClient();
         var isDeadLetter = !isClient && MessageMapper.deadLetter(message).isPresent();
-        var origin = isDeadLetter ? message.getBrokerProperty(Message.HDR_ORIGINAL_ADDRESS) : null;
+        var origin = isDeadLetter && !isExtraCopy ? message.getBrokerProperty(Message.HDR_ORIGINAL_ADDRESS) : null;
         return new Envelope(
                 mark,
                 context.getAddress(message),

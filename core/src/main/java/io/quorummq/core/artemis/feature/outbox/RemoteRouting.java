@@ -18,6 +18,7 @@ import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.postoffice.Bindings;
 import org.apache.activemq.artemis.core.postoffice.impl.DivertBinding;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTConnection;
@@ -129,7 +130,9 @@ final class RemoteRouting implements ActiveMQServerMessagePlugin {
                         + " bytes; allowed for an address on another shard: " + messageBytesMax
                         + ". Send it with a credential that has --near for this address");
             }
-            var envelope = Envelope.of(message, context).bytes();
+            var isExtraCopy =
+                    divertOf(message).filter(divert -> !divert.isExclusive()).isPresent();
+            var envelope = Envelope.of(message, context, isExtraCopy).bytes();
             var outbox = outboxes.reserve(address);
             outbox.store(envelope, clock.millis(), tx);
             context.addQueue(outbox.queue().getAddress(), outbox.queue());
@@ -155,10 +158,15 @@ final class RemoteRouting implements ActiveMQServerMessagePlugin {
         var mode = ForwardMode.markOf(message).map(ForwardMode.Mark::mode).orElse(ForwardMode.BROKER);
         // The copy that a divert makes can look like a dead letter, but its producer is still waiting.
         return (mode == ForwardMode.BROKER || mode == ForwardMode.UNDELIVERABLE)
-                && MessageMapper.deadLetter(message)
-                        .filter(letter -> !(server.getPostOffice().getBinding(SimpleString.of(letter.sourceQueue()))
-                                instanceof DivertBinding))
-                        .isPresent();
+                && MessageMapper.deadLetter(message).isPresent()
+                && divertOf(message).isEmpty();
+    }
+
+    /** Returns the divert that has made this copy of a dead letter. */
+    private Optional<Binding> divertOf(Message message) {
+        return MessageMapper.deadLetter(message)
+                .map(letter -> server.getPostOffice().getBinding(SimpleString.of(letter.sourceQueue())))
+                .filter(DivertBinding.class::isInstance);
     }
 
     /** Returns the queue of this shard for a dead letter or an expired message that no outbox takes. */

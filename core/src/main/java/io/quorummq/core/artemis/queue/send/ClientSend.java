@@ -51,7 +51,7 @@ public record ClientSend(
     }
 
     /** Returns the limits that the queue's CMQ attributes set, if there are any. */
-    static Optional<SendRules> rulesOf(GateQueue queue) {
+    public static Optional<SendRules> rulesOf(GateQueue queue) {
         return queue.rules().record().filter(QueueRecord::governed).map(SendRules::of);
     }
 

@@ -24,6 +24,9 @@ enum Feature {
     /** The scenario also tries invalid destinations and operations, which must fail and change nothing. */
     INVALID_CALLS(Kind.OPTION),
 
+    /** A divert copies what reaches the last destination to a topic without subscribers, which must change nothing. */
+    UNUSED_COPY(Kind.OPTION),
+
     DIVERT(Kind.ROUTE),
     TOPIC(Kind.ROUTE),
     EXPIRY(Kind.ROUTE),

@@ -13,7 +13,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Generates rounds from a seed, and prefers the scenarios that combine things which have not met yet. */
+/** Generates rounds from a seed, and prefers the scenarios that combine things which have not met yet, in pairs or triples. */
 final class Generator {
     private static final int SCENARIOS_PER_ROUND = 60;
     private static final int CANDIDATES = 100;
@@ -22,10 +22,14 @@ final class Generator {
     /** Several copies of each huge message are in memory at once. */
     private static final int HUGE_SCENARIOS_MAX = 3;
 
+    /** A new pair is worth as much as this many new triples. */
+    private static final int TRIPLES_PER_PAIR = 50;
+
     private static final int SURVEYED_ROUNDS = 3_000;
 
     private final SplittableRandom random;
     private final Set<String> covered = new HashSet<>();
+    private final Set<Long> coveredTriples = new HashSet<>();
 
     Generator(long seed) {
         random = new SplittableRandom(seed);
@@ -59,18 +63,23 @@ final class Generator {
         while (scenarios.size() < SCENARIOS_PER_ROUND) {
             var mayBeHuge =
                     scenarios.stream().filter(any -> any.size().isHuge()).count() < HUGE_SCENARIOS_MAX;
-            // The scenarios that are left to chance combine more than pairs.
+            // The scenarios that are left to chance repeat the common combinations in other circumstances.
             var best = Stream.generate(() -> scenario(round, mayWait))
                     .filter(any -> mayBeHuge || !any.size().isHuge())
                     .limit(random.nextBoolean() ? CANDIDATES : 1)
-                    .max(Comparator.comparingLong(any -> round.pairsOf(any).stream()
-                            .filter(pair -> !covered.contains(pair))
-                            .count()))
+                    .max(Comparator.comparingLong(any -> novelty(round, any)))
                     .orElseThrow();
             covered.addAll(round.pairsOf(best));
+            round.triplesOf(best).forEach(coveredTriples::add);
             scenarios.add(best);
         }
         return round.with(scenarios);
+    }
+
+    private long novelty(Round round, Scenario scenario) {
+        var pairs = round.pairsOf(scenario).stream().filter(pair -> !covered.contains(pair));
+        var triples = round.triplesOf(scenario).filter(triple -> !coveredTriples.contains(triple));
+        return pairs.count() * TRIPLES_PER_PAIR + triples.count();
     }
 
     private Round emptyRound(boolean mayHaveThreeNodes) {
@@ -100,7 +109,12 @@ final class Generator {
     private Scenario scenario(Round round, boolean mayWait) {
         // The features are chosen first, or else those with many restrictions would be rare.
         while (true) {
-            var paths = Stream.generate(() -> any(Feature.values()))
+            // Only a link lets a message cross between shards on its way, so half of the scenarios begin with one.
+            var paths = Stream.concat(
+                            Stream.generate(() -> any(Feature.values()))
+                                    .filter(Feature::leadsToNextDestination)
+                                    .limit(random.nextInt(2)),
+                            Stream.generate(() -> any(Feature.values())))
                     .filter(feature -> mayWait || !feature.takesMinutes())
                     .distinct()
                     .limit(random.nextInt(1, Scenario.FEATURES_MAX + 1));

@@ -5,7 +5,9 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /**
  * Scenarios that run side by side on one cluster, so that they share the cost of its disruptions.
@@ -14,6 +16,8 @@ import java.util.stream.IntStream;
  * @param disruptions one for each step but the last
  */
 record Round(boolean isOwnTenant, List<Disruption> disruptions, List<Scenario> scenarios) {
+    private static final long HASH_FACTOR = 0x9E3779B97F4A7C15L;
+
     Round with(List<Scenario> others) {
         return new Round(isOwnTenant, disruptions, others);
     }
@@ -41,6 +45,28 @@ record Round(boolean isOwnTenant, List<Disruption> disruptions, List<Scenario> s
                     .forEach(other -> pairs.add(one.compareTo(other) < 0 ? one + " + " + other : other + " + " + one));
         }
         return pairs;
+    }
+
+    /** Returns a hash of every three things that meet in the scenario, including their zones and their timing. */
+    LongStream triplesOf(Scenario scenario) {
+        var zones = scenario.zones();
+        var links = scenario.links();
+        var traits = new TreeSet<>(scenario.traits());
+        traits.add("sent " + zones.substring(0, 2));
+        for (var link = 0; link < links.size(); link++) {
+            traits.add(links.get(link) + " " + zones.substring(link + 1, link + 3));
+        }
+        traits.add(disruptions.get(0) + " between the sends");
+        var hashes = traits.stream().mapToLong(String::hashCode).toArray();
+        var triples = LongStream.builder();
+        for (var one = 0; one < hashes.length; one++) {
+            for (var two = 0; two < one; two++) {
+                for (var three = 0; three < two; three++) {
+                    triples.add((hashes[one] * HASH_FACTOR + hashes[two]) * HASH_FACTOR + hashes[three]);
+                }
+            }
+        }
+        return triples.build();
     }
 
     @Override

@@ -22,6 +22,7 @@ import static io.quorummq.model.Feature.SHORT_DELAY;
 import static io.quorummq.model.Feature.SHORT_RELEASE;
 import static io.quorummq.model.Feature.SIZE_LIMIT;
 import static io.quorummq.model.Feature.TOPIC;
+import static io.quorummq.model.Feature.UNUSED_COPY;
 import static io.quorummq.model.Feature.WILDCARD;
 
 import io.quorummq.model.Scenario.Flag;
@@ -98,7 +99,7 @@ record ScenarioRules(Round round, Scenario scenario) {
                 return false;
             }
         }
-        // A dead letter that no subscriber selects has no definite place.
+        // A dead letter that no subscriber selects stays in its queue, or becomes undeliverable on another shard.
         if (scenario.has(SELECTOR) && scenario.has(DEAD_LETTER, EXPIRY)) {
             return false;
         }
@@ -110,6 +111,7 @@ record ScenarioRules(Round round, Scenario scenario) {
         var needsQueue = scenario.has(FULL_QUEUE, SIZE_LIMIT, ORDERED_GROUP, HALF_MESSAGE);
         return !(scenario.hasSubscriber() && (needsQueue || scenario.has(Flag.NON_PERSISTENT)))
                 && !(scenario.has(SHORT_DELAY) && scenario.has(LONG_DELAY))
+                && !(scenario.has(UNUSED_COPY) && scenario.size().isHuge())
                 && !(scenario.has(HALF_MESSAGE, SIZE_LIMIT) && scenario.firstQueue() > 0)
                 && !(scenario.has(HALF_MESSAGE, PREPARED) && scenario.has(DUPLICATE_ID, SIZE_LIMIT, FULL_QUEUE, EXPIRY))
                 && !(scenario.has(SIZE_LIMIT) && scenario.has(DEAD_LETTER, FULL_QUEUE, DUPLICATE_ID))
@@ -128,10 +130,11 @@ record ScenarioRules(Round round, Scenario scenario) {
         var place = scenario.restingPlace(scenario.removalStep());
         var isNamedInSettings = place > 0
                 && Set.of(DEAD_LETTER, EXPIRY, DIVERT).contains(scenario.links().get(place - 1));
-        // A removal does not reach the messages that wait for a topic or divert before a full queue.
+        // A removal does not reach the messages that wait for an address with a divert, or upstream of a full queue.
         var mayWaitUpstream =
                 scenario.has(FULL_QUEUE) && place > (scenario.sender().isHttp() ? 1 : 0);
         return !scenario.isTopic(place)
+                && !scenario.has(UNUSED_COPY)
                 && !(mayWaitUpstream && place == scenario.firstQueue())
                 && !(scenario.removal() == Removal.RECREATE && isNamedInSettings)
                 && !(scenario.has(HALF_MESSAGE, PREPARED) && scenario.removalStep() == 0)

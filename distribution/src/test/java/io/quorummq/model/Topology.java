@@ -13,6 +13,7 @@ import static io.quorummq.model.Feature.REDRIVE;
 import static io.quorummq.model.Feature.REPLAY;
 import static io.quorummq.model.Feature.SIZE_LIMIT;
 import static io.quorummq.model.Feature.TOPIC;
+import static io.quorummq.model.Feature.UNUSED_COPY;
 
 import io.quorummq.push.TestEndpoint;
 import java.io.IOException;
@@ -118,22 +119,30 @@ final class Topology implements AutoCloseable {
 
     String diverts() {
         var place = scenario.links().indexOf(DIVERT);
-        return place < 0
-                ? ""
-                : """
-                  <divert name='%s-divert'><address>%1$s</address><forwarding-address>%s</forwarding-address>
-                  <exclusive>true</exclusive><routing-type>%s</routing-type></divert>
-                  """.formatted(
-                                at(place).address(),
-                                at(place + 1).address(),
-                                at(place + 1).isTopic() ? "MULTICAST" : "ANYCAST");
+        return (place < 0 ? "" : divert(at(place), at(place + 1), true))
+                + unusedTopic().map(topic -> divert(last(), topic, false)).orElse("");
+    }
+
+    private static String divert(Destination from, Destination to, boolean isExclusive) {
+        return """
+               <divert name='%s-divert'><address>%1$s</address><forwarding-address>%s</forwarding-address>
+               <exclusive>%s</exclusive><routing-type>%s</routing-type></divert>
+               """.formatted(from.address(), to.address(), isExclusive, to.isTopic() ? "MULTICAST" : "ANYCAST");
+    }
+
+    private Optional<Destination> unusedTopic() {
+        var name = "%c%d-unused.x".formatted(scenario.zones().charAt(0), number);
+        return Optional.of(new Destination(cluster.prefix(), name, true)).filter(any -> scenario.has(UNUSED_COPY));
+    }
+
+    private List<Destination> topics() {
+        return Stream.concat(destinations.stream().filter(Destination::isTopic), unusedTopic().stream())
+                .toList();
     }
 
     void create() throws Exception {
-        for (var destination : destinations) {
-            if (destination.isTopic()) {
-                cmq().call("DeclareTopic", destination, Map.of());
-            }
+        for (var topic : topics()) {
+            cmq().call("DeclareTopic", topic, Map.of());
         }
         for (var queue : queues()) {
             createQueue(queue);
@@ -179,9 +188,8 @@ final class Topology implements AutoCloseable {
         } else if (scenario.hasSubscriber()) {
             subscriber().unsubscribe(last());
         }
-        for (var destination : Stream.concat(
-                        queues().stream(), destinations.stream().filter(Destination::isTopic))
-                .toList()) {
+        for (var destination :
+                Stream.concat(queues().stream(), topics().stream()).toList()) {
             rest().call("DELETE", destination.path());
         }
     }

@@ -22,6 +22,7 @@ import java.util.Enumeration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
+import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
@@ -66,11 +67,15 @@ record JmsLibraryClient(Protocol protocol, String endpoint, Credential login) im
         try (var connection = connectXa()) {
             var session = connection.createXASession();
             session.getXAResource().start(xid, XAResource.TMNOFLAGS);
-            for (var message : messages) {
-                send(session, to, message);
+            try {
+                for (var message : messages) {
+                    send(session, to, message);
+                }
+                session.getXAResource().end(xid, XAResource.TMSUCCESS);
+                session.getXAResource().prepare(xid);
+            } catch (JMSException | XAException e) {
+                throw new RejectedException(e.toString());
             }
-            session.getXAResource().end(xid, XAResource.TMSUCCESS);
-            session.getXAResource().prepare(xid);
         }
     }
 

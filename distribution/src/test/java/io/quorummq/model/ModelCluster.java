@@ -274,6 +274,11 @@ final class ModelCluster implements AutoCloseable {
     }
 
     @Override
+    public String toString() {
+        return directory.getFileName().toString();
+    }
+
+    @Override
     public void close() {
         cluster.close();
     }

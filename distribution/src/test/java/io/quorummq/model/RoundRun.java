@@ -46,7 +46,6 @@ final class RoundRun implements AutoCloseable {
         setUp();
         for (var step = 0; step < Scenario.STEPS; step++) {
             var current = step;
-
             inParallel("step " + step, member -> member.run().take(current));
             if (step < round.disruptions().size()) {
                 disrupt(round.disruptions().get(step), step);
@@ -111,6 +110,7 @@ final class RoundRun implements AutoCloseable {
 
     /** Applies an action to every scenario that has not failed yet. */
     private void inParallel(String when, Action action) throws InterruptedException {
+        var begun = System.nanoTime();
         var running = members.stream()
                 .filter(member -> !failures.containsKey(member.scenario()))
                 .toList();
@@ -129,6 +129,7 @@ final class RoundRun implements AutoCloseable {
                         .toList(),
                 STEP_MAX.toSeconds(),
                 TimeUnit.SECONDS);
+        LOG.info("{}: {} has taken {} s", cluster, when, TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begun));
         for (var n = 0; n < running.size(); n++) {
             if (results.get(n).isCancelled()) {
                 failures.putIfAbsent(running.get(n).scenario(), new AssertionError("a client hangs at " + when));

@@ -102,11 +102,15 @@ final class ScenarioRun {
         } else if (isFirst && producer instanceof JmsLibraryClient jms && scenario.has(PREPARED)) {
             var xid = new XidImpl(target.address().getBytes(UTF_8), 1, new byte[] {1});
             var begun = Instant.now();
-            jms.prepare(xid, target, messages);
-            decision = () -> {
-                jms.commit(xid);
-                expected.confirmed(messages, begun);
-            };
+            try {
+                jms.prepare(xid, target, messages);
+                decision = () -> {
+                    jms.commit(xid);
+                    expected.confirmed(messages, begun);
+                };
+            } catch (RejectedException e) {
+                expected.rejected(messages, e);
+            }
         } else if (scenario.has(Flag.TRANSACTED)) {
             record(messages, () -> producer.sendInTransaction(target, messages, decoy));
         } else {

@@ -294,11 +294,12 @@ final class EngineServer extends TenantSessionServer {
 
     /**
      * Returns the queue, or null once the engine has stopped. Artemis still looks up the temporary queues of the last
-     * clients at that point.
+     * clients at that point. The name of a divert also yields null, where Artemis would throw.
      */
     @Override
     public @Nullable Queue locateQueue(SimpleString name) {
-        return getPostOffice() == null ? null : super.locateQueue(name);
+        var binding = getPostOffice() == null ? null : getPostOffice().getBinding(name);
+        return binding != null && binding.getBindable() instanceof Queue queue ? queue : null;
     }
 
     /** Returns null while there is no post office, like {@link #locateQueue(SimpleString)}. */

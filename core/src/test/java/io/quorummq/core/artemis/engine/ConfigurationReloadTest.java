@@ -150,6 +150,9 @@ final class ConfigurationReloadTest {
         try (var engine = TestEngine.inMemory(home)) {
             engine.apply(with(DIVERT.formatted("first"), "orders", "first", "second"));
             engine.send("one");
+            assertThat(engine.preview(with(DIVERT.formatted("second"), "orders", "first", "second"))
+                            .faults())
+                    .isEmpty();
             engine.apply(with(DIVERT.formatted("second"), "orders", "first", "second"));
             engine.send("two");
             engine.apply(with("", "orders", "first", "second"));

@@ -238,7 +238,10 @@ public final class ShardCommand implements Runnable {
             @Option(names = "--tenant", required = true, paramLabel = "NAME", description = "The tenant to move")
                     String tenant,
             @Mixin RangeOptions names,
-            @Option(names = "--yes", description = "Split even if that separates consumers from their queues")
+            @Option(
+                            names = "--yes",
+                            description =
+                                    "Split even if that separates consumers from their queues, or logins from their MQTT sessions")
                     boolean isConfirmed,
             @Option(names = "--dry-run", description = "Check that the split is possible, and change nothing")
                     boolean isDryRun)

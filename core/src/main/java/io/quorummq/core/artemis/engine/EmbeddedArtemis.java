@@ -10,6 +10,7 @@ import io.quorummq.core.artemis.configuration.OpenWireDefaults;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.feature.consumer.AcknowledgementMonitor;
 import io.quorummq.core.artemis.feature.consumer.DeliverySettings;
+import io.quorummq.core.artemis.feature.deadletter.MirroredDeadLetterPlugin;
 import io.quorummq.core.artemis.feature.deadletter.RoutingOutcomePlugin;
 import io.quorummq.core.artemis.feature.delay.DelayEngine;
 import io.quorummq.core.artemis.feature.half.HalfMessageEngine;
@@ -232,6 +233,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new DivertCopyPlugin(),
                 new ArrivalTimePlugin(context.clock()),
                 new RoutingOutcomePlugin(),
+                new MirroredDeadLetterPlugin(),
                 federation,
                 new OversizedMessagePlugin(server, context.queues(), federation, context.clock()),
                 incomingFlow,

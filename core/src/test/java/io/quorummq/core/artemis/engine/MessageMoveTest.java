@@ -190,6 +190,23 @@ final class MessageMoveTest {
     }
 
     @Test
+    void deadLetterThatADivertHasTakenReturnsToItsOwnQueue() throws Exception {
+        engine.apply(xml -> xml.replace("<addresses>", """
+                <diverts><divert name="onward"><address>DLQ</address><exclusive>true</exclusive>
+                  <forwarding-address>other</forwarding-address></divert></diverts>
+                <addresses>"""));
+        fill("orders", 1);
+        receiveAndRollBack("orders", 1);
+        await().atMost(PATIENCE).until(() -> counts("other").visible() == 1);
+
+        assertThat(awaitEnd(move(Kind.REDRIVE, "other", MessageSelection.ALL, ""))
+                        .moved())
+                .isOne();
+
+        assertThat(takeAll("orders", 1)).containsExactly("0");
+    }
+
+    @Test
     void blockedTargetFailsMoveWithoutLosingMessages() throws Exception {
         fill("orders", 30);
         engine.gate("other").getPagingStore().block();

@@ -8,6 +8,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.Limits;
 import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
+import io.quorummq.core.artemis.storage.message.DeadLetterHistory;
+import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.queue.AttributeChanges;
 import io.quorummq.core.queue.QueueAttribute;
@@ -21,6 +23,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
@@ -229,6 +232,28 @@ class MirrorTest {
 
         assertThat(source.take("payments", 1)).containsExactly("paid");
         assertThat(target.counts("payments").active()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 200_000})
+    void deadLetterKeepsItsSourceAndHistoryAtTheTarget(int length) throws Exception {
+        start("<max-delivery-attempts>1</max-delivery-attempts>");
+        source.send("x".repeat(length));
+        try (var clients = new ProtocolTestClients(source);
+                var session = clients.session(Protocol.CORE, Session.SESSION_TRANSACTED)) {
+            assertThat(session.createConsumer(session.createQueue("orders")).receive(10_000))
+                    .isNotNull();
+            session.rollback();
+        }
+        awaitBoth("DLQ", 1);
+        target.restart();
+
+        var original = await().until(() -> source.gate("DLQ").peekFirstMessage(), Objects::nonNull)
+                .getMessage();
+        var mirrored = await().until(() -> target.gate("DLQ").peekFirstMessage(), Objects::nonNull)
+                .getMessage();
+        assertThat(MessageMapper.deadLetter(mirrored)).isPresent().isEqualTo(MessageMapper.deadLetter(original));
+        assertThat(DeadLetterHistory.of(mirrored)).isEqualTo(DeadLetterHistory.of(original));
     }
 
     @Test

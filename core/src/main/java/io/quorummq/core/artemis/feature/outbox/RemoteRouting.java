@@ -162,10 +162,10 @@ final class RemoteRouting implements ActiveMQServerMessagePlugin {
                 && divertOf(message).isEmpty();
     }
 
-    /** Returns the divert that has made this copy of a dead letter. */
+    /** Returns the divert that has made this copy. */
     private Optional<Binding> divertOf(Message message) {
-        return MessageMapper.deadLetter(message)
-                .map(letter -> server.getPostOffice().getBinding(SimpleString.of(letter.sourceQueue())))
+        return Optional.ofNullable(message.getBrokerProperty(Message.HDR_ORIGINAL_QUEUE))
+                .map(name -> server.getPostOffice().getBinding(SimpleString.of(name.toString())))
                 .filter(DivertBinding.class::isInstance);
     }
 

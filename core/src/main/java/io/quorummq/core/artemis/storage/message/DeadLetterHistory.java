@@ -15,6 +15,8 @@ import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.apache.activemq.artemis.protocol.amqp.converter.AMQPMessageSupport;
+import org.apache.activemq.artemis.utils.collections.TypedProperties;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records on a message each time that it was dead-lettered. The history has one line per event, with the time,
@@ -42,7 +44,16 @@ public final class DeadLetterHistory {
      * properties but no history line, so their event is derived from the properties.
      */
     public static List<DeadLetterEvent> of(Message message) {
-        var events = Objects.toString(message.getBrokerProperty(PROPERTY), "")
+        var events = recorded(message);
+        if (events.isEmpty() || message.getBrokerProperty(MessageMapper.DEAD_LETTER_REASON) == null) {
+            MessageMapper.deadLetter(message)
+                    .ifPresent(cause -> events.add(new DeadLetterEvent(deadLetteredMillis(message), cause, 0)));
+        }
+        return events;
+    }
+
+    private static List<DeadLetterEvent> recorded(Message message) {
+        return Objects.toString(message.getBrokerProperty(PROPERTY), "")
                 .lines()
                 .limit(EVENTS_MAX)
                 .map(LINE::matcher)
@@ -52,11 +63,40 @@ public final class DeadLetterHistory {
                         new DeadLetter(line.group(3), line.group(4)),
                         Integer.parseInt(line.group(2))))
                 .collect(Collectors.toCollection(ArrayList::new));
-        if (events.isEmpty() || message.getBrokerProperty(MessageMapper.DEAD_LETTER_REASON) == null) {
-            MessageMapper.deadLetter(message)
-                    .ifPresent(cause -> events.add(new DeadLetterEvent(deadLetteredMillis(message), cause, 0)));
+    }
+
+    /**
+     * Returns the queue of the last event. A divert replaces the marker of the original queue with its own name.
+     *
+     * @param marked the value of that marker, which is preferred because the history shortens long names
+     */
+    static String lastQueue(Message message, String marked) {
+        var events = recorded(message);
+        var last = events.isEmpty()
+                ? marked
+                : events.get(events.size() - 1).cause().sourceQueue();
+        return last.equals(LineSanitizer.of(marked, TEXT_LENGTH_MAX)) ? marked : last;
+    }
+
+    /** Restores the markers and the history of a dead letter from its annotations, which are all that a mirror sends. */
+    public static void restoreFromAnnotations(AMQPMessage message) {
+        if (annotation(message, Message.HDR_ORIGINAL_QUEUE) == null) {
+            return;
         }
-        return events;
+        Stream.concat(MARKS.stream(), Stream.of(PROPERTY)).forEach(name -> {
+            var value = annotation(message, name);
+            if (value instanceof String || value instanceof Long || value instanceof Byte) {
+                TypedProperties.setObjectProperty(name, value, message.createExtraProperties());
+            }
+        });
+    }
+
+    private static @Nullable Object annotation(AMQPMessage message, SimpleString property) {
+        return message.getAnnotation(annotationName(property));
+    }
+
+    private static SimpleString annotationName(SimpleString property) {
+        return SimpleString.of(AMQPMessageSupport.toAnnotationName(property.toString()));
     }
 
     /** Returns when the message was dead-lettered, in milliseconds. */
@@ -80,7 +120,7 @@ public final class DeadLetterHistory {
         write(copy, events);
         for (var mark : MARKS) {
             if (copy instanceof AMQPMessage amqp) {
-                amqp.removeAnnotation(SimpleString.of(AMQPMessageSupport.toAnnotationName(mark.toString())));
+                amqp.removeAnnotation(annotationName(mark));
                 amqp.getExtraProperties().removeProperty(mark);
             } else {
                 copy.removeProperty(mark);

@@ -136,8 +136,10 @@ public final class MessageMapper {
         if (reason == null && !isExpired && !isOriginalAddress(message, queue)) {
             return Optional.empty(); // This is a divert's copy, whose original queue property names the divert.
         }
-        return Optional.of(
-                new DeadLetter(queue.toString(), reason != null ? reason.toString() : isExpired ? "expired" : ""));
+        var source = reason == null || isExpired || isOriginalAddress(message, queue)
+                ? queue.toString()
+                : DeadLetterHistory.lastQueue(message, queue.toString());
+        return Optional.of(new DeadLetter(source, reason != null ? reason.toString() : isExpired ? "expired" : ""));
     }
 
     /** Returns whether the queue name equals the message's original address. */

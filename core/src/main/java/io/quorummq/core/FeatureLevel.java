@@ -50,6 +50,9 @@ public interface FeatureLevel {
     /** The level at which a shard is asked what a login would leave behind before the login moves. */
     int LOGIN_MOVE_CHECK = 5;
 
+    /** The level at which a forwarded message counts how often it has crossed between shards. */
+    int HOP_COUNT = 5;
+
     /** The level of a broker that does not share its data with nodes of another version. */
     FeatureLevel LATEST = needed -> true;
 

@@ -31,7 +31,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that forwarding neither loses nor duplicates a message when requests, responses and engines fail. */
 final class ForwardingFailureTest {
@@ -158,66 +157,6 @@ final class ForwardingFailureTest {
                 }
             }
         }
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {10, 200_000})
-    void deadLetterThatADivertOfTheOwnerPassesToNoQueueIsKept(int length) throws Exception {
-        // The topic's own dead letters take the same way, so only the last resort can store the message.
-        var settings = """
-                <address-setting match="near"><dead-letter-address>far-dead</dead-letter-address>
-                  <max-delivery-attempts>1</max-delivery-attempts></address-setting>
-                <address-setting match="far-dead"><dead-letter-address>far-dead</dead-letter-address></address-setting>
-                </address-settings>
-                <diverts><divert name="onward"><address>far-dead</address><exclusive>true</exclusive>
-                  <forwarding-address>far-news</forwarding-address></divert></diverts>""";
-        try (var shards = new ForwardingShards(directory, TestEngine::inMemory)) {
-            shards.owner.restart(xml -> xml.replace("</address-settings>", settings));
-            shards.source.restart(xml -> xml.replace("</address-settings>", settings));
-            shards.restart(shards.source);
-            new TestTopics(shards.owner).create("far-dead");
-            new TestTopics(shards.owner).create("far-news");
-
-            deadLetterOnSource(shards, "x".repeat(length));
-
-            assertThat(shards.drain("far-dead", 1)).containsExactly("x".repeat(length));
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void deadLetterThatIsDivertedToATopicOfAnotherShardWithoutSubscribersIsKeptOnce(boolean isExclusive)
-            throws Exception {
-        var divert = """
-                <diverts><divert name="alert"><address>DLQ</address><exclusive>%s</exclusive>
-                  <forwarding-address>far-alerts</forwarding-address></divert></diverts>
-                <addresses>""".formatted(isExclusive);
-        var once = "<max-delivery-attempts>1</max-delivery-attempts>";
-        try (var shards = new ForwardingShards(directory, home -> TestEngine.with(home, once))) {
-            shards.source.restart(xml -> xml.replace("<addresses>", divert));
-            shards.restart(shards.source);
-            new TestTopics(shards.owner).create("far-alerts");
-
-            deadLetterOnSource(shards, "poison");
-
-            // The message may be in either shard's outbox when the other one is examined.
-            await().atMost(PATIENCE).until(() -> shards.source.gate("DLQ").getMessageCount() > 0);
-            shards.awaitForwarded();
-            shards.awaitForwarded();
-            assertThat(shards.source.counts("DLQ").active()).isEqualTo(1);
-            assertThat(shards.source.take("DLQ", 1)).containsExactly("poison");
-        }
-    }
-
-    private static void deadLetterOnSource(ForwardingShards shards, String body) throws Exception {
-        shards.send("near", List.of(body));
-        try (var connection = shards.source.core()) {
-            var session = connection.createSession(Session.SESSION_TRANSACTED);
-            assertThat(session.createConsumer(session.createQueue("near")).receive(PATIENCE.toMillis()))
-                    .isNotNull();
-            session.rollback();
-        }
-        await().atMost(PATIENCE).until(() -> shards.source.gate("near").getMessageCount() == 0);
     }
 
     @Test

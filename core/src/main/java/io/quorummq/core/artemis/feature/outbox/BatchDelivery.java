@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.feature.outbox;
 import io.quorummq.core.Accounts;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.ForwardMode;
 import io.quorummq.core.artemis.feature.deadletter.DeadLetterMover;
 import io.quorummq.core.artemis.feature.deadletter.RoutingOutcomePlugin;
@@ -84,6 +85,7 @@ final class BatchDelivery {
      * @throws NotStoredException if the message has to wait; the transaction is still usable, unlike after other failures
      */
     void deliver(Envelope envelope) throws Exception {
+        countHop(envelope);
         try {
             var destination = destinations.resolve(envelope);
             requireCapacity(envelope, destination);
@@ -91,6 +93,7 @@ final class BatchDelivery {
                 storeUndeliverable(envelope.address(), () -> decode(envelope));
                 return;
             }
+            HopCount.requireWithinLimit(envelope);
             var message = decode(envelope);
             boolean isDropped;
             try {
@@ -107,6 +110,12 @@ final class BatchDelivery {
                 throw e;
             }
             deadLetter(envelope, e.reason());
+        }
+    }
+
+    private void countHop(Envelope envelope) {
+        if (context.level().allows(FeatureLevel.HOP_COUNT)) {
+            HopCount.arrived(envelope, tx);
         }
     }
 
@@ -233,6 +242,7 @@ final class BatchDelivery {
 
     /** Sends a message that cannot be stored to the dead-letter address, which may be on yet another shard. */
     void deadLetter(Envelope envelope, String cause) throws Exception {
+        countHop(envelope);
         var target = destinations.deadLetterAddress(envelope.address());
         if (destinations.tenants().owners().isRemote(target.toString())) {
             var letter = undeliverable(envelope, target, cause);
@@ -248,6 +258,12 @@ final class BatchDelivery {
     private Message undeliverable(Envelope envelope, SimpleString target, String cause) throws Exception {
         var message = decode(envelope);
         var reason = UNDELIVERABLE_TO + envelope.address() + ": " + cause;
+        // A divert of the dead-letter address may be what has sent the message here, and would do so without end.
+        var isRepeated = !envelope.mode().isClient()
+                && MessageMapper.deadLetter(message)
+                        .filter(letter ->
+                                !envelope.isDeadLetter() || letter.reason().startsWith(UNDELIVERABLE_TO))
+                        .isPresent();
         // A rejected dead letter keeps its source queue, so that a redrive returns it there.
         var earlier = MessageMapper.deadLetter(message).filter(letter -> envelope.isDeadLetter());
         var queue = earlier.map(DeadLetter::sourceQueue)
@@ -259,9 +275,6 @@ final class BatchDelivery {
         if (!message.isDurable()) {
             DurabilityUpgrade.makeDurable(message);
         }
-        // A divert of the dead-letter address may be what has sent the message here, and would do so without end.
-        var isRepeated = earlier.filter(letter -> letter.reason().startsWith(UNDELIVERABLE_TO))
-                .isPresent();
         message.setAddress(isRepeated ? CompositeAddress.toFullyQualified(target, target) : target);
         message.setExpiration(0);
         message.setScheduledDeliveryTime(0L);

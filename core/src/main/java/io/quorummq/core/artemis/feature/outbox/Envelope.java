@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param dueMillis the scheduled delivery time, or 0
  * @param isDelayRelative whether that time was computed on the clock of the shard that has the outbox
  * @param deadLetterOf the address at which the message was dead-lettered or expired, or an empty string
+ * @param hops the {@link HopCount} before this envelope, which is stored only if it is not 0
  */
 @SuppressWarnings("EnumOrdinal") // ForwardMode documents that its order is stored.
 record Envelope(
@@ -34,7 +35,8 @@ record Envelope(
         long dueMillis,
         boolean isDelayRelative,
         String deadLetterOf,
-        EncodedMessage message) {
+        EncodedMessage message,
+        int hops) {
     private static final int HEADER_BYTES = 256;
 
     /**
@@ -58,7 +60,8 @@ record Envelope(
                 MessageMapper.dueMillis(message),
                 RelativeDelay.isScheduled(message),
                 Objects.toString(origin, ""),
-                EncodedMessage.of(message));
+                EncodedMessage.of(message),
+                HopCount.of(context.getTransaction()));
     }
 
     ForwardMode mode() {
@@ -83,6 +86,9 @@ record Envelope(
             out.writeBoolean(isDelayRelative);
             out.writeUTF(deadLetterOf);
             message.writeTo(out);
+            if (hops > 0) {
+                out.writeInt(hops);
+            }
         });
     }
 
@@ -113,7 +119,8 @@ record Envelope(
                         in.readLong(),
                         in.readBoolean(),
                         in.readUTF(),
-                        EncodedMessage.readFrom(in)));
+                        EncodedMessage.readFrom(in),
+                        in.available() > 0 ? in.readInt() : 0));
     }
 
     /**

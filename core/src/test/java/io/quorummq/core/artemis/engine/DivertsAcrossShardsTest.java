@@ -1,0 +1,127 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorummq.core.Limits;
+import io.quorummq.core.queue.AttributeChanges;
+import io.quorummq.core.queue.QueueAttribute;
+import io.quorummq.core.queue.QueueAttributes;
+import jakarta.jms.Session;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that the diverts of a spread tenant neither drop a dead letter nor multiply a message without end. */
+final class DivertsAcrossShardsTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    private ForwardingShards shards;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws IOException {
+        shards = new ForwardingShards(
+                directory, home -> TestEngine.with(home, "<max-delivery-attempts>1</max-delivery-attempts>"));
+    }
+
+    @AfterEach
+    void stop() {
+        shards.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 200_000})
+    void deadLetterThatADivertOfTheOwnerPassesToNoQueueIsKept(int length) throws Exception {
+        // The dead letters of that address take the same way, so only the last resort can store the message.
+        var settings = """
+                <address-setting match="near"><dead-letter-address>far-dead</dead-letter-address></address-setting>
+                <address-setting match="far-dead"><dead-letter-address>far-dead</dead-letter-address></address-setting>
+                """;
+        configure(settings, divert("far-dead", "far-news", true));
+        new TestTopics(shards.owner).create("far-dead");
+        new TestTopics(shards.owner).create("far-news");
+
+        deadLetter("x".repeat(length));
+
+        assertThat(shards.drain("far-dead", 1)).containsExactly("x".repeat(length));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void deadLetterThatIsDivertedToATopicWithoutSubscribersIsKeptOnce(boolean isExclusive) throws Exception {
+        configure("", divert("DLQ", "far-alerts", isExclusive));
+        new TestTopics(shards.owner).create("far-alerts");
+
+        deadLetter("poison");
+
+        assertDeadLetters(1);
+        assertThat(shards.source.take("DLQ", 1)).containsExactly("poison");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"far-missing", "far-small", "alerts"})
+    void rejectedCopyOfADeadLetterIsNotCopiedAgain(String target) throws Exception {
+        configure("", divert("DLQ", target, false));
+        var small = AttributeChanges.none().with(QueueAttribute.MAX_MESSAGE_BYTES, 1024);
+        shards.owner.create("far-small", small.applyTo(QueueAttributes.DEFAULT, Limits.DEFAULT));
+        var topics = new TestTopics(shards.source);
+        topics.create("alerts");
+        topics.subscribe("alerts", "all", "far-small");
+
+        deadLetter("x".repeat(2000));
+
+        assertDeadLetters(2);
+    }
+
+    @Test
+    void cycleOfDivertsEndsWithADeadLetter() throws Exception {
+        configure("", divert("near", "far", false) + divert("far", "near", false));
+        shards.owner.create("far", QueueAttributes.DEFAULT);
+
+        shards.send("near", List.of("round"));
+
+        assertDeadLetters(1);
+        assertThat(shards.source.counts("near").active()).isEqualTo(9);
+        assertThat(shards.owner.counts("far").active()).isEqualTo(8);
+    }
+
+    private static String divert(String from, String to, boolean isExclusive) {
+        return """
+               <divert name="%s-divert"><address>%1$s</address><exclusive>%s</exclusive>
+               <forwarding-address>%s</forwarding-address></divert>""".formatted(from, isExclusive, to);
+    }
+
+    private void configure(String addressSettings, String diverts) throws Exception {
+        var added = addressSettings + "</address-settings><diverts>" + diverts + "</diverts>";
+        for (var engine : List.of(shards.source, shards.owner)) {
+            engine.apply(xml -> xml.replace("</address-settings>", added));
+        }
+    }
+
+    private void deadLetter(String body) throws Exception {
+        shards.send("near", List.of(body));
+        try (var connection = shards.source.core()) {
+            var session = connection.createSession(Session.SESSION_TRANSACTED);
+            assertThat(session.createConsumer(session.createQueue("near")).receive(PATIENCE.toMillis()))
+                    .isNotNull();
+            session.rollback();
+        }
+        await().atMost(PATIENCE).until(() -> shards.source.gate("near").getMessageCount() == 0);
+    }
+
+    private void assertDeadLetters(int count) {
+        await().atMost(PATIENCE).until(() -> shards.source.gate("DLQ").getMessageCount() >= count);
+        // A message can pass to the outbox that was examined first.
+        shards.awaitForwarded();
+        shards.awaitForwarded();
+        assertThat(shards.source.counts("DLQ").active()).isEqualTo(count);
+    }
+}

@@ -50,7 +50,7 @@ public interface FeatureLevel {
     /** The level at which a shard is asked what a login would leave behind before the login moves. */
     int LOGIN_MOVE_CHECK = 5;
 
-    /** The level at which a forwarded message counts how often it has crossed between shards. */
+    /** The level at which a forwarded message counts its hops, and a dead letter can bypass the owner's diverts. */
     int HOP_COUNT = 5;
 
     /** The level of a broker that does not share its data with nodes of another version. */

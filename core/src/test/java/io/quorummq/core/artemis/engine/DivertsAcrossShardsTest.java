@@ -13,6 +13,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -66,6 +68,19 @@ final class DivertsAcrossShardsTest {
         assertThat(shards.source.take("DLQ", 1)).containsExactly("poison");
     }
 
+    @Test
+    void onlyCopyOfADeadLetterIsKeptEvenIfItsDivertIsNotExclusive() throws Exception {
+        var settings =
+                "<address-setting match='near'><dead-letter-address>dead</dead-letter-address></address-setting>";
+        configure(settings, divert("dead", "far-alerts", false));
+        new TestTopics(shards.source).create("dead");
+        new TestTopics(shards.owner).create("far-alerts");
+
+        deadLetter("poison");
+
+        assertDeadLetters(1);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"far-missing", "far-small", "alerts"})
     void rejectedCopyOfADeadLetterIsNotCopiedAgain(String target) throws Exception {
@@ -79,6 +94,22 @@ final class DivertsAcrossShardsTest {
         deadLetter("x".repeat(2000));
 
         assertDeadLetters(2);
+    }
+
+    @Test
+    void rejectedCopyGoesToTheExistingQueueOfTheDeadLetterAddress() throws Exception {
+        var settings = """
+                <address-setting match="near"><dead-letter-address>dead</dead-letter-address></address-setting>
+                <address-setting match="far-missing"><dead-letter-address>dead</dead-letter-address></address-setting>
+                """;
+        configure(settings, divert("dead", "far-missing", false));
+        var server = shards.source.engine().server();
+        server.createQueue(QueueConfiguration.of("letters").setAddress("dead").setRoutingType(RoutingType.ANYCAST));
+
+        deadLetter("poison");
+
+        await().atMost(PATIENCE).until(() -> shards.source.gate("letters").getMessageCount() == 2);
+        assertThat(shards.source.gate("dead")).isNull();
     }
 
     @Test

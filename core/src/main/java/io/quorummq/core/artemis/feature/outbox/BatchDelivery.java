@@ -259,7 +259,8 @@ final class BatchDelivery {
         var message = decode(envelope);
         var reason = UNDELIVERABLE_TO + envelope.address() + ": " + cause;
         // A divert of the dead-letter address may be what has sent the message here, and would do so without end.
-        var isRepeated = !envelope.mode().isClient()
+        var isRepeated = context.level().allows(FeatureLevel.HOP_COUNT)
+                && !envelope.mode().isClient()
                 && MessageMapper.deadLetter(message)
                         .filter(letter ->
                                 !envelope.isDeadLetter() || letter.reason().startsWith(UNDELIVERABLE_TO))
@@ -292,9 +293,10 @@ final class BatchDelivery {
     private void storeUndeliverable(SimpleString address, Callable<Message> messages) throws Exception {
         var message = messages.call();
         if (CompositeAddress.isFullyQualified(message.getAddressSimpleString())) {
-            route(destinations.lastResort(address), message, "", false);
+            route(destinations.lastResort(address, message), message, "", false);
         } else if (!route(DestinationResolver.Destination.anyAt(address), message, "", false)) {
-            route(destinations.lastResort(address), messages.call(), "", false);
+            var again = messages.call();
+            route(destinations.lastResort(address, again), again, "", false);
         }
     }
 

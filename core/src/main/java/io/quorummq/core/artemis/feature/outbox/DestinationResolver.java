@@ -53,10 +53,22 @@ record DestinationResolver(ActiveMQServer server, TenantEngine tenants, Credenti
         return queue;
     }
 
-    /** Returns the queue that is named after a dead-letter address, for a message that nothing else there accepts. */
-    Destination lastResort(SimpleString address) throws Exception {
+    /**
+     * Returns a queue of a dead-letter address for a message that must bypass its diverts, or that nothing there accepts.
+     * The queue that is named after the address is created only if no other accepts the message, because it would take
+     * a share of all later dead letters.
+     */
+    Destination lastResort(SimpleString address, Message message) throws Exception {
         var name = CompositeAddress.extractQueueName(address);
         if (server.locateQueue(name) == null) {
+            for (var binding : bindings(address)) {
+                if (binding.getBindable() instanceof Queue queue
+                        && queue.isDurable()
+                        && queue.isEnabled()
+                        && (binding.getFilter() == null || binding.getFilter().match(message))) {
+                    return Destination.exactly(queue);
+                }
+            }
             server.createQueue(QueueAddress.queue(name).setAddress(CompositeAddress.extractAddressName(address)), true);
         }
         return Destination.exactly(Objects.requireNonNull(server.locateQueue(name)));

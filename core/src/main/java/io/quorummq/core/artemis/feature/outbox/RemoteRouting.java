@@ -130,9 +130,7 @@ final class RemoteRouting implements ActiveMQServerMessagePlugin {
                         + " bytes; allowed for an address on another shard: " + messageBytesMax
                         + ". Send it with a credential that has --near for this address");
             }
-            var isExtraCopy =
-                    divertOf(message).filter(divert -> !divert.isExclusive()).isPresent();
-            var envelope = Envelope.of(message, context, isExtraCopy).bytes();
+            var envelope = Envelope.of(message, context, isExtraCopy(message)).bytes();
             var outbox = outboxes.reserve(address);
             outbox.store(envelope, clock.millis(), tx);
             context.addQueue(outbox.queue().getAddress(), outbox.queue());
@@ -160,6 +158,16 @@ final class RemoteRouting implements ActiveMQServerMessagePlugin {
         return (mode == ForwardMode.BROKER || mode == ForwardMode.UNDELIVERABLE)
                 && MessageMapper.deadLetter(message).isPresent()
                 && divertOf(message).isEmpty();
+    }
+
+    /** Returns whether a divert has copied the message while a queue of its own address takes the original. */
+    private boolean isExtraCopy(Message message) throws Exception {
+        var divert = divertOf(message).filter(any -> !any.isExclusive());
+        return divert.isPresent()
+                && server.getPostOffice().getDirectBindings(divert.get().getAddress()).stream()
+                        .anyMatch(binding -> binding.getBindable() instanceof Queue
+                                && (binding.getFilter() == null
+                                        || binding.getFilter().match(message)));
     }
 
     /** Returns the divert that has made this copy. */

@@ -65,7 +65,10 @@ final class ModelCluster implements AutoCloseable {
             // Only an instance that has never been started accepts a backup.
             copyFiles(node.data(), directory.resolve(node.label()));
             var brokerXml = new BrokerXmlEditor(node.home());
-            brokerXml.replace("OPENWIRE;", "OPENWIRE,STOMP,MQTT;connectionTtl=600000;");
+            // Six nodes on one machine can stall a network thread, and the HTTP client reuses a connection that is
+            // closing.
+            brokerXml.replace("OPENWIRE;", "OPENWIRE,STOMP,MQTT;connectionTtl=600000;handshake-timeout=90;");
+            brokerXml.replace("CmqBridge\">", "$0<property key='idle-timeout-seconds' value='3600'/>");
             brokerXml.replace("<acceptors>", "<message-expiry-scan-period>1000</message-expiry-scan-period>$0");
         }
         startAll();

@@ -56,6 +56,7 @@ import org.apache.activemq.artemis.core.journal.RecordInfo;
 import org.apache.activemq.artemis.core.paging.PagingManager;
 import org.apache.activemq.artemis.core.paging.PagingStoreFactory;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
+import org.apache.activemq.artemis.core.postoffice.impl.DivertBinding;
 import org.apache.activemq.artemis.core.security.SecurityAuth;
 import org.apache.activemq.artemis.core.server.ActivateCallback;
 import org.apache.activemq.artemis.core.server.ActiveMQMessageBundle;
@@ -298,8 +299,9 @@ final class EngineServer extends TenantSessionServer {
      */
     @Override
     public @Nullable Queue locateQueue(SimpleString name) {
-        var binding = getPostOffice() == null ? null : getPostOffice().getBinding(name);
-        return binding != null && binding.getBindable() instanceof Queue queue ? queue : null;
+        var postOffice = getPostOffice();
+        var isNoQueue = postOffice == null || postOffice.getBinding(name) instanceof DivertBinding;
+        return isNoQueue ? null : super.locateQueue(name);
     }
 
     /** Returns null while there is no post office, like {@link #locateQueue(SimpleString)}. */

@@ -2,17 +2,22 @@
 package io.quorummq.core.artemis.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.Limits;
+import io.quorummq.core.artemis.configuration.EngineSettings;
+import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.queue.AttributeChanges;
 import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
+import jakarta.jms.DeliveryMode;
 import jakarta.jms.Session;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.junit.jupiter.api.AfterEach;
@@ -20,6 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the diverts of a spread tenant neither drop a dead letter nor multiply a message without end. */
@@ -30,8 +36,10 @@ final class DivertsAcrossShardsTest {
 
     @BeforeEach
     void start(@TempDir Path directory) throws IOException {
+        // This heap allows 1 MB for each forwarded message.
+        var settings = EngineSettings.of(Map.of(), new MemoryBudget(256 << 20, 32 << 20));
         shards = new ForwardingShards(
-                directory, home -> TestEngine.with(home, "<max-delivery-attempts>1</max-delivery-attempts>"));
+                directory, home -> TestEngine.with(home, "<max-delivery-attempts>1</max-delivery-attempts>", settings));
     }
 
     @AfterEach
@@ -110,6 +118,70 @@ final class DivertsAcrossShardsTest {
 
         await().atMost(PATIENCE).until(() -> shards.source.gate("letters").getMessageCount() == 2);
         assertThat(shards.source.gate("dead")).isNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1200000, far, false, far",
+        "1200000, news, false, DLQ",
+        "2000000, far, false, dead.DLQ",
+        "2000000, news, false, dead.DLQ",
+        "2000000, far, true, dead.DLQ"
+    })
+    void largeDeadLetterLeavesItsQueueThroughADivertOrATopic(int bytes, String next, boolean autoCreates, String target)
+            throws Exception {
+        var settings = """
+                <address-setting match="near">
+                  <dead-letter-address>dead</dead-letter-address><expiry-address>dead</expiry-address>
+                  <auto-create-dead-letter-resources>%s</auto-create-dead-letter-resources>
+                </address-setting>
+                """.formatted(autoCreates);
+        configure(settings, divert("dead", next, true));
+        shards.owner.create("far", QueueAttributes.DEFAULT);
+        var topics = new TestTopics(shards.source);
+        topics.create("dead");
+        topics.create("news");
+        topics.subscribe("news", "all", "far");
+
+        try (var connection = shards.source.core()) {
+            var session = connection.createSession(Session.SESSION_TRANSACTED);
+            var queue = session.createQueue("near");
+            var large = session.createBytesMessage();
+            large.writeBytes(new byte[bytes]);
+            session.createProducer(queue).send(large, DeliveryMode.PERSISTENT, 4, 1);
+            session.createProducer(queue).send(large, DeliveryMode.PERSISTENT, 4, 0);
+            session.commit();
+            assertThat(session.createConsumer(queue).receive(PATIENCE.toMillis()))
+                    .isNotNull();
+            session.rollback();
+        }
+
+        await().atMost(PATIENCE).until(() -> shards.source.gate("near").getMessageCount() == 0);
+        // The owner applies maxMsgSize to the copy of a subscription, and returns it as undeliverable.
+        var engine = target.equals("far") ? shards.owner : shards.source;
+        await().atMost(PATIENCE).until(() -> engine.gate(target).getMessageCount() == 2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1_200_000, 2_000_000})
+    void producerThatImitatesADeadLetterGetsTheErrorOfADivert(int bytes) throws Exception {
+        configure("", divert("near", "far", true));
+        var topics = new TestTopics(shards.source);
+        topics.create("news");
+        topics.subscribe("news", "all", "near");
+
+        try (var connection = shards.source.core()) {
+            var session = connection.createSession();
+            var large = session.createBytesMessage();
+            large.writeBytes(new byte[bytes]);
+            large.setStringProperty("_AMQ_DEAD_LETTER_REASON", "imitated");
+            large.setStringProperty("_AMQ_ORIG_QUEUE", "orders");
+
+            for (var destination : List.of(session.createQueue("near"), session.createTopic("news"))) {
+                assertThatThrownBy(() -> session.createProducer(destination).send(large))
+                        .hasMessageContaining("allowed for an address on another");
+            }
+        }
     }
 
     @Test

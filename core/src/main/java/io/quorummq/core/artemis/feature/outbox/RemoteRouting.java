@@ -9,6 +9,7 @@ import io.quorummq.core.artemis.feature.deadletter.DeadLetterMover;
 import io.quorummq.core.artemis.feature.tenant.TenantResolver;
 import io.quorummq.core.artemis.queue.send.SendRejectedException;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import io.quorummq.core.artemis.storage.message.DeadLetterCopies;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -125,7 +126,8 @@ final class RemoteRouting implements ActiveMQServerMessagePlugin {
             }
             // A dead letter has grown by its headers, and may have been sent without passing an outbox.
             if (message.getWholeMessageSize() > messageBytesMax
-                    && (message.getWholeMessageSize() > messageBytesMax * 3 / 2 || !isDeadLetter(message))) {
+                    && (message.getWholeMessageSize() > messageBytesMax * 3 / 2
+                            || deadLetterOrigin(message).isEmpty())) {
                 throw new SendRejectedException("the message to " + address + " has " + message.getWholeMessageSize()
                         + " bytes; allowed for an address on another shard: " + messageBytesMax
                         + ". Send it with a credential that has --near for this address");
@@ -151,13 +153,19 @@ final class RemoteRouting implements ActiveMQServerMessagePlugin {
         }
     }
 
-    /** Returns whether the message is a dead letter or has expired, so that no producer could act on an error. */
-    private boolean isDeadLetter(Message message) {
+    /**
+     * Returns the address that a dead letter or an expired message has left, or at which it was copied. No producer
+     * could act on an error for such a message.
+     */
+    private Optional<String> deadLetterOrigin(Message message) {
         var mode = ForwardMode.markOf(message).map(ForwardMode.Mark::mode).orElse(ForwardMode.BROKER);
-        // The copy that a divert makes can look like a dead letter, but its producer is still waiting.
-        return (mode == ForwardMode.BROKER || mode == ForwardMode.UNDELIVERABLE)
+        var isOriginal = (mode == ForwardMode.BROKER || mode == ForwardMode.UNDELIVERABLE)
                 && MessageMapper.deadLetter(message).isPresent()
                 && divertOf(message).isEmpty();
+        return isOriginal
+                ? Optional.ofNullable(message.getBrokerProperty(Message.HDR_ORIGINAL_ADDRESS))
+                        .map(Object::toString)
+                : DeadLetterCopies.address();
     }
 
     /** Returns whether a divert has copied the message while a queue of its own address takes the original. */
@@ -179,13 +187,9 @@ final class RemoteRouting implements ActiveMQServerMessagePlugin {
 
     /** Returns the queue of this shard for a dead letter or an expired message that no outbox takes. */
     private Optional<SimpleString> localDeadLetterName(Message message) {
-        var origin = message.getBrokerProperty(Message.HDR_ORIGINAL_ADDRESS);
-        if (origin == null || !isDeadLetter(message)) {
-            return Optional.empty();
-        }
         // A range can begin between a name and its first candidate.
-        return Stream.of(".DLQ", "-DLQ")
-                .map(suffix -> CompositeAddress.extractAddressName(origin.toString()) + suffix)
+        return deadLetterOrigin(message).map(CompositeAddress::extractAddressName).stream()
+                .flatMap(origin -> Stream.of(origin + ".DLQ", origin + "-DLQ"))
                 .filter(name -> !owners.isForeign(name) && !owners.isRemote(name))
                 .map(SimpleString::of)
                 .findFirst();

@@ -6,6 +6,7 @@ import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.feature.tenant.TenantResolver;
 import io.quorummq.core.artemis.protocol.convert.MessageCopier;
 import io.quorummq.core.artemis.queue.send.OversizedMessagePlugin;
+import io.quorummq.core.artemis.storage.message.DeadLetterCopies;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.message.QueueName;
 import java.time.InstantSource;
@@ -77,7 +78,12 @@ final class QueueForwarder implements Divert {
         toQueue.setReusable(false);
         // Two topics may feed one queue, and each copy is a separate message regardless of the producer's duplicate ID.
         toQueue.setDuplicateDetection(false);
-        server.getPostOffice().route(copy, toQueue, false);
+        var isFirst = DeadLetterCopies.begin(message, context);
+        try {
+            server.getPostOffice().route(copy, toQueue, false);
+        } finally {
+            DeadLetterCopies.end(isFirst);
+        }
     }
 
     /**

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.queue.send;
 
 import io.quorummq.core.artemis.extension.PrivateField;
 import io.quorummq.core.artemis.protocol.convert.MessageCopier;
+import io.quorummq.core.artemis.storage.message.DeadLetterCopies;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -20,7 +21,10 @@ import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBindingPlugi
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPLargeMessage;
 import org.jspecify.annotations.Nullable;
 
-/** Makes Artemis' diverts copy messages with {@link MessageCopier}. Artemis has no hook for the copy that a divert makes. */
+/**
+ * Makes Artemis' diverts copy messages with {@link MessageCopier} and report to {@link DeadLetterCopies}. Artemis has no
+ * hook for the copy that a divert makes.
+ */
 public final class DivertCopyPlugin implements ActiveMQServerBindingPlugin {
     private static final Field DIVERT = PrivateField.writable(DivertBinding.class, "divert");
 
@@ -28,14 +32,22 @@ public final class DivertCopyPlugin implements ActiveMQServerBindingPlugin {
     public void beforeAddBinding(Binding binding) {
         if (binding instanceof DivertBinding bound && bound.getDivert() instanceof DivertImpl divert) {
             PrivateField.set(DIVERT, bound, proxy(Divert.class, (proxy, method, arguments) -> {
-                // These are the methods that route. A divert to the message's own address routes it without a copy.
-                if (arguments != null
-                        && arguments[0] instanceof AMQPLargeMessage large
-                        && arguments[1] instanceof RoutingContext context
-                        && !forwardsTo(divert, context.getAddress(large))) {
-                    arguments[0] = withCopier(large);
+                // Only the methods that route have these parameters.
+                if (arguments == null
+                        || !(arguments[0] instanceof Message message)
+                        || !(arguments[1] instanceof RoutingContext context)) {
+                    return invoke(method, divert, arguments);
                 }
-                return invoke(method, divert, arguments);
+                // A divert to the message's own address routes it without a copy.
+                if (message instanceof AMQPLargeMessage && !forwardsTo(divert, context.getAddress(message))) {
+                    arguments[0] = withCopier(message);
+                }
+                var isFirst = DeadLetterCopies.begin(message, context);
+                try {
+                    return invoke(method, divert, arguments);
+                } finally {
+                    DeadLetterCopies.end(isFirst);
+                }
             }));
         }
     }

@@ -4,10 +4,10 @@ package io.quorummq.model;
 import io.quorummq.model.Scenario.Flag;
 import io.quorummq.model.Scenario.Removal;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
@@ -67,8 +67,10 @@ final class Generator {
             var best = Stream.generate(() -> scenario(round, mayWait))
                     .filter(any -> mayBeHuge || !any.size().isHuge())
                     .limit(random.nextBoolean() ? CANDIDATES : 1)
-                    .max(Comparator.comparingLong(any -> novelty(round, any)))
-                    .orElseThrow();
+                    .map(any -> Map.entry(any, novelty(round, any)))
+                    .max(Map.Entry.comparingByValue())
+                    .orElseThrow()
+                    .getKey();
             covered.addAll(round.pairsOf(best));
             round.triplesOf(best).forEach(coveredTriples::add);
             scenarios.add(best);

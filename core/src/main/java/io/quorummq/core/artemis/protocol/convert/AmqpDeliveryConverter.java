@@ -4,8 +4,11 @@ package io.quorummq.core.artemis.protocol.convert;
 import static org.apache.activemq.artemis.protocol.amqp.proton.AmqpSupport.CORE_MESSAGE_TUNNELING_SUPPORT;
 
 import io.quorummq.core.artemis.protocol.decode.CoreEncodingValidator;
+import java.nio.ByteBuffer;
+import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.message.impl.CoreMessage;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPStandardMessage;
@@ -13,9 +16,15 @@ import org.apache.activemq.artemis.protocol.amqp.converter.AMQPMessageSupport;
 import org.apache.activemq.artemis.protocol.amqp.converter.CoreAmqpConverter;
 import org.apache.activemq.artemis.protocol.amqp.proton.AmqpSupport;
 import org.apache.activemq.artemis.protocol.amqp.proton.ProtonServerSenderContext;
+import org.apache.activemq.artemis.reader.TextMessageUtil;
+import org.apache.qpid.proton.amqp.messaging.AmqpValue;
+import org.apache.qpid.proton.codec.EncodingCodes;
 
 /** Converts a stored message for an AMQP consumer. */
 final class AmqpDeliveryConverter implements DeliveryConverter {
+    private static final int HEAD_BYTES = 1024;
+    private static final int EMPTY_STRING_BYTES = 2;
+
     @Override
     public Message of(Message stored, ServerConsumer consumer) throws Exception {
         if (stored instanceof AMQPMessage amqp) {
@@ -30,7 +39,40 @@ final class AmqpDeliveryConverter implements DeliveryConverter {
         if (stored.toCore().getType() == Message.OBJECT_TYPE) {
             CoreEncodingValidator.checkBody(Message.OBJECT_TYPE, stored.toCore().getDataBuffer());
         }
-        var converted = CoreAmqpConverter.fromCore(SurrogateSanitizer.of(stored.toCore()), null);
+        var text = LargeText.of(stored.toCore());
+        if (text.isPresent()) {
+            var head = convert(stored, withEmptyText(stored));
+            // The properties of a core message can ask for another kind of body, and for a footer.
+            if (head.getBody() instanceof AmqpValue && head.getFooter() == null) {
+                return withText(head, text.get());
+            }
+        }
+        return convert(stored, stored.toCore());
+    }
+
+    private static CoreMessage withEmptyText(Message stored) {
+        var head = new CoreMessage(stored.getMessageID(), HEAD_BYTES);
+        head.moveHeadersAndProperties(stored);
+        TextMessageUtil.writeBodyText(head.getBodyBuffer(), SimpleString.of(""));
+        return head;
+    }
+
+    /** Replaces the empty string with which the encoding of the head ends. */
+    private static AMQPMessage withText(AMQPMessage head, LargeText text) {
+        var encoded = BodySections.read(head, sections -> {
+            var start = sections.remaining() - EMPTY_STRING_BYTES;
+            var whole = ByteBuffer.allocate(Math.addExact(start + Byte.BYTES + Integer.BYTES, text.bytes()));
+            sections.get(whole.array(), 0, start);
+            text.writeTo(whole.position(start).put(EncodingCodes.STR32).putInt(text.bytes()));
+            return whole.array();
+        });
+        var message = new AMQPStandardMessage(head.getMessageFormat(), encoded, null);
+        message.setMessageID(head.getMessageID());
+        return message;
+    }
+
+    private static AMQPMessage convert(Message stored, ICoreMessage content) throws Exception {
+        var converted = CoreAmqpConverter.fromCore(SurrogateSanitizer.of(content), null);
         if (converted.getReplyTo() != null) {
             // Artemis leaves the core prefix, such as queue://, in the decoded field, which is encoded again below.
             converted.setReplyTo(SimpleString.of(

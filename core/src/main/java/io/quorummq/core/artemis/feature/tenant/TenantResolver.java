@@ -128,6 +128,17 @@ public final class TenantResolver {
         return isForeign(tenant) ? List.of() : List.of(NameRange.ofPrefix(""));
     }
 
+    /** Returns whether the name is an extended name that the broker uses itself or would read as a pattern. */
+    public static boolean isReserved(Configuration configuration, TenantName tenant, String name) {
+        if (NameRules.isCmqName(name)) {
+            return false;
+        }
+        var address = tenant.addressOf(name);
+        return name.startsWith(InternalQueues.PREFIX)
+                || isBrokerAddress(address, configuration)
+                || configuration.getWildcardConfiguration().isWild(address);
+    }
+
     /** Returns whether the broker uses the address for its own purposes. */
     public static boolean isBrokerAddress(String address, Configuration configuration) {
         return address.startsWith(InternalQueues.PREFIX)

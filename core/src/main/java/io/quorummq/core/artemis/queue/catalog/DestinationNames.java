@@ -3,7 +3,6 @@ package io.quorummq.core.artemis.queue.catalog;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.FeatureLevel;
-import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.feature.tenant.TenantResolver;
 import io.quorummq.core.message.NameRules;
 import io.quorummq.core.message.QueueName;
@@ -52,23 +51,12 @@ public record DestinationNames(Configuration configuration, TenantResolver owner
     }
 
     private Optional<String> violatedRule(TenantName tenant, String name) {
-        if (isReserved(configuration, tenant, name)) {
+        if (TenantResolver.isReserved(configuration, tenant, name)) {
             return Optional.of("a name that the broker does not reserve and that contains no wildcard");
         }
         // The prefix of any other tenant keeps the address within that tenant.
         return !tenant.isDefault() || owners.of(name).isDefault()
                 ? Optional.empty()
                 : Optional.of("a name that does not belong to another tenant");
-    }
-
-    /** Returns whether the name is an extended name that the broker uses itself or would read as a pattern. */
-    static boolean isReserved(Configuration configuration, TenantName tenant, String name) {
-        if (NameRules.isCmqName(name)) {
-            return false;
-        }
-        var address = tenant.addressOf(name);
-        return name.startsWith(InternalQueues.PREFIX)
-                || TenantResolver.isBrokerAddress(address, configuration)
-                || configuration.getWildcardConfiguration().isWild(address);
     }
 }

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.queue.catalog;
 
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.extension.QueueAddress;
+import io.quorummq.core.artemis.feature.tenant.TenantResolver;
 import io.quorummq.core.artemis.protocol.amqp.LinkRoutingHandler;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.GateQueueRegistry;
@@ -60,7 +61,7 @@ public final class QueueLookup {
     }
 
     private boolean isReserved(QueueName name) {
-        return DestinationNames.isReserved(server.getConfiguration(), name.tenant(), name.value());
+        return TenantResolver.isReserved(server.getConfiguration(), name.tenant(), name.value());
     }
 
     private static boolean isClientQueue(Queue queue) {

@@ -5,10 +5,10 @@ import static org.apache.activemq.artemis.protocol.amqp.proton.AmqpSupport.CORE_
 
 import io.quorummq.core.artemis.protocol.decode.CoreEncodingValidator;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
-import org.apache.activemq.artemis.core.message.impl.CoreMessage;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPStandardMessage;
@@ -22,7 +22,6 @@ import org.apache.qpid.proton.codec.EncodingCodes;
 
 /** Converts a stored message for an AMQP consumer. */
 final class AmqpDeliveryConverter implements DeliveryConverter {
-    private static final int HEAD_BYTES = 1024;
     private static final int EMPTY_STRING_BYTES = 2;
 
     @Override
@@ -39,20 +38,21 @@ final class AmqpDeliveryConverter implements DeliveryConverter {
         if (stored.toCore().getType() == Message.OBJECT_TYPE) {
             CoreEncodingValidator.checkBody(Message.OBJECT_TYPE, stored.toCore().getDataBuffer());
         }
-        var text = LargeText.of(stored.toCore());
-        if (text.isPresent()) {
-            var head = convert(stored, withEmptyText(stored));
+        if (LargeText.isBodyOf(stored.toCore())) {
+            var head = convert(stored, withEmptyText(stored.toCore()));
             // The properties of a core message can ask for another kind of body, and for a footer.
-            if (head.getBody() instanceof AmqpValue && head.getFooter() == null) {
+            var text = head.getBody() instanceof AmqpValue && head.getFooter() == null
+                    ? LargeText.of(stored.toCore())
+                    : Optional.<LargeText>empty();
+            if (text.isPresent()) {
                 return withText(head, text.get());
             }
         }
         return convert(stored, stored.toCore());
     }
 
-    private static CoreMessage withEmptyText(Message stored) {
-        var head = new CoreMessage(stored.getMessageID(), HEAD_BYTES);
-        head.moveHeadersAndProperties(stored);
+    private static ICoreMessage withEmptyText(ICoreMessage stored) {
+        var head = CoreMessageCopier.head(stored);
         TextMessageUtil.writeBodyText(head.getBodyBuffer(), SimpleString.of(""));
         return head;
     }

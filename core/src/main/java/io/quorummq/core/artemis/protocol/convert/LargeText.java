@@ -27,13 +27,15 @@ final class LargeText {
 
     private LargeText() {}
 
-    /** Returns the text, or an empty result unless the message's file holds exactly one uncompressed string. */
+    /** Returns whether the message is a large text that is not compressed. */
+    static boolean isBodyOf(ICoreMessage message) {
+        return message.isLargeMessage()
+                && message.getType() == Message.TEXT_TYPE
+                && !message.containsProperty(Message.HDR_LARGE_COMPRESSED);
+    }
+
+    /** Returns the text of {@linkplain #isBodyOf such a message}, unless its file holds anything but one string. */
     static Optional<LargeText> of(ICoreMessage message) throws ActiveMQException {
-        if (!message.isLargeMessage()
-                || message.getType() != Message.TEXT_TYPE
-                || message.containsProperty(Message.HDR_LARGE_COMPRESSED)) {
-            return Optional.empty();
-        }
         try (var file = message.getLargeBodyReader()) {
             file.open();
             var length = file.getSize() - PREFIX_BYTES;

@@ -96,6 +96,25 @@ final class TenantManagementTest extends SharedNodeTestBase {
     }
 
     @Test
+    void addressesThatCannotBeDeletedAsTopicsKeepATenantOnlyWhileTheyHaveSubscriptions() throws Exception {
+        var user = shared.tenant("");
+        var session = user.session(Jms.CORE, "reader");
+        session.createDurableSubscriber(session.createTopic(user.address("news.#")), "all")
+                .close();
+        user.call("DeclareTopic topicName=quorummq.reserved");
+        shared.command("credential remove " + user.id);
+
+        assertThat(shared.errorOf("tenant delete " + user.tenant)).contains("1 topics");
+
+        var successor = shared.user(user.tenant, "");
+        var again = await().ignoreExceptions().until(() -> successor.session(Jms.CORE, "reader"), any -> true);
+        again.unsubscribe("all");
+        shared.command("credential remove " + successor.id);
+        shared.command("tenant delete " + user.tenant);
+        shared.command("tenant create " + user.tenant);
+    }
+
+    @Test
     void movesAndTracesOfDeletedTenantAreNotInherited() {
         var old = shared.tenant("");
         old.call("CreateQueue queueName=q trace=1");

@@ -14,6 +14,7 @@ import io.quorummq.core.tenant.TenantOwnership;
 import io.quorummq.core.tenant.Tenants;
 import io.quorummq.core.tenant.TrafficClass;
 import io.quorummq.core.thread.FutureExecutor;
+import io.quorummq.core.topic.TopicName;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Comparator;
@@ -238,10 +239,14 @@ public record ArtemisTenants(
 
     void requireEmpty(TenantName name) {
         var left = engine.resourcesOf(name);
+        // No call deletes an address that is not listed as a topic, such as that of a former wildcard subscription.
+        var topics = left.topicsSubscribedOr(address -> TopicName.fromAddress(name, address)
+                .filter(topic -> !TenantResolver.isReserved(server.getConfiguration(), name, topic.value()))
+                .isPresent());
         require(
-                left.queues() + left.topics() + left.messages() == 0,
+                left.queues() + topics + left.messages() == 0,
                 name,
-                "an empty tenant; this one has " + left.queues() + " queues, " + left.topics() + " topics and "
+                "an empty tenant; this one has " + left.queues() + " queues, " + topics + " topics and "
                         + left.messages() + " messages"
                         + (engine.owners().hasRanges(name)
                                 ? " on shard " + engine.owners().shard()

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.postoffice.Binding;
@@ -84,6 +86,17 @@ final class TenantResources {
 
     long topics() {
         return topics.size();
+    }
+
+    /** Counts the topics that match a condition or have a subscription of their own. */
+    long topicsSubscribedOr(Predicate<String> condition) {
+        var subscribed = bindings.values().stream()
+                .filter(binding -> binding.getBindable() instanceof Queue)
+                .map(Binding::getAddress)
+                .collect(Collectors.toSet());
+        return topics.stream()
+                .filter(topic -> subscribed.contains(topic) || condition.test(topic.toString()))
+                .count();
     }
 
     long subscriptions() {

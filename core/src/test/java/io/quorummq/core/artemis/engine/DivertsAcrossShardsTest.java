@@ -7,7 +7,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.Limits;
 import io.quorummq.core.artemis.configuration.EngineSettings;
+import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.memory.MemoryBudget;
+import io.quorummq.core.message.DeadLetter;
 import io.quorummq.core.queue.AttributeChanges;
 import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
@@ -18,8 +20,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.core.server.transformer.AddHeadersTransformer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -182,6 +186,53 @@ final class DivertsAcrossShardsTest {
                         .hasMessageContaining("allowed for an address on another");
             }
         }
+    }
+
+    @Test
+    void forwardedMessageThatImitatesADeadLetterIsLimitedLikeAnyOther() throws Exception {
+        var enlarging = """
+                <transformer><class-name>%s</class-name><property key="padding" value="%s"/></transformer></divert>
+                """.formatted(AddHeadersTransformer.class.getName(), "x".repeat(60_000));
+        configure("", divert("far", "near", true).replace("</divert>", enlarging));
+        shards.send("near", List.of("creates the queue"));
+
+        try (var connection = shards.source.core()) {
+            var session = connection.createSession();
+            var large = session.createBytesMessage();
+            large.writeBytes(new byte[1_000_000]);
+            large.setStringProperty("_AMQ_DEAD_LETTER_REASON", "imitated");
+            large.setStringProperty("_AMQ_ORIG_QUEUE", "orders");
+            session.createProducer(session.createQueue("far")).send(large);
+        }
+
+        assertDeadLetters(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"far, false, far", "news, false, far", "far, true, near"})
+    void copyThatNoOutboxTakesIsRedrivenToItsTargetUnlessItIsTheDeadLetterItself(
+            String next, boolean isExclusive, String redrivenTo) throws Exception {
+        configure("", divert("DLQ", next, isExclusive));
+        var topics = new TestTopics(shards.source);
+        topics.create("news");
+        topics.subscribe("news", "all", "far");
+
+        try (var connection = shards.source.core()) {
+            var session = connection.createSession(Session.SESSION_TRANSACTED);
+            var large = session.createBytesMessage();
+            large.writeBytes(new byte[2_000_000]);
+            session.createProducer(session.createQueue("near")).send(large);
+            session.commit();
+            assertThat(session.createConsumer(session.createQueue("near")).receive(PATIENCE.toMillis()))
+                    .isNotNull();
+            session.rollback();
+        }
+
+        var kept = await().atMost(PATIENCE)
+                .ignoreExceptions()
+                .until(() -> shards.source.gate("DLQ.DLQ").peekFirstMessage(), Objects::nonNull);
+        assertThat(MessageMapper.deadLetter(kept.getMessage()).map(DeadLetter::sourceQueue))
+                .contains(redrivenTo);
     }
 
     @Test

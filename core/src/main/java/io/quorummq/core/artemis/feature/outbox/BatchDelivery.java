@@ -21,6 +21,7 @@ import io.quorummq.core.artemis.queue.send.DeletedQueueSendGuard;
 import io.quorummq.core.artemis.queue.send.SendPath;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.storage.commit.DuplicateSendHandler;
+import io.quorummq.core.artemis.storage.message.DeadLetterCopies;
 import io.quorummq.core.artemis.storage.message.DeadLetterHistory;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.message.DeadLetter;
@@ -42,6 +43,7 @@ import org.apache.activemq.artemis.core.persistence.impl.journal.LargeServerMess
 import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.RoutingContext;
 import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
 import org.apache.activemq.artemis.core.settings.impl.AddressFullMessagePolicy;
 import org.apache.activemq.artemis.core.transaction.Transaction;
@@ -50,7 +52,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Stores the messages of one forwarded batch in one transaction, under the rules of their queue or topic. */
 final class BatchDelivery {
-    private static final String UNDELIVERABLE_TO = "undeliverable to ";
+    static final String UNDELIVERABLE_TO = "undeliverable to ";
 
     private final ActiveMQServer server;
     private final EngineContext context;
@@ -196,7 +198,9 @@ final class BatchDelivery {
             message.setRoutingType(destination.routing());
             context.part(MqttEngine.class).retain(message, tx);
         }
-        var isStored = route(destination, message, envelope.mark().user(), envelope.deduplicates());
+        var routing = envelope.mode().isClient() ? new DeadLetterCopies.ForwardedSend(tx) : new RoutingContextImpl(tx);
+        routing.setDuplicateDetection(envelope.deduplicates());
+        var isStored = route(destination, message, envelope.mark().user(), routing);
         if (id != null) {
             duplicateIds.add(new DuplicateId(address, ByteBuffer.wrap(id)));
             repeatedSends.claimOnCommit(tx, address, id);
@@ -248,7 +252,7 @@ final class BatchDelivery {
             var letter = undeliverable(envelope, target, cause);
             var stored = LargeServerMessageImpl.checkLargeMessage(letter, server.getStorageManager());
             ForwardMode.UNDELIVERABLE.applyTo(stored);
-            route(DestinationResolver.Destination.anyAt(stored.getAddressSimpleString()), stored, "", false);
+            route(DestinationResolver.Destination.anyAt(stored.getAddressSimpleString()), stored);
         } else {
             requireNotDropping(target);
             storeUndeliverable(target, () -> undeliverable(envelope, target, cause));
@@ -293,15 +297,19 @@ final class BatchDelivery {
     private void storeUndeliverable(SimpleString address, Callable<Message> messages) throws Exception {
         var message = messages.call();
         if (CompositeAddress.isFullyQualified(message.getAddressSimpleString())) {
-            route(destinations.lastResort(address, message), message, "", false);
-        } else if (!route(DestinationResolver.Destination.anyAt(address), message, "", false)) {
+            route(destinations.lastResort(address, message), message);
+        } else if (!route(DestinationResolver.Destination.anyAt(address), message)) {
             var again = messages.call();
-            route(destinations.lastResort(address, again), again, "", false);
+            route(destinations.lastResort(address, again), again);
         }
     }
 
+    private boolean route(DestinationResolver.Destination destination, Message message) throws Exception {
+        return route(destination, message, "", new RoutingContextImpl(tx).setDuplicateDetection(false));
+    }
+
     private boolean route(
-            DestinationResolver.Destination destination, Message message, String user, boolean deduplicates)
+            DestinationResolver.Destination destination, Message message, String user, RoutingContext routing)
             throws Exception {
         // Retention begins now, or a message that has waited long in its outbox would be deleted on arrival.
         MessageMapper.stamp(message, context.now());
@@ -315,9 +323,8 @@ final class BatchDelivery {
         }
         var stored = LargeServerMessageImpl.checkLargeMessage(message, server.getStorageManager());
         new ForwardOrigin(source, Accounts.idOf(user)).applyTo(stored);
-        var routing = new RoutingContextImpl(tx).setRoutingType(destination.routing());
+        routing.setRoutingType(destination.routing());
         routing.setAddress(destination.address());
-        routing.setDuplicateDetection(deduplicates);
         var isStored = RoutingOutcomePlugin.route(server.getPostOffice(), stored, routing, binding);
         routed++;
         if (queue != null) {

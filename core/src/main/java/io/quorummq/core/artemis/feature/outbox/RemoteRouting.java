@@ -10,7 +10,10 @@ import io.quorummq.core.artemis.feature.tenant.TenantResolver;
 import io.quorummq.core.artemis.queue.send.SendRejectedException;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.storage.message.DeadLetterCopies;
+import io.quorummq.core.artemis.storage.message.DeadLetterHistory;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
+import io.quorummq.core.message.DeadLetter;
+import io.quorummq.core.message.DeadLetterEvent;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
@@ -140,6 +143,9 @@ final class RemoteRouting implements ActiveMQServerMessagePlugin {
             var fallback = localDeadLetterName(message).flatMap(this::usableQueue);
             if (fallback.isPresent()) {
                 var kept = fallback.get().getAddress();
+                if (modeOf(message) == ForwardMode.SUBSCRIPTION || isExtraCopy(message)) {
+                    markUndeliverable(message, context.getAddress(message), rejection);
+                }
                 message.setAddress(kept);
                 message.reencode();
                 context.addQueue(kept, fallback.get());
@@ -153,12 +159,26 @@ final class RemoteRouting implements ActiveMQServerMessagePlugin {
         }
     }
 
+    /** Makes a redrive send a copy to its target. The queue that the original has left would get it twice. */
+    private void markUndeliverable(Message copy, SimpleString target, ActiveMQException rejection) {
+        var queue = CompositeAddress.extractQueueName(target);
+        var reason = BatchDelivery.UNDELIVERABLE_TO + target + ": " + rejection.getMessage();
+        DeadLetterHistory.add(
+                copy, copy, new DeadLetterEvent(clock.millis(), new DeadLetter(queue.toString(), reason), 0));
+        copy.referenceOriginalMessage(copy, queue);
+        MessageMapper.setDeadLetterReason(copy, reason);
+    }
+
+    private static ForwardMode modeOf(Message message) {
+        return ForwardMode.markOf(message).map(ForwardMode.Mark::mode).orElse(ForwardMode.BROKER);
+    }
+
     /**
      * Returns the address that a dead letter or an expired message has left, or at which it was copied. No producer
      * could act on an error for such a message.
      */
     private Optional<String> deadLetterOrigin(Message message) {
-        var mode = ForwardMode.markOf(message).map(ForwardMode.Mark::mode).orElse(ForwardMode.BROKER);
+        var mode = modeOf(message);
         var isOriginal = (mode == ForwardMode.BROKER || mode == ForwardMode.UNDELIVERABLE)
                 && MessageMapper.deadLetter(message).isPresent()
                 && divertOf(message).isEmpty();

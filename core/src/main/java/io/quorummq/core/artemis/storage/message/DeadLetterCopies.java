@@ -4,6 +4,8 @@ package io.quorummq.core.artemis.storage.message;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.server.RoutingContext;
+import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
+import org.apache.activemq.artemis.core.transaction.Transaction;
 
 /**
  * Tells whether the current thread is routing the copies that diverts and topics make of a dead letter or an expired
@@ -25,6 +27,7 @@ public final class DeadLetterCopies {
             return false;
         }
         var isDeadLetter = context.getServerSession() == null
+                && !(context instanceof ForwardedSend)
                 && MessageMapper.deadLetter(original).isPresent();
         ADDRESS.set(isDeadLetter ? context.getAddress(original).toString() : "");
         return true;
@@ -39,5 +42,12 @@ public final class DeadLetterCopies {
     /** Returns the address to which the dead letter was sent, while one of its copies is being routed. */
     public static Optional<String> address() {
         return Optional.ofNullable(ADDRESS.get()).filter(address -> !address.isEmpty());
+    }
+
+    /** Routes a producer's message that another shard has forwarded, and that therefore has no session. */
+    public static final class ForwardedSend extends RoutingContextImpl {
+        public ForwardedSend(Transaction tx) {
+            super(tx);
+        }
     }
 }

@@ -7,7 +7,10 @@ import io.quorummq.testing.TestSeed;
 import java.io.IOException;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
+/** Runs alone, because a process that another test is starting inherits the sockets of a probe for a moment. */
+@Isolated
 final class FreePortFinderTest {
     @Test
     void reservedPortsAreNotChosenAgainAlthoughNothingListensOnThem() throws IOException {

@@ -217,16 +217,8 @@ final class DivertsAcrossShardsTest {
         topics.create("news");
         topics.subscribe("news", "all", "far");
 
-        try (var connection = shards.source.core()) {
-            var session = connection.createSession(Session.SESSION_TRANSACTED);
-            var large = session.createBytesMessage();
-            large.writeBytes(new byte[2_000_000]);
-            session.createProducer(session.createQueue("near")).send(large);
-            session.commit();
-            assertThat(session.createConsumer(session.createQueue("near")).receive(PATIENCE.toMillis()))
-                    .isNotNull();
-            session.rollback();
-        }
+        // Core stores two bytes per character.
+        deadLetter("x".repeat(1_000_000));
 
         var kept = await().atMost(PATIENCE)
                 .ignoreExceptions()

@@ -9,7 +9,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Runs alone, because a process that another test is starting inherits the sockets of a probe for a moment. */
+/** Runs alone, because it needs ports to stay free, and other tests open sockets and start processes. */
 @Isolated
 final class FreePortFinderTest {
     @Test

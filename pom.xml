@@ -16,6 +16,7 @@
     <module>distribution/test-support</module>
     <module>core</module>
     <module>ratis-replication</module>
+    <module>ratis-replication/control-plane</module>
     <module>cmq-rest-bridge</module>
     <module>jms-adapter</module>
     <module>distribution/src/test/clients/cmq-sdk</module>
@@ -124,6 +125,11 @@
       <dependency>
         <groupId>io.quorummq</groupId>
         <artifactId>ratis-replication</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorummq</groupId>
+        <artifactId>control-plane</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -27,6 +27,10 @@
     </dependency>
     <dependency>
       <groupId>io.quorummq</groupId>
+      <artifactId>control-plane</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.quorummq</groupId>
       <artifactId>jms-adapter</artifactId>
     </dependency>
     <dependency>

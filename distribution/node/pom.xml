@@ -24,6 +24,10 @@
     </dependency>
     <dependency>
       <groupId>io.quorummq</groupId>
+      <artifactId>control-plane</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.quorummq</groupId>
       <artifactId>cmq-rest-bridge</artifactId>
     </dependency>
     <dependency>

@@ -5,11 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpServer;
 import io.quorummq.cli.logging.LoggingSetup;
-import io.quorummq.cluster.ClusterRequest;
-import io.quorummq.cluster.ClusterStatus;
-import io.quorummq.cluster.ClusterStatus.ReplicaStatus;
-import io.quorummq.cluster.ClusterStatus.ShardStatus;
 import io.quorummq.config.InstanceDirectory;
+import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.ClusterStatus;
+import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
+import io.quorummq.control.protocol.ClusterStatus.ShardStatus;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.PeerPort;
 import io.quorummq.replication.peer.PeerService;

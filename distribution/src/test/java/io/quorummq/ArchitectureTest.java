@@ -78,6 +78,13 @@ final class ArchitectureTest {
                 .check(product);
         noClasses()
                 .that()
+                .resideInAPackage("io.quorummq.control..")
+                .should()
+                .dependOnClassesThat(projectPackagesExcept(
+                        "io.quorummq.control..", "io.quorummq.replication..", "io.quorummq.core.."))
+                .check(product);
+        noClasses()
+                .that()
                 .resideInAPackage("io.quorummq.jms..")
                 .should()
                 .dependOnClassesThat(projectPackagesExcept("io.quorummq.jms.."))
@@ -151,6 +158,7 @@ final class ArchitectureTest {
                 .should()
                 .beFreeOfCycles()
                 .check(product);
+        slices().matching("io.quorummq.control.(*)..").should().beFreeOfCycles().check(product);
         slices().matching("io.quorummq.node.(*)..").should().beFreeOfCycles().check(product);
         slices().matching("io.quorummq.cli.(*)..").should().beFreeOfCycles().check(product);
         slices().matching("io.quorummq.(*)..").should().beFreeOfCycles().check(product);

@@ -3,10 +3,10 @@ package io.quorummq.definitions;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorummq.cluster.Json;
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.PagedListAction;
 import io.quorummq.cmqclient.ResponseRow;
+import io.quorummq.control.protocol.Json;
 import io.quorummq.core.credential.Credential;
 import java.util.Comparator;
 import java.util.HashMap;

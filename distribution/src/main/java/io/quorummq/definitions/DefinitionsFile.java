@@ -12,7 +12,7 @@ import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.core.util.DefaultIndenter;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.core.util.Separators;
-import io.quorummq.cluster.Json;
+import io.quorummq.control.protocol.Json;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.file.TextFile;
 import java.io.IOException;

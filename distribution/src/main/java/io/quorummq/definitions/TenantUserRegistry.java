@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.definitions;
 
-import io.quorummq.cluster.CredentialChange;
+import io.quorummq.control.protocol.CredentialChange;
 import io.quorummq.core.credential.Credential;
 import java.util.List;
 

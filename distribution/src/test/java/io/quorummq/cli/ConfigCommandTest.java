@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.cli.cluster.ConfigCommand;
-import io.quorummq.cluster.ClusterException;
-import io.quorummq.cluster.ClusterRequest;
-import io.quorummq.cluster.ConfigHistory;
-import io.quorummq.cluster.ConfigReport;
 import io.quorummq.cluster.PeerConnector;
+import io.quorummq.control.protocol.ClusterException;
+import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.ConfigHistory;
+import io.quorummq.control.protocol.ConfigReport;
 import io.quorummq.core.artemis.configuration.BrokerDocument;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.localcluster.BrokerXmlEditor;

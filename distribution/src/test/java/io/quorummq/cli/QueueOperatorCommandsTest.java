@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.cli.output.Terminal;
-import io.quorummq.cluster.Json;
 import io.quorummq.cmqclient.ResponseRow;
+import io.quorummq.control.protocol.Json;
 import io.quorummq.queues.TestNode;
 import jakarta.jms.JMSContext;
 import java.io.ByteArrayOutputStream;

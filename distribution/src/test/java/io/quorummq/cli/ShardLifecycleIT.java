@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.cluster.ClusterStatus;
 import io.quorummq.config.Port;
+import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import java.io.IOException;

@@ -5,8 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.cluster.ClusterStatus;
-import io.quorummq.cluster.PlacementStatus;
 import io.quorummq.config.ClusterInitializer;
 import io.quorummq.config.ClusterPlan;
 import io.quorummq.config.InitialCredentialProvider;
@@ -15,6 +13,8 @@ import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.NodeOption;
 import io.quorummq.config.Port;
 import io.quorummq.config.PortSettings;
+import io.quorummq.control.protocol.ClusterStatus;
+import io.quorummq.control.protocol.PlacementStatus;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.localcluster.BrokerXmlEditor;
 import io.quorummq.node.Node;

@@ -7,9 +7,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.cluster.ClusterStatus;
 import io.quorummq.config.Port;
 import io.quorummq.console.ConsoleClient;
+import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.node.restore.OldBrokerFiles;
 import io.quorummq.replication.ReplicationSettings;

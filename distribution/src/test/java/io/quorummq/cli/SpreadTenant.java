@@ -4,8 +4,8 @@ package io.quorummq.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.cluster.ShardListing;
-import io.quorummq.cluster.SplitStatus;
+import io.quorummq.control.protocol.ShardListing;
+import io.quorummq.control.protocol.SplitStatus;
 import java.util.Objects;
 
 /** Spreads a tenant of a {@link ShardedCluster} over several shards. */

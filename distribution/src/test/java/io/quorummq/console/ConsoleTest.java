@@ -5,11 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.cluster.ClusterRequest;
-import io.quorummq.cluster.ClusterStatus;
-import io.quorummq.cluster.CredentialChange;
 import io.quorummq.cluster.PeerConnector;
 import io.quorummq.config.Port;
+import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.ClusterStatus;
+import io.quorummq.control.protocol.CredentialChange;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.HashedKey;
 import io.quorummq.queues.TestNode;

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.cli.InProcessCommand;
-import io.quorummq.cluster.OutboxListing;
-import io.quorummq.cluster.ShardListing;
 import io.quorummq.config.InstallationDirectory;
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.Port;
+import io.quorummq.control.protocol.OutboxListing;
+import io.quorummq.control.protocol.ShardListing;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.file.FileTrees;
 import io.quorummq.localcluster.BrokerXmlEditor;

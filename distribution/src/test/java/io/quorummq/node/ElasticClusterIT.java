@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.cli.ShardedCluster;
-import io.quorummq.cluster.PlacementStatus;
 import io.quorummq.cmqclient.CmqClient;
+import io.quorummq.control.layout.PlacementPolicy;
+import io.quorummq.control.protocol.PlacementStatus;
+import io.quorummq.control.shard.ReplicaMarker;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.file.FileTrees;
 import io.quorummq.localcluster.BrokerXmlEditor;
-import io.quorummq.node.layout.PlacementPolicy;
-import io.quorummq.node.shard.ReplicaMarker;
 import jakarta.jms.Session;
 import java.io.IOException;
 import java.nio.file.Files;

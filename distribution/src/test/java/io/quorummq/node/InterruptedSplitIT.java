@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.cli.ShardedCluster;
-import io.quorummq.cluster.ClusterRequest;
-import io.quorummq.cluster.SplitStatus;
-import io.quorummq.cluster.SplitStep;
-import io.quorummq.node.layout.ShardSplit;
-import io.quorummq.node.metadata.ClusterFiles;
-import io.quorummq.node.shard.Shard;
+import io.quorummq.control.layout.ShardSplit;
+import io.quorummq.control.metadata.ClusterFiles;
+import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.SplitStatus;
+import io.quorummq.control.protocol.SplitStep;
+import io.quorummq.control.shard.Shard;
 import io.quorummq.replication.store.FileName;
 import io.quorummq.replication.store.LocalDisk;
 import io.quorummq.replication.store.StoreCopy;

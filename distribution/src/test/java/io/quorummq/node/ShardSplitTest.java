@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.cli.ShardedCluster;
+import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
 import io.quorummq.core.tenant.Tenant;
 import io.quorummq.localcluster.BrokerXmlEditor;
-import io.quorummq.node.shard.LeaderBrokerLifecycle.LeaderContext;
 import io.quorummq.push.TestEndpoint;
 import io.quorummq.replication.store.FileName;
 import java.io.IOException;

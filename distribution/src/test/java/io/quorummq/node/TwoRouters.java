@@ -2,13 +2,13 @@
 package io.quorummq.node;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorummq.control.shard.Shard;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.queue.Broker;
 import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.queue.ShardLeader;
 import io.quorummq.core.tenant.NameRanges;
 import io.quorummq.core.tenant.TenantName;
-import io.quorummq.node.shard.Shard;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.http.JsonResponseCodec;
 import io.quorummq.rest.request.AuthenticatedRequest;

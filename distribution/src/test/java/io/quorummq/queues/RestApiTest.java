@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.cluster.ClusterRequest;
 import io.quorummq.cluster.PeerConnector;
 import io.quorummq.config.Port;
+import io.quorummq.control.protocol.ClusterRequest;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.rest.json.JsonValues;
 import java.net.URI;

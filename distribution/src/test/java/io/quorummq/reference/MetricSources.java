@@ -26,8 +26,8 @@ import org.apache.activemq.artemis.api.core.TransportConfiguration;
 
 /** Obtains the product's metrics from its registries and from its source code. */
 final class MetricSources {
-    private static final List<String> MODULES =
-            List.of("core", "ratis-replication", "cmq-rest-bridge", "distribution/node");
+    private static final List<String> MODULES = List.of(
+            "core", "ratis-replication", "ratis-replication/control-plane", "cmq-rest-bridge", "distribution/node");
     private static final Pattern METER_NAME = Pattern.compile("\"(quorummq\\.[a-z0-9.]+)\"");
 
     private MetricSources() {}

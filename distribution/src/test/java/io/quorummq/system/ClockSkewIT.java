@@ -4,8 +4,8 @@ package io.quorummq.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.cluster.ClusterStatus;
-import io.quorummq.cluster.ClusterStatus.ReplicaStatus;
+import io.quorummq.control.protocol.ClusterStatus;
+import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
 import io.quorummq.localcluster.FaultPrerequisite;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.LocalNode;

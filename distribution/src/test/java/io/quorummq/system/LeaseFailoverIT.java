@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.cluster.ClusterStatus;
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqReply;
 import io.quorummq.cmqclient.ReceivedMessage;
+import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.localcluster.BrokerXmlEditor;
 import io.quorummq.localcluster.LocalCluster;

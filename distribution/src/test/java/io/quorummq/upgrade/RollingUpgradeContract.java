@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.cluster.ClusterFeatureLevels;
-import io.quorummq.cluster.ClusterStatus;
 import io.quorummq.config.InstallationDirectory;
 import io.quorummq.config.Port;
+import io.quorummq.control.protocol.ClusterFeatureLevels;
+import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.localcluster.ClusterSettings;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.LocalNode;

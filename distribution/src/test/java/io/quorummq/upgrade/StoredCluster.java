@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.cli.InProcessCommand;
-import io.quorummq.cluster.ClusterStatus;
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqClientSettings;
 import io.quorummq.config.InstanceDirectory;
+import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.localcluster.BrokerXmlEditor;
 import io.quorummq.node.Node;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.cluster.ClusterStatus.ReplicaStatus;
 import io.quorummq.cmqclient.QueueEntry;
+import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
 import io.quorummq.core.credential.Credential;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;

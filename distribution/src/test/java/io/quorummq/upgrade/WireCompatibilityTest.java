@@ -5,11 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorummq.cluster.ClusterStatus;
-import io.quorummq.cluster.ClusterStatus.ReplicaStatus;
-import io.quorummq.cluster.ClusterStatus.ShardStatus;
-import io.quorummq.config.BrokerConfigFingerprint;
-import io.quorummq.config.LastLeaderRecord;
+import io.quorummq.control.metadata.BrokerConfigFingerprint;
+import io.quorummq.control.metadata.LastLeaderRecord;
+import io.quorummq.control.protocol.ClusterStatus;
+import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
+import io.quorummq.control.protocol.ClusterStatus.ShardStatus;
 import io.quorummq.core.credential.ClusterCredentialStore;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.replication.store.Entry;

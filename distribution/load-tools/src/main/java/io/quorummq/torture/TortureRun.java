@@ -3,8 +3,8 @@ package io.quorummq.torture;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorummq.cluster.VerifyReport;
 import io.quorummq.config.InstallationDirectory;
+import io.quorummq.control.protocol.VerifyReport;
 import io.quorummq.localcluster.ClusterFailure;
 import io.quorummq.localcluster.ClusterSettings;
 import io.quorummq.localcluster.FaultPrerequisite;

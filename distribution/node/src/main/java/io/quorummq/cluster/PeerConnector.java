@@ -2,6 +2,7 @@
 package io.quorummq.cluster;
 
 import io.quorummq.config.InstanceDirectory;
+import io.quorummq.control.protocol.ClusterClient;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.peer.GrpcPeerClient;

@@ -1,8 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/**
- * The administrative requests that CLI commands send to a running cluster, their responses, and the client that finds a
- * responsive node.
- */
+/** Connects a command to the running cluster of an instance directory. */
 @NullMarked
 package io.quorummq.cluster;
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.config;
 
+import io.quorummq.control.configuration.ConfigurationFiles;
 import java.nio.file.Path;
 
 /** The layout of a node's instance directory. This class only resolves paths and never creates files. */
@@ -13,6 +14,11 @@ public record InstanceDirectory(Path directory) {
     /** Returns the path of the node's main configuration file, which is in the Artemis format. */
     public Path brokerXml() {
         return etc().resolve("broker.xml");
+    }
+
+    /** Returns the files that {@code config apply} compares and updates. */
+    public ConfigurationFiles configurationFiles() {
+        return new ConfigurationFiles(directory, brokerXml(), data().resolve("revision"));
     }
 
     /** Returns the path of the logging configuration. */

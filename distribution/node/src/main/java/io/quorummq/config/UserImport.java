@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.config;
 
+import io.quorummq.control.metadata.ArtemisUsers;
+import io.quorummq.control.metadata.UserImportComment;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.login.JaasDomains;
 import io.quorummq.core.file.DurableFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -20,43 +20,21 @@ public record UserImport(InstanceDirectory home, Supplier<String> credentials) {
     /** The file in {@code etc/} with which {@code create --from} asks for the import. */
     static final String MARKER = "user-import.enabled";
 
-    /** The comment that records the import. */
-    public static final String TAKEN_OVER = "taken over from artemis-users.properties";
-
-    /** Follows {@link #TAKEN_OVER} and precedes the names of the imported files. */
-    public static final String FILES = "; files: ";
-
-    /** The file that was imported if the comment names none. */
-    private static final String DEFAULT_FILE = "etc/artemis-users.properties";
-
     /** Decides by the instance's copy of the credentials, without asking a cluster. */
     public static UserImport of(InstanceDirectory home) {
         return new UserImport(
                 home, () -> new DurableFile(home.credentials()).read().orElse(""));
     }
 
-    /** Returns whether a credential file records the import of the user file with the given {@link ArtemisUsers#nameOf name}. */
-    public static boolean isRecorded(String userFile, String credentials) {
-        return comment(credentials)
-                .map(line -> line.contains(FILES) ? line.substring(line.indexOf(FILES) + FILES.length()) : DEFAULT_FILE)
-                .filter(names -> List.of(names.split(" ", -1)).contains(userFile))
-                .isPresent();
-    }
-
-    private static Optional<String> comment(String credentials) {
-        return credentials.lines().filter(line -> line.contains(TAKEN_OVER)).findFirst();
-    }
-
     /** Returns whether a user file of the main domain has been imported, or will be by the next leader. */
     public boolean covers(Path userFile) {
-        return comment(credentials.get())
-                // Before feature level 4, the names of the files were not recorded.
-                .map(line -> !line.contains(FILES) || wasImported(userFile))
+        return UserImportComment.in(credentials.get())
+                .map(comment -> !comment.namesFiles() || wasImported(userFile))
                 .orElseGet(this::isFromArtemis);
     }
 
     private boolean wasImported(Path userFile) {
-        return isRecorded(ArtemisUsers.nameOf(userFile, home), credentials.get());
+        return UserImportComment.isRecorded(ArtemisUsers.nameOf(userFile, home.directory()), credentials.get());
     }
 
     /** Returns whether this is an instance of Artemis, or one that {@code create --from} has made from it. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.config;
 
+import io.quorummq.control.metadata.ArtemisUsers;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.configuration.ConfigFinding;
 import io.quorummq.core.credential.ClusterCredentialStore;
@@ -66,7 +67,7 @@ public final class UserMigration {
 
     public ArtemisUsers users() {
         var names = modules.active().stream()
-                .map(files -> ArtemisUsers.nameOf(files.users(), home))
+                .map(files -> ArtemisUsers.nameOf(files.users(), home.directory()))
                 .toList();
         return new ArtemisUsers(List.copyOf(users.values()), names);
     }

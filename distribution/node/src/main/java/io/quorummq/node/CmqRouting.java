@@ -2,15 +2,15 @@
 package io.quorummq.node;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorummq.control.layout.ReplicatedLayout;
+import io.quorummq.control.placement.tenant.TenantPlacement;
+import io.quorummq.control.shard.ForwardingService;
+import io.quorummq.control.shard.Shards;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.tenant.TenantDirectory;
 import io.quorummq.core.tenant.Tenants;
 import io.quorummq.node.PeriodicTaskRunner.PeriodicTask;
-import io.quorummq.node.layout.ReplicatedLayout;
-import io.quorummq.node.shard.ForwardingService;
-import io.quorummq.node.shard.Shards;
-import io.quorummq.node.tenant.TenantPlacement;
 import io.quorummq.rest.http.JsonResponseCodec;
 import io.quorummq.rest.request.RequestRouter;
 import io.quorummq.rest.transport.RestSettings;

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node;
 
+import io.quorummq.control.leadership.FirstElection;
+import io.quorummq.control.placement.NewShardCheck;
+import io.quorummq.control.shard.Shards;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.DaemonThreadFactory;
-import io.quorummq.node.shard.Shards;
-import io.quorummq.node.sharding.FirstElection;
-import io.quorummq.node.sharding.NewShardCheck;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;

@@ -2,6 +2,7 @@
 package io.quorummq.node;
 
 import io.quorummq.config.InstanceDirectory;
+import io.quorummq.control.membership.CertificateRenewalHandler;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.gateway.RelaySettings;
@@ -9,7 +10,6 @@ import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.thread.DaemonThreadFactory;
 import io.quorummq.core.thread.LazyWakeupThreadPool;
-import io.quorummq.node.administration.CertificateRenewalHandler;
 import io.quorummq.replication.ReplicationPlugin;
 import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.replication.consensus.RaftSettings;

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node;
 
+import io.quorummq.control.layout.Layout;
+import io.quorummq.control.layout.ReplicaMove;
+import io.quorummq.control.placement.MoveExecutor;
+import io.quorummq.control.shard.ReplicaMarker;
+import io.quorummq.control.shard.Shard;
 import io.quorummq.core.file.FileTrees;
 import io.quorummq.core.thread.BackgroundTasks;
-import io.quorummq.node.layout.Layout;
-import io.quorummq.node.layout.ReplicaMove;
-import io.quorummq.node.placement.MoveExecutor;
-import io.quorummq.node.shard.ReplicaMarker;
-import io.quorummq.node.shard.Shard;
 import io.quorummq.replication.consensus.GroupView;
 import io.quorummq.replication.consensus.RaftMember;
 import io.quorummq.replication.identity.Member;

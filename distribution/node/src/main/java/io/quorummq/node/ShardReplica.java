@@ -1,35 +1,35 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node;
 
-import io.quorummq.cluster.ClusterRequest;
-import io.quorummq.cluster.MachineInfo;
+import io.quorummq.control.configuration.AppliedConfiguration;
+import io.quorummq.control.layout.AutoSplitState;
+import io.quorummq.control.layout.PlacementPolicy;
+import io.quorummq.control.layout.ReplicatedLayout;
+import io.quorummq.control.leadership.TransferHandler;
+import io.quorummq.control.membership.LocalNodeIdentity;
+import io.quorummq.control.metadata.ClusterCredentials;
+import io.quorummq.control.metadata.LeaderInitializer;
+import io.quorummq.control.metadata.ReplicatedFeatureLevel;
+import io.quorummq.control.outbox.PeerShardTransport;
+import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.MachineInfo;
+import io.quorummq.control.routing.ClientRouter;
+import io.quorummq.control.shard.ActiveBroker;
+import io.quorummq.control.shard.ReplicaSpec;
+import io.quorummq.control.shard.Shard;
+import io.quorummq.control.split.Splits;
+import io.quorummq.control.status.ClusterStatusCollector;
+import io.quorummq.control.status.LocalStatusProvider;
+import io.quorummq.control.status.ReplicaVerifier;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.gateway.Gateway;
 import io.quorummq.core.push.PushListener;
 import io.quorummq.node.PeriodicTaskRunner.PeriodicTask;
-import io.quorummq.node.administration.ClusterStatusCollector;
-import io.quorummq.node.administration.LocalNodeIdentity;
-import io.quorummq.node.administration.LocalStatusProvider;
-import io.quorummq.node.administration.ReplicaVerifier;
-import io.quorummq.node.administration.TransferHandler;
-import io.quorummq.node.forwarding.PeerShardTransport;
-import io.quorummq.node.layout.AutoSplitState;
-import io.quorummq.node.layout.PlacementPolicy;
-import io.quorummq.node.layout.ReplicatedLayout;
-import io.quorummq.node.liveconfig.AppliedConfiguration;
-import io.quorummq.node.metadata.ClusterCredentials;
-import io.quorummq.node.metadata.LeaderInitializer;
-import io.quorummq.node.metadata.ReplicatedFeatureLevel;
 import io.quorummq.node.monitoring.AcceptorMonitor;
 import io.quorummq.node.monitoring.ClockSkewMonitor;
 import io.quorummq.node.monitoring.DiskSpaceMonitor;
 import io.quorummq.node.monitoring.LeaderHeapCheck;
 import io.quorummq.node.monitoring.PeerLivenessLog;
-import io.quorummq.node.routing.ClientRouter;
-import io.quorummq.node.shard.ActiveBroker;
-import io.quorummq.node.shard.ReplicaSpec;
-import io.quorummq.node.shard.Shard;
-import io.quorummq.node.split.Splits;
 import io.quorummq.replication.artemis.ReplicatedStorage;
 import io.quorummq.replication.consensus.LocalNodeContext;
 import io.quorummq.replication.consensus.RaftMember;
@@ -108,7 +108,7 @@ final class ShardReplica {
                 shard,
                 label -> isHolder(number, label),
                 shared.level(),
-                shared.clockSkew(),
+                shared.clockSkew()::aheadSeconds,
                 shared.machine(),
                 this::problems,
                 number == 0 ? shared.warnings() : List::of);

@@ -2,6 +2,8 @@
 package io.quorummq.cluster;
 
 import io.quorummq.config.InstanceDirectory;
+import io.quorummq.control.protocol.ClusterClient;
+import io.quorummq.control.protocol.ClusterRequest;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.NotSentException;

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorummq.control.metadata.ArtemisUsers;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.HashedKey;
@@ -91,7 +92,8 @@ final class ArtemisUsersTest {
     void namesUserFilesInOneWordAndRelativeToTheInstanceDirectory() {
         assertThat(new UserMigration(home, new SecureRandom()).users().files())
                 .containsExactly("etc/artemis-users.properties");
-        assertThat(ArtemisUsers.nameOf(Path.of("/srv/all users"), home)).isEqualTo("/srv/all+users");
+        assertThat(ArtemisUsers.nameOf(Path.of("/srv/all users"), home.directory()))
+                .isEqualTo("/srv/all+users");
     }
 
     @ParameterizedTest

@@ -2,11 +2,11 @@
 package io.quorummq.cli.admin;
 
 import io.quorummq.cluster.ClusterConnector;
-import io.quorummq.cluster.ClusterException;
-import io.quorummq.cluster.ClusterRequest;
-import io.quorummq.cluster.CredentialChange;
-import io.quorummq.cluster.CredentialListing;
 import io.quorummq.config.InstanceDirectory;
+import io.quorummq.control.protocol.ClusterException;
+import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.CredentialChange;
+import io.quorummq.control.protocol.CredentialListing;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.credential.Credential;

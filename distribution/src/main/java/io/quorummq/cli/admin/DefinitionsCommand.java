@@ -7,8 +7,9 @@ import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.option.StdinBodyReader;
 import io.quorummq.cli.output.Terminal;
 import io.quorummq.cluster.ClusterConnector;
-import io.quorummq.cluster.ClusterException;
 import io.quorummq.config.InstanceDirectory;
+import io.quorummq.control.configuration.AppliedConfiguration;
+import io.quorummq.control.protocol.ClusterException;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.credential.CredentialException;
@@ -20,7 +21,6 @@ import io.quorummq.definitions.DefinitionsFile;
 import io.quorummq.definitions.ImportPlan;
 import io.quorummq.definitions.TenantUserRegistry;
 import io.quorummq.definitions.UserRegistry;
-import io.quorummq.node.liveconfig.AppliedConfiguration;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -139,7 +139,8 @@ public final class DefinitionsCommand implements Runnable {
                 plan.addUsers(
                         usersOf(home),
                         () -> AppliedConfiguration.hadPermissionsIn(
-                                home, BrokerConfiguration.read(home.brokerXml(), home.directory())),
+                                home.configurationFiles(),
+                                BrokerConfiguration.read(home.brokerXml(), home.directory())),
                         random);
             }
             var changes = plan.changes();

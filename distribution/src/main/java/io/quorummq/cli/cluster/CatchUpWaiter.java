@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.cluster;
 
-import io.quorummq.cluster.AdmissionResponse;
-import io.quorummq.cluster.ClusterClient;
-import io.quorummq.cluster.ClusterException;
-import io.quorummq.cluster.ClusterRequest;
-import io.quorummq.cluster.ClusterStatus;
-import io.quorummq.cluster.ClusterStatus.ReplicaStatus;
-import io.quorummq.cluster.ClusterStatus.ShardStatus;
+import io.quorummq.control.protocol.AdmissionResponse;
+import io.quorummq.control.protocol.ClusterClient;
+import io.quorummq.control.protocol.ClusterException;
+import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.ClusterStatus;
+import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
+import io.quorummq.control.protocol.ClusterStatus.ShardStatus;
 import io.quorummq.replication.identity.RetrySleeper;
 import java.io.PrintWriter;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.cluster;
 
-import io.quorummq.cluster.CertificateRenewalResponse;
-import io.quorummq.cluster.ClusterClient;
-import io.quorummq.cluster.ClusterException;
-import io.quorummq.cluster.ClusterRequest;
 import io.quorummq.config.CertificateAuthority;
+import io.quorummq.control.protocol.CertificateRenewalResponse;
+import io.quorummq.control.protocol.ClusterClient;
+import io.quorummq.control.protocol.ClusterException;
+import io.quorummq.control.protocol.ClusterRequest;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import java.io.IOException;

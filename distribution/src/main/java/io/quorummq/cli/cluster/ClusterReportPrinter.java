@@ -2,13 +2,12 @@
 package io.quorummq.cli.cluster;
 
 import io.quorummq.cli.output.TextTable;
-import io.quorummq.cluster.ClusterFeatureLevels;
-import io.quorummq.cluster.ClusterStatus;
-import io.quorummq.cluster.ClusterStatus.ReplicaStatus;
-import io.quorummq.cluster.ClusterStatus.ShardStatus;
-import io.quorummq.cluster.VerifyReport;
-import io.quorummq.cluster.VerifyReport.ReplicaReport;
-import io.quorummq.config.LastLeaderRecord;
+import io.quorummq.control.protocol.ClusterFeatureLevels;
+import io.quorummq.control.protocol.ClusterStatus;
+import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
+import io.quorummq.control.protocol.ClusterStatus.ShardStatus;
+import io.quorummq.control.protocol.VerifyReport;
+import io.quorummq.control.protocol.VerifyReport.ReplicaReport;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +54,7 @@ final class ClusterReportPrinter {
         if (levels.highestCommonLevel() > inForce) {
             return "too late, every node is upgraded and new formats are about to be written";
         }
-        if (inForce == LastLeaderRecord.FIRST_LEVEL || !levels.heldBackBy().isEmpty()) {
+        if (inForce == ClusterFeatureLevels.FIRST_LEVEL || !levels.heldBackBy().isEmpty()) {
             return "still possible to a version of level " + inForce + ", until the last node is upgraded";
         }
         return "not possible to a version below level " + inForce + ", which cannot read what is written now";

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.cluster;
 
-import io.quorummq.cluster.ClusterRequest;
+import io.quorummq.control.protocol.ClusterRequest;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 

@@ -2,8 +2,8 @@
 package io.quorummq.cli.cluster;
 
 import io.quorummq.cli.output.TextTable;
-import io.quorummq.cluster.OutboxContents;
-import io.quorummq.cluster.OutboxListing;
+import io.quorummq.control.protocol.OutboxContents;
+import io.quorummq.control.protocol.OutboxListing;
 import io.quorummq.core.LineSanitizer;
 import java.io.PrintWriter;
 import java.util.ArrayList;

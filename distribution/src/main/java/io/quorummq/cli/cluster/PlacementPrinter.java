@@ -3,9 +3,9 @@ package io.quorummq.cli.cluster;
 
 import io.quorummq.cli.output.TextTable;
 import io.quorummq.cli.output.TimeLeft;
-import io.quorummq.cluster.PlacementStatus;
-import io.quorummq.cluster.PlacementStatus.MoveEntry;
-import io.quorummq.cluster.PlacementStatus.NodeEntry;
+import io.quorummq.control.protocol.PlacementStatus;
+import io.quorummq.control.protocol.PlacementStatus.MoveEntry;
+import io.quorummq.control.protocol.PlacementStatus.NodeEntry;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,11 +2,11 @@
 package io.quorummq.cli.cluster;
 
 import io.quorummq.cli.output.TimeLeft;
-import io.quorummq.cluster.ClusterClient;
-import io.quorummq.cluster.ClusterException;
-import io.quorummq.cluster.ClusterRequest;
-import io.quorummq.cluster.PlacementStatus;
-import io.quorummq.cluster.PlacementStatus.NodeEntry;
+import io.quorummq.control.protocol.ClusterClient;
+import io.quorummq.control.protocol.ClusterException;
+import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.PlacementStatus;
+import io.quorummq.control.protocol.PlacementStatus.NodeEntry;
 import io.quorummq.replication.identity.RetrySleeper;
 import java.io.PrintWriter;
 import java.time.Duration;

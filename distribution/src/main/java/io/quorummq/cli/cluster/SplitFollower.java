@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.cluster;
 
-import io.quorummq.cluster.ClusterClient;
-import io.quorummq.cluster.ClusterException;
-import io.quorummq.cluster.ClusterRequest;
-import io.quorummq.cluster.SplitCopyReport;
-import io.quorummq.cluster.SplitStatus;
-import io.quorummq.cluster.SplitStep;
+import io.quorummq.control.protocol.ClusterClient;
+import io.quorummq.control.protocol.ClusterException;
+import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.SplitCopyReport;
+import io.quorummq.control.protocol.SplitStatus;
+import io.quorummq.control.protocol.SplitStep;
 import io.quorummq.replication.identity.RetrySleeper;
 import java.io.PrintWriter;
 import java.time.Duration;

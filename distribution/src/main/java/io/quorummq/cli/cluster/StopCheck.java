@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.cluster;
 
-import io.quorummq.cluster.ClusterStatus;
-import io.quorummq.cluster.ClusterStatus.ReplicaStatus;
-import io.quorummq.cluster.ClusterStatus.ShardStatus;
+import io.quorummq.control.protocol.ClusterStatus;
+import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
+import io.quorummq.control.protocol.ClusterStatus.ShardStatus;
 import io.quorummq.core.ConfigurationException;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;

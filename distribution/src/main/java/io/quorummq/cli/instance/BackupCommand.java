@@ -3,9 +3,9 @@ package io.quorummq.cli.instance;
 
 import io.quorummq.cli.option.HomeOption;
 import io.quorummq.cli.option.VersionProvider;
-import io.quorummq.cluster.BackupResponse;
 import io.quorummq.cluster.ClusterConnector;
-import io.quorummq.cluster.ClusterRequest;
+import io.quorummq.control.protocol.BackupResponse;
+import io.quorummq.control.protocol.ClusterRequest;
 import io.quorummq.core.file.FileFailure;
 import io.quorummq.replication.backup.BackupFiles;
 import java.io.IOException;

@@ -6,13 +6,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.cli.RootCommand;
-import io.quorummq.cluster.AdmissionResponse;
-import io.quorummq.cluster.ClusterRequest;
 import io.quorummq.cluster.FakeCluster;
-import io.quorummq.cluster.PlacementStatus;
-import io.quorummq.cluster.PlacementStatus.MoveEntry;
-import io.quorummq.cluster.PlacementStatus.NodeEntry;
 import io.quorummq.config.InstanceDirectory;
+import io.quorummq.control.protocol.AdmissionResponse;
+import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.PlacementStatus;
+import io.quorummq.control.protocol.PlacementStatus.MoveEntry;
+import io.quorummq.control.protocol.PlacementStatus.NodeEntry;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.PeerRejectedException;

@@ -4,9 +4,9 @@ package io.quorummq.cli.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorummq.cluster.ClusterStatus;
-import io.quorummq.cluster.ClusterStatus.ReplicaStatus;
-import io.quorummq.cluster.ClusterStatus.ShardStatus;
+import io.quorummq.control.protocol.ClusterStatus;
+import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
+import io.quorummq.control.protocol.ClusterStatus.ShardStatus;
 import io.quorummq.core.ConfigurationException;
 import java.util.Arrays;
 import java.util.List;

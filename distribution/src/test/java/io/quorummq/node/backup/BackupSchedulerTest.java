@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.cli.ShardedCluster;
-import io.quorummq.cluster.ScheduledBackupStatus;
-import io.quorummq.cluster.ScheduledBackupStatus.State;
-import io.quorummq.cluster.ScheduledBackupStatus.TimeSpan;
+import io.quorummq.control.protocol.ScheduledBackupStatus;
+import io.quorummq.control.protocol.ScheduledBackupStatus.State;
+import io.quorummq.control.protocol.ScheduledBackupStatus.TimeSpan;
 import io.quorummq.replication.backup.BackupFiles;
 import io.quorummq.replication.backup.BackupMetadata;
 import io.quorummq.replication.backup.WriteGuard;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.cli.ShardedCluster;
-import io.quorummq.cluster.PlacementStatus;
+import io.quorummq.control.protocol.PlacementStatus;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.localcluster.BrokerXmlEditor;
 import jakarta.jms.Session;

@@ -2,11 +2,11 @@
 package io.quorummq.localcluster;
 
 import io.quorummq.cluster.ClusterConnector;
-import io.quorummq.cluster.ClusterException;
-import io.quorummq.cluster.ClusterRequest;
 import io.quorummq.cluster.PeerConnector;
-import io.quorummq.cluster.PlacementStatus;
 import io.quorummq.config.InstanceDirectory;
+import io.quorummq.control.protocol.ClusterException;
+import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.PlacementStatus;
 import io.quorummq.core.ConfigurationException;
 import java.io.IOException;
 import java.time.Duration;

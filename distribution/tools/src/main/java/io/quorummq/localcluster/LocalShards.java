@@ -3,7 +3,7 @@ package io.quorummq.localcluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorummq.cluster.ShardListing;
+import io.quorummq.control.protocol.ShardListing;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.tenant.NameRange;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.localcluster;
 
-import io.quorummq.cluster.PlacementStatus;
-import io.quorummq.cluster.PlacementStatus.NodeEntry;
+import io.quorummq.control.protocol.PlacementStatus;
+import io.quorummq.control.protocol.PlacementStatus.NodeEntry;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;

@@ -3,9 +3,9 @@ package io.quorummq.localcluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorummq.cluster.PlacementStatus;
-import io.quorummq.cluster.PlacementStatus.MoveEntry;
-import io.quorummq.cluster.PlacementStatus.NodeEntry;
+import io.quorummq.control.protocol.PlacementStatus;
+import io.quorummq.control.protocol.PlacementStatus.MoveEntry;
+import io.quorummq.control.protocol.PlacementStatus.NodeEntry;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

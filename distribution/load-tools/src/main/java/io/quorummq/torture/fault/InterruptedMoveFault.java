@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.fault;
 
-import io.quorummq.cluster.PlacementStatus.MoveEntry;
+import io.quorummq.control.protocol.PlacementStatus.MoveEntry;
 import io.quorummq.localcluster.FaultPrerequisite;
 import io.quorummq.localcluster.LocalNode;
 import io.quorummq.localcluster.PlacementSnapshot;

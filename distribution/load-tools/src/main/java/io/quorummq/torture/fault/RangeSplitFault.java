@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.fault;
 
-import io.quorummq.cluster.SplitStatus;
-import io.quorummq.cluster.SplitStep;
+import io.quorummq.control.protocol.SplitStatus;
+import io.quorummq.control.protocol.SplitStep;
 import java.util.List;
 
 /**

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.fault;
 
-import io.quorummq.cluster.ShardListing;
+import io.quorummq.control.protocol.ShardListing;
 import io.quorummq.core.credential.Credential;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.fault;
 
-import io.quorummq.cluster.SplitStep;
+import io.quorummq.control.protocol.SplitStep;
 import java.time.Duration;
 import java.util.List;
 

@@ -3,8 +3,8 @@ package io.quorummq.torture.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorummq.cluster.PlacementStatus;
-import io.quorummq.cluster.PlacementStatus.NodeEntry;
+import io.quorummq.control.protocol.PlacementStatus;
+import io.quorummq.control.protocol.PlacementStatus.NodeEntry;
 import io.quorummq.localcluster.PlacementSnapshot;
 import java.util.List;
 import java.util.stream.Stream;

@@ -3,7 +3,7 @@ package io.quorummq.admin.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorummq.cluster.Json;
+import io.quorummq.control.protocol.Json;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.ExternalAccount;
 import io.quorummq.core.credential.LoginRequest;

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.admin.console;
 
-import io.quorummq.cluster.ClusterOverview;
-import io.quorummq.cluster.ClusterRequest;
-import io.quorummq.cluster.ClusterStatus;
-import io.quorummq.cluster.CredentialChange;
-import io.quorummq.cluster.CredentialListing;
-import io.quorummq.cluster.Json;
-import io.quorummq.cluster.LeadershipTransferResponse;
-import io.quorummq.cluster.PlacementStatus;
+import io.quorummq.control.protocol.ClusterOverview;
+import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.ClusterStatus;
+import io.quorummq.control.protocol.CredentialChange;
+import io.quorummq.control.protocol.CredentialListing;
+import io.quorummq.control.protocol.Json;
+import io.quorummq.control.protocol.LeadershipTransferResponse;
+import io.quorummq.control.protocol.PlacementStatus;
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.tenant.TenantName;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node.backup;
 
-import io.quorummq.cluster.ScheduledBackupStatus.TimeSpan;
+import io.quorummq.control.protocol.ScheduledBackupStatus.TimeSpan;
 import io.quorummq.core.file.FileFailure;
 import io.quorummq.core.file.SyncedFiles;
 import io.quorummq.replication.backup.BackupFiles;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node.backup;
 
-import io.quorummq.cluster.ClusterRequest;
-import io.quorummq.cluster.ScheduledBackupStatus;
+import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.ScheduledBackupStatus;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.peer.PeerClient;

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node.backup;
 
-import io.quorummq.cluster.ScheduledBackupStatus;
-import io.quorummq.cluster.ScheduledBackupStatus.State;
-import io.quorummq.cluster.ScheduledBackupStatus.TimeSpan;
+import io.quorummq.control.protocol.ScheduledBackupStatus;
+import io.quorummq.control.protocol.ScheduledBackupStatus.State;
+import io.quorummq.control.protocol.ScheduledBackupStatus.TimeSpan;
 import io.quorummq.core.file.FileFailure;
 import io.quorummq.core.thread.FutureFailure;
 import java.io.IOException;

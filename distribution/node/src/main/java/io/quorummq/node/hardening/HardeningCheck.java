@@ -2,6 +2,7 @@
 package io.quorummq.node.hardening;
 
 import io.quorummq.config.InstanceDirectory;
+import io.quorummq.control.configuration.AppliedConfiguration;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.configuration.TrustSettings;
@@ -10,7 +11,6 @@ import io.quorummq.core.credential.CredentialFile;
 import io.quorummq.core.file.FileFailure;
 import io.quorummq.node.backup.BackupPlugin;
 import io.quorummq.node.backup.BackupSettings;
-import io.quorummq.node.liveconfig.AppliedConfiguration;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -78,7 +78,9 @@ public final class HardeningCheck {
             case BROKER_TLS -> network.unverifiedBrokers();
             case PUSH_NETWORKS -> network.sensitivePushTargets();
             case PERMISSIONS ->
-                when(!AppliedConfiguration.hadPermissionsIn(home, configuration), "there are no <security-settings>");
+                when(
+                        !AppliedConfiguration.hadPermissionsIn(home.configurationFiles(), configuration),
+                        "there are no <security-settings>");
             case CREDENTIAL_ROLES -> credentials(credential -> credential.roles() == null, "has full access");
             case KEY_LENGTH -> credentials(HardeningCheck::hasShortKey, "has a shorter key");
             case KEY_ROTATION -> credentials(credential -> credential.olderKey() != null, "has two valid keys");

@@ -3,7 +3,7 @@ package io.quorummq.node.monitoring;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.quorummq.cluster.ClusterStatus.ReplicaStatus;
+import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration.Acceptor;
 import io.quorummq.core.artemis.gateway.Gateway;

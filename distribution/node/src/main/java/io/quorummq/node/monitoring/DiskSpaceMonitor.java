@@ -3,12 +3,12 @@ package io.quorummq.node.monitoring;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorummq.control.shard.Shard;
+import io.quorummq.control.shard.Shards;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.CauseChain;
 import io.quorummq.core.thread.DaemonThreadFactory;
-import io.quorummq.node.shard.Shard;
-import io.quorummq.node.shard.Shards;
 import io.quorummq.replication.consensus.HaltHandler;
 import io.quorummq.replication.disk.DiskGuard;
 import io.quorummq.replication.disk.LowDiskActions;

@@ -7,7 +7,7 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
-import io.quorummq.node.shard.Shard;
+import io.quorummq.control.shard.Shard;
 import io.quorummq.replication.consensus.ReplicationMetricsSnapshot;
 import io.quorummq.replication.state.BackgroundScrubber;
 import java.util.ArrayList;

@@ -3,10 +3,10 @@ package io.quorummq.node.restore;
 
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.InstanceDirectoryLock;
+import io.quorummq.control.shard.ReplicaMarker;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.file.FileFailure;
 import io.quorummq.core.file.FileTrees;
-import io.quorummq.node.shard.ReplicaMarker;
 import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.replication.backup.BackupMetadata;
 import io.quorummq.replication.backup.InitialStateImport;

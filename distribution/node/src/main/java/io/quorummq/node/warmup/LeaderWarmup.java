@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node.warmup;
 
+import io.quorummq.control.shard.ActiveBroker;
+import io.quorummq.control.shard.Shard;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.storage.Storage;
@@ -9,8 +11,6 @@ import io.quorummq.core.file.FileTrees;
 import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.message.QueueName;
-import io.quorummq.node.shard.ActiveBroker;
-import io.quorummq.node.shard.Shard;
 import io.quorummq.replication.artemis.BindingsWarmup;
 import io.quorummq.replication.artemis.ReplicatedStorage;
 import io.quorummq.replication.leadership.LeaderFiles;

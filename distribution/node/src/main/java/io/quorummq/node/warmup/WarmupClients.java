@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.quorummq.control.shard.ActiveBroker;
 import io.quorummq.core.Limits;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.credential.Credential;
@@ -16,7 +17,6 @@ import io.quorummq.core.queue.AttributeChanges;
 import io.quorummq.core.queue.Broker;
 import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.queue.ShardLeader;
-import io.quorummq.node.shard.ActiveBroker;
 import io.quorummq.rest.http.CmqHttpServer;
 import io.quorummq.rest.http.JsonResponseCodec;
 import io.quorummq.rest.request.RequestRouter;

@@ -3,9 +3,9 @@ package io.quorummq.node.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorummq.cluster.ScheduledBackupStatus;
-import io.quorummq.cluster.ScheduledBackupStatus.State;
-import io.quorummq.cluster.ScheduledBackupStatus.TimeSpan;
+import io.quorummq.control.protocol.ScheduledBackupStatus;
+import io.quorummq.control.protocol.ScheduledBackupStatus.State;
+import io.quorummq.control.protocol.ScheduledBackupStatus.TimeSpan;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.replication.identity.Member;
 import java.io.IOException;

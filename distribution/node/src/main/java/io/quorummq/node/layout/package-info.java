@@ -1,6 +1,0 @@
-/* SPDX-License-Identifier: Apache-2.0 */
-/** The replicated layout, which lists the cluster's shards and assigns tenants to them. */
-@NullMarked
-package io.quorummq.node.layout;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-/* SPDX-License-Identifier: Apache-2.0 */
-/** Cluster metadata in replicated files: credentials, the feature level and console sessions. */
-@NullMarked
-package io.quorummq.node.metadata;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-/* SPDX-License-Identifier: Apache-2.0 */
-/** Decides where the replicas of the data shards belong. It has no state and does no I/O, so that it can be simulated. */
-@NullMarked
-package io.quorummq.node.planner;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-/* SPDX-License-Identifier: Apache-2.0 */
-/** Decides whether a node is ready, and where its gateway sends client connections. */
-@NullMarked
-package io.quorummq.node.routing;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,143 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.control.configuration;
+
+import io.quorummq.control.layout.ReplicatedLayout;
+import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.ConfigReport;
+import io.quorummq.control.protocol.ConfigRevision;
+import io.quorummq.control.shard.Shards;
+import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.core.thread.Futures;
+import io.quorummq.replication.identity.Member;
+import io.quorummq.replication.peer.PeerClient;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/** Sends the requests of a configuration change from shard 0's leader to all nodes and to the leaders of all shards. */
+record ConfigBroadcast(String self, Shards shards, ReplicatedLayout layout, PeerClient peers, Executor threads) {
+    private static final Duration CHECK_MAX = Duration.ofSeconds(10);
+    private static final Duration PREVIEW_MAX = Duration.ofSeconds(20);
+    private static final Duration DEPLOY_MAX = Duration.ofMinutes(2);
+
+    /** A request to a shard is repeated for about as long as a failover takes. */
+    private static final int SHARD_ATTEMPTS_MAX = 20;
+
+    private static final Duration RETRY_DELAY = Duration.ofMillis(250);
+
+    /** Matches the settings that can delete messages. */
+    private static final Pattern DESTRUCTIVE =
+            Pattern.compile("config-delete-(queues|addresses)|purge-on-no-consumers|ring-size");
+
+    /**
+     * Validates a whole document on every node. A node that does not respond causes only a warning, because permissions
+     * must be revocable while a node is down.
+     *
+     * @param origin the node on which the command runs
+     */
+    CompletableFuture<List<ConfigReport>> checkOnNodes(String text, String origin) {
+        var request = ClusterRequest.of(NodeValidator.CHECK)
+                .with(ClusterRequest.SETTINGS, text)
+                .with(ClusterRequest.NODE, origin);
+        var nodes = shards.metadata().members();
+        var responses = nodes.stream()
+                .map(node -> call(node, request, CHECK_MAX)
+                        .thenApply(ConfigReport::parse)
+                        .exceptionally(failure -> unchecked(node, failure)))
+                .toList();
+        return Futures.allOf(responses).thenApply(reports -> {
+            var byNode = new LinkedHashMap<String, ConfigReport>();
+            IntStream.range(0, nodes.size())
+                    .forEach(i -> byNode.put(nodes.get(i).label(), reports.get(i)));
+            return byNode.containsKey(self)
+                    ? reports.stream().map(report -> naming(report, byNode)).toList()
+                    : List.of(ConfigReport.ofFaults(List.of("node " + self + " is no longer the leader; try again")));
+        });
+    }
+
+    private ConfigReport unchecked(Member node, Throwable failure) {
+        return node.label().equals(self)
+                ? ConfigReport.ofFaults(List.of("failed to validate the settings: " + reason(failure)))
+                : ConfigReport.ofWarning("node " + node.label() + " did not validate the settings: " + reason(failure));
+    }
+
+    /** Adds the names of the nodes to each fault that only some of them report. */
+    private static ConfigReport naming(ConfigReport report, Map<String, ConfigReport> byNode) {
+        var faults = report.faults().stream()
+                .map(fault -> {
+                    var labels = byNode.entrySet().stream()
+                            .filter(node -> node.getValue().faults().contains(fault))
+                            .map(Map.Entry::getKey)
+                            .toList();
+                    return labels.size() == byNode.size() ? fault : fault + " (on " + String.join(", ", labels) + ")";
+                })
+                .toList();
+        return new ConfigReport(report.revision(), List.of(), faults, report.risks(), report.warnings());
+    }
+
+    /** Asks every shard what the live settings would do to its queues. */
+    CompletableFuture<List<ConfigReport>> previewOnShards(String xml) {
+        var request = ClusterRequest.of(ShardDeployer.PREVIEW).with(ClusterRequest.SETTINGS, xml);
+        return onShards(request, PREVIEW_MAX, (shard, reason) -> {
+            var unknown = "shard " + shard + " did not check its queues (" + reason + ")";
+            return DESTRUCTIVE.matcher(xml).find()
+                    ? new ConfigReport(
+                            0, List.of(), List.of(), List.of(unknown + ", and may delete messages"), List.of())
+                    : ConfigReport.ofWarning(unknown);
+        });
+    }
+
+    /** Deploys a committed revision on every shard, and waits until the nodes know it. The future never fails. */
+    CompletableFuture<List<ConfigReport>> deploy(ConfigRevision revision) {
+        var await =
+                ClusterRequest.of(NodeValidator.AWAIT).with(ClusterRequest.REVISION, Long.toString(revision.number()));
+        var known = CompletableFuture.allOf(shards.metadata().members().stream()
+                        .map(node -> call(node, await, NodeValidator.AWAIT_MAX.multipliedBy(2)))
+                        .toArray(CompletableFuture[]::new))
+                .exceptionally(unreachable -> null);
+        var request = ClusterRequest.of(ShardDeployer.DEPLOY).with(ClusterRequest.SETTINGS, revision.text());
+        var deployed = onShards(
+                request,
+                DEPLOY_MAX,
+                (shard, reason) -> ConfigReport.ofFaults(List.of("shard " + shard + " has not confirmed the change ("
+                        + reason + "); it uses the revision as soon as it has a leader")));
+        return known.thenCompose(done -> deployed);
+    }
+
+    private CompletableFuture<byte[]> call(Member node, ClusterRequest request, Duration limit) {
+        return node.label().equals(self)
+                ? shards.execute(0, request).orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
+                : peers.call(node.peerAddress(), ClusterRequest.SERVICE, request.bytes(), limit);
+    }
+
+    private CompletableFuture<List<ConfigReport>> onShards(
+            ClusterRequest request, Duration limit, BiFunction<Integer, String, ConfigReport> unavailable) {
+        return Futures.allOf(IntStream.range(0, layout.current().shardCount())
+                .mapToObj(shard -> onShard(shard, request, SHARD_ATTEMPTS_MAX)
+                        .thenApply(ConfigReport::parse)
+                        .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
+                        .exceptionally(failure -> unavailable.apply(shard, reason(failure))))
+                .toList());
+    }
+
+    private CompletableFuture<byte[]> onShard(int shard, ClusterRequest request, int attempts) {
+        var response = shards.execute(shard, request);
+        if (attempts == 1) {
+            return response;
+        }
+        var later = CompletableFuture.delayedExecutor(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS, threads);
+        return response.exceptionallyComposeAsync(failure -> onShard(shard, request, attempts - 1), later);
+    }
+
+    private static String reason(Throwable failure) {
+        return Objects.requireNonNullElse(FutureFailure.cause(failure).getMessage(), "no response in time");
+    }
+}

@@ -1,0 +1,116 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.control.configuration;
+
+import io.quorummq.control.metadata.LeaderInitializer;
+import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.ConfigReport;
+import io.quorummq.control.protocol.ConfigRevision;
+import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
+import io.quorummq.control.shard.Shard;
+import io.quorummq.control.shard.Shards;
+import io.quorummq.core.artemis.configuration.AppliedSettings;
+import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.thread.FutureExecutor;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Previews and deploys configuration revisions on the shards that this node is the leader of. */
+final class ShardDeployer {
+    /** Takes {@link ClusterRequest#SETTINGS}. The response is a {@link ConfigReport}. */
+    static final String PREVIEW = "config-preview";
+
+    /** Takes a committed revision in {@link ClusterRequest#SETTINGS}. The response is a {@link ConfigReport}. */
+    static final String DEPLOY = "config-deploy";
+
+    private static final Logger LOG = LoggerFactory.getLogger(ShardDeployer.class);
+
+    private final AppliedConfiguration applied;
+    private final Shards shards;
+    private final LeaderInitializer initializer;
+    private final FutureExecutor worker;
+    private final Set<Integer> catchingUp = ConcurrentHashMap.newKeySet();
+
+    ShardDeployer(AppliedConfiguration applied, Shards shards, LeaderInitializer initializer, FutureExecutor worker) {
+        this.applied = applied;
+        this.shards = shards;
+        this.initializer = initializer;
+        this.worker = worker;
+    }
+
+    /** Registers the commands on every shard. Must be called before the node starts. */
+    void register() {
+        shards.forEachCurrentAndFuture(shard -> {
+            shard.commands().onLeader(PREVIEW, this::preview);
+            shard.commands().onLeader(DEPLOY, (request, leader) -> {
+                var revision = ConfigRevision.parse(request.argument(ClusterRequest.SETTINGS));
+                return worker.call(() -> deploy(shard, leader, revision).bytes());
+            });
+        });
+    }
+
+    private CompletableFuture<byte[]> preview(ClusterRequest request, LeaderContext leader) {
+        var xml = request.argument(ClusterRequest.SETTINGS);
+        return worker.call(() -> {
+            var reloader = leader.broker().reloader();
+            var preview = reloader.preview(applied.own().forReload(new AppliedSettings(reloader.revision() + 1, xml)));
+            return new ConfigReport(
+                            reloader.revision(), List.of(), preview.faults(), preview.risks(), preview.warnings())
+                    .bytes();
+        });
+    }
+
+    /** Updates the shards that have missed a revision. Must be called periodically, and does not block. */
+    void catchUp() {
+        applied.current().ifPresent(revision -> {
+            for (var shard : shards.all()) {
+                var behind = shard.serving()
+                        .filter(leader -> leader.broker().reloader().revision() < revision.number());
+                if (behind.isPresent() && catchingUp.add(shard.number())) {
+                    BackgroundTasks.whenDone(
+                            worker.call(() -> deploy(shard, behind.get(), revision)),
+                            (report, failure) -> catchingUp.remove(shard.number()));
+                }
+            }
+        });
+    }
+
+    /** Gives up leadership after a failure, because the engine might otherwise go on with revoked permissions. */
+    private ConfigReport deploy(Shard shard, LeaderContext leader, ConfigRevision revision) throws Exception {
+        var reloader = leader.broker().reloader();
+        try {
+            synchronized (reloader) {
+                if (reloader.revision() < revision.number()) {
+                    new RevisionFiles(leader.files()).advanceTo(revision);
+                    reloader.reload(applied.forReload(revision));
+                    initializer.refreshFingerprint(leader.files());
+                    leader.files().sync();
+                    LOG.info("Shard {} has reloaded with {}", shard.name(), revision);
+                }
+                return ConfigReport.ofFaults(reloader.failures());
+            }
+        } catch (Exception e) {
+            var isServing = shard.serving().filter(leader::equals).isPresent();
+            if (isServing && !leader.files().isFenced()) {
+                LOG.error("Failed to reload shard {} with {}; giving up its leadership", shard.name(), revision, e);
+                leader.files().fence("the engine failed to reload with " + revision);
+            }
+            throw e;
+        }
+    }
+
+    /** Returns a warning for each shard on this node whose last reload skipped declarations. */
+    List<String> warnings() {
+        return shards.all().stream()
+                .flatMap(shard -> shard.serving().stream()
+                        .map(leader -> leader.broker().reloader().failures())
+                        .filter(failures -> !failures.isEmpty())
+                        .map(failures -> "shard " + shard.name() + " " + failures.get(0)
+                                + (failures.size() > 1 ? ", and has " + (failures.size() - 1) + " more failures" : "")
+                                + "; its next leader will try again"))
+                .toList();
+    }
+}

@@ -1,0 +1,159 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.control.metadata;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.replication.leadership.LeaderFiles;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Performs the steps that a new leader must complete before its broker starts. It verifies that its configuration is
+ * compatible with the replicated files and ensures that the cluster has credentials.
+ */
+public final class LeaderInitializer {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderInitializer.class);
+
+    private final String self;
+    private final Supplier<BrokerConfigFingerprint> fingerprint;
+    private final ClusterFiles files;
+    private final ClusterCredentials credentials;
+    private final ArtemisUsers users;
+    private final int levelMax;
+
+    /**
+     * Creates the initializer.
+     *
+     * @param fingerprint supplies the fingerprint of the settings that this node takes from its own files
+     * @param users the Artemis users whose files are in this instance directory
+     * @param levelMax the highest feature level at which this node can be the leader
+     */
+    public LeaderInitializer(
+            String self,
+            Supplier<BrokerConfigFingerprint> fingerprint,
+            ClusterFiles files,
+            ClusterCredentials credentials,
+            ArtemisUsers users,
+            int levelMax) {
+        this.self = self;
+        this.fingerprint = fingerprint;
+        this.files = files;
+        this.credentials = credentials;
+        this.users = users;
+        this.levelMax = levelMax;
+    }
+
+    /**
+     * Prepares the replicated files for a new leader. Throws {@link ConfigurationException} without changing the files
+     * if this node's configuration or version could damage them.
+     */
+    public void prepare(LeaderFiles files) throws IOException {
+        // A cluster that has never had a leader was not created by an earlier version, and its initial credentials have
+        // roles, so it starts at the highest level.
+        var level = recordLeader(files, levelMax);
+        if (importUsers(level) || files.readAll(ClusterFiles.CREDENTIALS).isEmpty()) {
+            BackgroundTasks.logFailure(
+                    files.replace(ClusterFiles.CREDENTIALS, UTF_8.encode(credentials.text())),
+                    "writing the credentials to the replicated files");
+        }
+    }
+
+    /** Works like {@link #prepare} for a shard other than shard 0, which has no credentials. */
+    public void prepareDataShard(LeaderFiles files) throws IOException {
+        recordLeader(files, FeatureLevel.SHARDS);
+    }
+
+    /** Returns whether the files of shard 0 belong to a cluster that has never had a leader. */
+    public static boolean isNewCluster(LeaderFiles files) {
+        return files.find(ClusterFiles.CONFIGURATION).isEmpty();
+    }
+
+    /** Checks the record of the last leader, replaces it with this node's, and returns the shard's feature level. */
+    private int recordLeader(LeaderFiles files, int firstLevel) throws IOException {
+        var last = readRecord(files);
+        last.ifPresent(this::requireKnownLevel);
+        last.ifPresent(this::requireSameJournal);
+        difference(last).ifPresent(words -> LOG.warn("This node is becoming the leader although {}", words));
+        var mine = new LastLeaderRecord(
+                self, fingerprint.get(), last.map(LastLeaderRecord::level).orElse(firstLevel));
+        if (!last.equals(Optional.of(mine))) {
+            BackgroundTasks.logFailure(write(files, mine), "recording the current leader in the replicated files");
+        }
+        return mine.level();
+    }
+
+    /** Imports the Artemis users and returns whether this added credentials that are not replicated yet. */
+    private boolean importUsers(int level) {
+        if (level < FeatureLevel.ROLES && !users.credentials().isEmpty()) {
+            LOG.warn("The users in artemis-users.properties have roles, which older nodes cannot read;"
+                    + " they will be imported by the first leader elected after all nodes are upgraded");
+            return false;
+        }
+        return credentials.importUsers(
+                users.credentials(), level >= FeatureLevel.EXTERNAL_LOGINS ? users.files() : List.of());
+    }
+
+    /** Raises the feature level. The future completes once the new level is in effect. */
+    public synchronized CompletableFuture<Void> raiseLevel(LeaderFiles files, int level) {
+        try {
+            return write(files, new LastLeaderRecord(self, fingerprint.get(), level));
+        } catch (IOException fenced) {
+            return CompletableFuture.failedFuture(fenced);
+        }
+    }
+
+    /** Updates the leader's record after an applied configuration has replaced a part of its files. */
+    public synchronized void refreshFingerprint(LeaderFiles files) throws IOException {
+        var outdated = readRecord(files).filter(last -> !last.behaviour().equals(fingerprint.get()));
+        if (outdated.isPresent()) {
+            BackgroundTasks.logFailure(
+                    raiseLevel(files, outdated.get().level()), "recording the current leader in the replicated files");
+        }
+    }
+
+    private static Optional<LastLeaderRecord> readRecord(LeaderFiles files) throws IOException {
+        return files.readAll(ClusterFiles.CONFIGURATION)
+                .map(bytes -> LastLeaderRecord.of(UTF_8.decode(bytes).toString()));
+    }
+
+    private static CompletableFuture<Void> write(LeaderFiles files, LastLeaderRecord mine) throws IOException {
+        return files.replace(ClusterFiles.CONFIGURATION, UTF_8.encode(mine.text()));
+    }
+
+    private void requireKnownLevel(LastLeaderRecord last) {
+        if (last.level() > levelMax) {
+            throw new ConfigurationException("the cluster is at feature level " + last.level()
+                    + ", but this version of QuorumMQ supports only up to level " + levelMax
+                    + ": install the version that the other nodes run");
+        }
+    }
+
+    private void requireSameJournal(LastLeaderRecord last) {
+        var ownBytes = fingerprint.get().journalFileBytes();
+        if (last.behaviour().journalFileBytes() != ownBytes) {
+            throw new ConfigurationException("journal-file-size is " + ownBytes
+                    + " bytes in this node's broker.xml, but the cluster's journal files have "
+                    + last.behaviour().journalFileBytes()
+                    + " bytes: this setting cannot be changed, so restore the previous value");
+        }
+    }
+
+    /** Returns a warning if this node's configuration differs from that of the most recent leader. */
+    public Optional<String> difference() {
+        return difference(files.text(ClusterFiles.CONFIGURATION).map(LastLeaderRecord::of));
+    }
+
+    private Optional<String> difference(Optional<LastLeaderRecord> last) {
+        return last.filter(leader -> !leader.behaviour().equals(fingerprint.get()))
+                .map(leader -> "broker.xml of " + self + " differs from that of the most recent leader, "
+                        + leader.label() + ", in settings other than ports and names");
+    }
+}

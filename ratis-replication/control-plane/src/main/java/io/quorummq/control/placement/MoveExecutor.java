@@ -1,0 +1,180 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.control.placement;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorummq.control.layout.ReplicaMove;
+import io.quorummq.control.layout.ReplicatedLayout;
+import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
+import io.quorummq.control.shard.Shard;
+import io.quorummq.control.shard.Shards;
+import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.replication.identity.Member;
+import io.quorummq.replication.peer.PeerClient;
+import io.quorummq.replication.peer.PeerRejectedException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries out the moves of the data shards that this node leads, and tells nodes when they may delete a replica.
+ *
+ * <p>A replica that has left a shard can never return, so a leader does not trust its node's replica of shard 0, which
+ * may be behind. It reads its members first, then asks shard 0's leader for the committed move, and changes the members
+ * only if they are still the same and it is still in the same term.
+ */
+public final class MoveExecutor {
+    private static final Logger LOG = LoggerFactory.getLogger(MoveExecutor.class);
+    private static final String COMMITTED_MOVE = "move-committed";
+    private static final String HAS_LEFT = "replica-has-left";
+    private static final String REPLICA = "replica";
+    private static final Duration RESPONSE_MAX = Duration.ofSeconds(10);
+
+    private final String self;
+    private final Shards shards;
+    private final ReplicatedLayout layout;
+    private final PeerClient peers;
+    private final Map<Integer, ReplicaMove> attempts = new ConcurrentHashMap<>();
+    private final Map<Integer, String> loggedFailures = new ConcurrentHashMap<>();
+
+    /** Creates the executor and registers its commands. Must be called before the node starts. */
+    public MoveExecutor(String self, Shards shards, ReplicatedLayout layout, PeerClient peers) {
+        this.self = self;
+        this.shards = shards;
+        this.layout = layout;
+        this.peers = peers;
+        shards.metadata().commands().onLeader(COMMITTED_MOVE, this::committedMove);
+        shards.forEachCurrentAndFuture(shard -> shard.commands()
+                .onLeader(
+                        HAS_LEFT,
+                        (request, serving) -> hasLeft(shard, serving, UUID.fromString(request.argument(REPLICA)))));
+    }
+
+    /** An update without a change commits the earlier ones, and proves that this node is still the leader. */
+    private CompletableFuture<byte[]> committedMove(ClusterRequest request, LeaderContext serving) {
+        var shard = Integer.parseInt(request.argument(ClusterRequest.SHARD));
+        return layout.update(serving.files(), same -> same)
+                .thenApply(now -> now.dataShard(shard)
+                        .move()
+                        .map(ReplicaMove::text)
+                        .orElse("")
+                        .getBytes(UTF_8));
+    }
+
+    private CompletableFuture<Optional<ReplicaMove>> committedMove(Shard shard) {
+        return shards.execute(0, ClusterRequest.of(COMMITTED_MOVE).with(ClusterRequest.SHARD, shard.name()))
+                .orTimeout(RESPONSE_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                .thenApply(response -> Optional.of(new String(response, UTF_8))
+                        .filter(text -> !text.isEmpty())
+                        .map(ReplicaMove::parse));
+    }
+
+    /** Starts the move of each data shard that this node leads. Must be called periodically on every node. */
+    public void check() {
+        var isRemoved = shards.metadata().isRemoved();
+        for (var shard : shards.dataShards()) {
+            var serving = shard.serving();
+            if (serving.isPresent() && isRemoved) {
+                BackgroundTasks.logFailure(shard.raft().retire(), "transferring the leadership of a removed node");
+            } else if (serving.isPresent()) {
+                layout.current()
+                        .dataShard(shard.number())
+                        .move()
+                        .filter(move -> move.applyTo(shard.members()).isPresent())
+                        .ifPresent(move -> attempt(shard, serving.get(), move));
+            }
+        }
+    }
+
+    private void attempt(Shard shard, LeaderContext serving, ReplicaMove move) {
+        if (attempts.putIfAbsent(shard.number(), move) != null) {
+            return;
+        }
+        var members = shard.members();
+        var attempt = isTargetOpen(move)
+                .thenCompose(isOpen -> isOpen
+                        ? committedMove(shard)
+                        : CompletableFuture.completedFuture(Optional.<ReplicaMove>empty()))
+                .thenCompose(committed -> {
+                    var next = move.applyTo(members);
+                    if (!committed.equals(Optional.of(move))
+                            || !shard.serving().equals(Optional.of(serving))
+                            || next.isEmpty()) {
+                        return CompletableFuture.<Void>completedFuture(null);
+                    }
+                    return move.isFrom(self)
+                            ? LeadershipHandover.start(shard, layout.current().policy())
+                            : shard.raft().membership().change(members, next.get());
+                });
+        BackgroundTasks.whenDone(attempt, (done, failure) -> finish(shard.number(), failure));
+    }
+
+    private CompletableFuture<Boolean> isTargetOpen(ReplicaMove move) {
+        return move.to()
+                .map(node -> NodeReporter.ask(peers, node)
+                        .thenApply(report -> report.flatMap(found -> found.shard(move.shard()))
+                                .filter(entry -> entry.replica().equals(move.replica()) && entry.isOpen())
+                                .isPresent()))
+                .orElseGet(() -> CompletableFuture.completedFuture(true));
+    }
+
+    private void finish(int shard, @Nullable Throwable failure) {
+        if (failure == null) {
+            loggedFailures.remove(shard);
+        } else {
+            var reason = String.valueOf(FutureFailure.cause(failure).getMessage());
+            if (!reason.equals(loggedFailures.put(shard, reason))) {
+                LOG.info("The members of shard {} cannot be changed yet; will retry: {}", shard, reason);
+            }
+        }
+        attempts.remove(shard);
+    }
+
+    /** Asks a shard's leader whether a replica is no longer a member and can never become one. */
+    public static CompletableFuture<Boolean> askWhetherLeft(PeerClient peers, Member leader, UUID replica) {
+        var request = ClusterRequest.of(HAS_LEFT).with(REPLICA, replica.toString());
+        return peers.call(leader.peerAddress(), ClusterRequest.SERVICE, request.bytes(), RESPONSE_MAX)
+                .thenApply(response -> Boolean.parseBoolean(new String(response, UTF_8)));
+    }
+
+    /**
+     * Only an attempt that has seen the committed move can add the replica. The order of the checks rules that out: no
+     * such attempt is running here, and after the barrier any other leader is a later one, which sees a later layout.
+     */
+    private CompletableFuture<byte[]> hasLeft(Shard shard, LeaderContext serving, UUID replica) {
+        return committedMove(shard)
+                .thenCompose(committed -> {
+                    var isArriving = Stream.concat(committed.stream(), Stream.ofNullable(attempts.get(shard.number())))
+                            .anyMatch(move -> move.replica().equals(replica));
+                    var membership = shard.raft().membership();
+                    var members = membership.members();
+                    if (isArriving
+                            || members.stream().anyMatch(member -> member.id().equals(replica))) {
+                        return CompletableFuture.completedFuture(false);
+                    }
+                    var wasChanging = membership.changing();
+                    return serving.files()
+                            .barrier()
+                            .thenApply(
+                                    done -> !wasChanging && membership.members().equals(members));
+                })
+                .handle((hasLeft, failure) -> {
+                    if (failure != null) {
+                        throw new CompletionException(new PeerRejectedException("cannot determine the members of shard "
+                                + shard.name() + ": " + FutureFailure.cause(failure)));
+                    }
+                    return hasLeft.toString().getBytes(UTF_8);
+                });
+    }
+}

@@ -1,0 +1,180 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.control.placement;
+
+import io.quorummq.control.layout.MemberListFormat;
+import io.quorummq.control.membership.IdentityService;
+import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.Json;
+import io.quorummq.control.shard.Shard;
+import io.quorummq.control.shard.Shards;
+import io.quorummq.core.memory.MemoryBudget;
+import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.replication.consensus.RaftMember;
+import io.quorummq.replication.identity.Member;
+import io.quorummq.replication.peer.NodeAddress;
+import io.quorummq.replication.peer.PeerClient;
+import io.quorummq.replication.peer.PeerPort;
+import io.quorummq.replication.peer.PeerRejectedException;
+import io.quorummq.replication.peer.StandalonePort;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks, before a shard is added, that each of its nodes has the heap for it, can listen on its port, and can reach that
+ * port on the others. A shard cannot be removed, so one that is blocked by a firewall would stay without a leader.
+ */
+public final class NewShardCheck implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NewShardCheck.class);
+
+    private static final String LISTEN = "shard-port-listen";
+    private static final String CONNECT = "shard-port-connect";
+    private static final String NODES = "nodes";
+    private static final Duration CONNECT_MAX = Duration.ofSeconds(3);
+    private static final Duration RESPONSE_MAX = Duration.ofSeconds(10);
+    private static final Duration LISTEN_TIME = RESPONSE_MAX.multipliedBy(3);
+
+    /** The smallest part of the heap with which a replica and its engine work. */
+    private static final long SHARD_HEAP_BYTES_MIN = 64 << 20;
+
+    private static final byte[] DONE = Json.bytes(Map.of());
+
+    private final Shards shards;
+    private final Shard metadata;
+    private final PeerPort port;
+    private final PeerClient peers;
+    private final MemoryBudget budget;
+    private @Nullable Listener listener;
+
+    private record Listener(int shard, StandalonePort port) {}
+
+    /**
+     * Creates the check and registers its commands on shard 0.
+     *
+     * @param port a port without services, on which this node listens during a check
+     */
+    public NewShardCheck(Shards shards, PeerPort port, PeerClient peers, MemoryBudget budget) {
+        this.budget = budget;
+        this.shards = shards;
+        this.metadata = shards.metadata();
+        this.port = port;
+        this.peers = peers;
+        port.services().add(new IdentityService(() -> metadata.member().map(RaftMember::id)));
+        metadata.commands().onReplica(LISTEN, request -> listen(shardIn(request)));
+        metadata.commands()
+                .onReplica(
+                        CONNECT, request -> connect(shardIn(request), MemberListFormat.parse(request.argument(NODES))));
+    }
+
+    /** Returns the number of replicas, including that of shard 0, for which a node has the heap. */
+    public static int replicasMax(MemoryBudget budget) {
+        return Math.toIntExact(Math.max(1, budget.heapBytes() / SHARD_HEAP_BYTES_MIN));
+    }
+
+    /** Returns why a node's heap is too small for replicas of the given number of shards, if it is. */
+    public static Optional<String> heapShortage(MemoryBudget budget, int shardCount) {
+        var needed = shardCount * SHARD_HEAP_BYTES_MIN;
+        return shardCount <= replicasMax(budget)
+                ? Optional.empty()
+                : Optional.of("the heap is " + (budget.heapBytes() >> 20) + " MB; allowed for " + shardCount
+                        + " shards: at least " + (needed >> 20) + " MB. Increase -Xmx in QUORUMMQ_JAVA_OPTS");
+    }
+
+    private static int shardIn(ClusterRequest request) {
+        return Integer.parseInt(request.argument(ClusterRequest.SHARD));
+    }
+
+    /** Runs the check on all given nodes. The future fails with a {@link PeerRejectedException} that names the node. */
+    public CompletableFuture<Void> check(int shard, List<Member> nodes) {
+        return callAll(nodes, LISTEN, shard).thenCompose(listening -> callAll(nodes, CONNECT, shard));
+    }
+
+    private CompletableFuture<Void> callAll(List<Member> nodes, String command, int shard) {
+        var request = ClusterRequest.of(command)
+                .with(ClusterRequest.SHARD, Integer.toString(shard))
+                .with(NODES, MemberListFormat.text(nodes));
+        return forAll(
+                nodes,
+                node -> peers.call(node.peerAddress(), ClusterRequest.SERVICE, request.bytes(), RESPONSE_MAX),
+                node -> "cannot add shard " + shard + ", because the check failed on node " + node.label());
+    }
+
+    private synchronized CompletableFuture<byte[]> listen(int shard) throws PeerRejectedException {
+        var shortage = heapShortage(budget, shards.replicaCount() + 1);
+        if (shortage.isPresent()) {
+            throw new PeerRejectedException(shortage.get());
+        }
+        close();
+        try {
+            var opened = new Listener(shard, port.listen(Shard.replicaAddress(shard, metadata.address())));
+            listener = opened;
+            CompletableFuture.delayedExecutor(LISTEN_TIME.toSeconds(), TimeUnit.SECONDS)
+                    .execute(() -> expire(opened));
+            return CompletableFuture.completedFuture(DONE);
+        } catch (IOException e) {
+            throw new PeerRejectedException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private CompletableFuture<byte[]> connect(int shard, List<Member> nodes) {
+        return forAll(
+                        nodes,
+                        node -> connect(Shard.replicaAddress(shard, node.peerAddress())),
+                        node -> "check that the firewall allows " + Shard.replicaAddress(shard, node.peerAddress())
+                                + " of node " + node.label())
+                .thenApply(reached -> DONE);
+    }
+
+    /** Tries twice, because the connection may still be waiting to reconnect after an earlier check. */
+    private CompletableFuture<byte[]> connect(NodeAddress address) {
+        Supplier<CompletableFuture<byte[]>> call =
+                () -> peers.call(address, IdentityService.NAME, new byte[0], CONNECT_MAX);
+        return call.get()
+                .exceptionallyComposeAsync(
+                        failure -> call.get(), CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
+    }
+
+    private static CompletableFuture<Void> forAll(
+            List<Member> nodes, Function<Member, CompletableFuture<byte[]>> call, Function<Member, String> onFailure) {
+        return CompletableFuture.allOf(nodes.stream()
+                .map(node -> call.apply(node)
+                        .exceptionallyCompose(failure ->
+                                CompletableFuture.failedFuture(new PeerRejectedException(onFailure.apply(node) + ": "
+                                        + FutureFailure.cause(failure).getMessage()))))
+                .toArray(CompletableFuture[]::new));
+    }
+
+    private synchronized void expire(Listener opened) {
+        if (opened.equals(listener)) {
+            close();
+        }
+    }
+
+    /** Releases the port of a shard, so that its replica can listen on it. */
+    public synchronized void stopListening(int shard) {
+        if (listener != null && listener.shard() == shard) {
+            close();
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        try {
+            if (listener != null) {
+                listener.port().close();
+            }
+        } catch (IOException e) {
+            LOG.warn("Failed to close the port that was opened to check it for a new shard", e);
+        }
+        listener = null;
+    }
+}

@@ -1,0 +1,80 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.control.placement;
+
+import io.quorummq.control.layout.MetadataPropagation;
+import io.quorummq.control.layout.ReplicatedLayout;
+import io.quorummq.control.leadership.LeaderBalancer;
+import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.ShardAddedResponse;
+import io.quorummq.control.shard.ShardCommands;
+import io.quorummq.control.shard.Shards;
+import io.quorummq.core.FeatureLevel;
+import io.quorummq.replication.leadership.LeaderFiles;
+import io.quorummq.replication.peer.PeerRejectedException;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Executes the commands that add a shard and that transfer the leadership of a given shard. */
+public final class ShardCommandHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(ShardCommandHandler.class);
+
+    private final Shards shards;
+    private final ReplicatedLayout layout;
+    private final FeatureLevel level;
+    private final NewShardCheck newShardCheck;
+    private final FounderProvider founderProvider;
+    private final MetadataPropagation propagation;
+    private final LeaderBalancer balancer;
+
+    public ShardCommandHandler(
+            Shards shards,
+            ReplicatedLayout layout,
+            FeatureLevel level,
+            NewShardCheck newShardCheck,
+            FounderProvider founderProvider,
+            MetadataPropagation propagation,
+            LeaderBalancer balancer) {
+        this.balancer = balancer;
+        this.shards = shards;
+        this.layout = layout;
+        this.level = level;
+        this.newShardCheck = newShardCheck;
+        this.founderProvider = founderProvider;
+        this.propagation = propagation;
+    }
+
+    /** Registers the commands on shard 0. */
+    public void register(ShardCommands commands) {
+        commands.onLeader(ClusterRequest.SHARD_ADD, (request, serving) -> add(serving.files()));
+        commands.onLeader(ClusterRequest.SHARD_TRANSFER, (request, serving) -> transfer(request));
+    }
+
+    private CompletableFuture<byte[]> add(LeaderFiles files) throws PeerRejectedException {
+        var planned = layout.current();
+        NewShardRules.requireAllowed(level, planned);
+        var number = planned.shardCount();
+        return founderProvider
+                .foundersFor(0)
+                .thenCompose(founders -> newShardCheck.check(number, founders).thenApply(checked -> founders))
+                .thenCompose(founders -> layout.update(files, before -> {
+                    NewShardRules.requireUnchanged(planned, before, shards.metadata(), founders);
+                    return before.withShard(founders);
+                }))
+                .thenCompose(added -> {
+                    LOG.info("Added shard {}", number);
+                    return propagation.awaitAllNodes();
+                })
+                .thenApply(known -> new ShardAddedResponse(number).bytes());
+    }
+
+    private CompletableFuture<byte[]> transfer(ClusterRequest request) throws PeerRejectedException {
+        var shard = Integer.parseInt(request.argument(ClusterRequest.SHARD));
+        var count = layout.current().shardCount();
+        if (shard < 0 || shard >= count) {
+            throw new PeerRejectedException("there is no shard " + shard + "; allowed: 0 to " + (count - 1));
+        }
+        balancer.suspend();
+        return shards.execute(shard, ClusterRequest.transfer(request.argument(ClusterRequest.NODE)));
+    }
+}

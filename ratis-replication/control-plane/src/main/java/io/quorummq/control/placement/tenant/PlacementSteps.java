@@ -1,0 +1,368 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.control.placement.tenant;
+
+import io.quorummq.control.layout.Layout;
+import io.quorummq.control.layout.ReplicatedLayout;
+import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
+import io.quorummq.core.CmqError;
+import io.quorummq.core.CmqException;
+import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.tenant.NameRanges;
+import io.quorummq.core.tenant.Tenant;
+import io.quorummq.core.tenant.TenantName;
+import io.quorummq.core.tenant.Tenants;
+import io.quorummq.core.thread.FutureFailure;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.IntConsumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The steps with which one leader of shard 0 creates, deletes and follows tenants. The methods block, and only one may
+ * run at a time.
+ *
+ * <p>A creation is decided when shard 0 stores its record, and a deletion or a move when the owner changes its own. All
+ * later steps can be derived from those records, so {@link #settle} finishes whatever was interrupted.
+ *
+ * <p>Each data shard of the default tenant reserves a tenant's name before the creation and releases it after the
+ * deletion. A reservation without a tenant is released during the next reconciliation.
+ *
+ * <p>The home decides the deletion of a tenant that has ranges. Its other shards then drop their parts, at the latest
+ * during the next reconciliation. A part that is not empty is never dropped.
+ */
+final class PlacementSteps {
+    private static final Logger LOG = LoggerFactory.getLogger(PlacementSteps.class);
+    private static final Duration STEP_MAX = Duration.ofSeconds(10);
+
+    private final LeaderContext leader;
+    private final Tenants tenants;
+    private final ReplicatedLayout layout;
+    private final Credentials credentials;
+    private final OwnerCommands owners;
+
+    PlacementSteps(LeaderContext leader, ReplicatedLayout layout, Credentials credentials, OwnerCommands owners) {
+        this.leader = leader;
+        this.tenants = OwnerCommands.tenants(leader);
+        this.layout = layout;
+        this.credentials = credentials;
+        this.owners = owners;
+    }
+
+    void create(Tenant tenant, OptionalInt shard) {
+        var placed = tenant.onShard(shard.orElseGet(this::emptiestShard));
+        if (!tenants.exists(tenant.name())) {
+            // An interrupted deletion may have left the ranges of a previous tenant.
+            changeLayout(now -> now.withRanges(tenant.name(), NameRanges.NONE));
+        }
+        var needsReservation = !tenants.get(TenantName.DEFAULT).shards().equals(Set.of(0));
+        await(tenants.create(needsReservation ? withReservedName(placed) : placed));
+        if (settle(tenant.name()).isEmpty()) {
+            throw new IllegalStateException("the owner of the new tenant " + tenant.name()
+                    + " remembers the deletion of a later tenant with that name; check the clocks of the nodes");
+        }
+    }
+
+    private int defaultTenantShard() {
+        return tenants.get(TenantName.DEFAULT).shard();
+    }
+
+    /** Reserves the name of a new tenant on the default tenant's shards, and returns it with its creation time. */
+    private Tenant withReservedName(Tenant tenant) {
+        var prepared = tenants.prepare(tenant);
+        try {
+            settle(TenantName.DEFAULT);
+            forEachDataShard(tenants.get(TenantName.DEFAULT), shard -> await(owners.reserveName(shard, prepared)));
+            return prepared;
+        } catch (ShardUnavailableException e) {
+            throw CmqError.INTERNAL_ERROR.explained("tenant " + tenant.name()
+                    + " was not created, because its name must be checked on the default tenant's shard; "
+                    + e.getMessage());
+        }
+    }
+
+    /**
+     * Runs a step for each data shard that owns a part of the tenant. A shard's record is read after its step, so a shard
+     * that is split off in the meantime is either found or has inherited the step's effect.
+     */
+    private void forEachDataShard(Tenant tenant, IntConsumer step) {
+        var found = new TreeSet<>(tenant.shards());
+        for (var shard = found.higher(0); shard != null; shard = found.higher(shard)) {
+            step.accept(shard);
+            await(owners.records(shard)).stream()
+                    .filter(record -> record.name().equals(tenant.name()))
+                    .forEach(record -> found.addAll(record.shards()));
+        }
+    }
+
+    /** Returns the first of the shards with the fewest tenants. Shard 0 gets none after the default tenant has left it. */
+    private int emptiestShard() {
+        var records = tenants.ownership().records();
+        var now = layout.current();
+        return IntStream.range(defaultTenantShard() == 0 ? 0 : 1, now.shardCount())
+                .boxed()
+                .min(Comparator.comparingLong(shard -> records.stream()
+                        .filter(tenant -> now.rangesOf(tenant.name())
+                                .shards(tenant.shard())
+                                .contains(shard))
+                        .count()))
+                .orElseThrow();
+    }
+
+    void delete(TenantName name) {
+        tenants.requireDeletable(name);
+        var tenant = settle(name);
+        if (tenant.isEmpty()) {
+            return; // An interrupted deletion has just been finished.
+        }
+        var deleted = tenant.get();
+        var parts = new TreeSet<Integer>();
+        forEachDataShard(deleted, shard -> {
+            await(owners.requireEmpty(shard, deleted));
+            parts.add(shard);
+        });
+        if (deleted.shard() == 0) {
+            deleteRecord(name);
+        } else {
+            await(owners.drop(deleted.shard(), deleted));
+        }
+        if (settle(name).isPresent()) {
+            tenants.requireDeletable(name); // Reports the credential that was added in the meantime.
+            throw new IllegalStateException("tenant " + name + " was kept, because it had a credential for a moment");
+        }
+        parts.tailSet(deleted.shard(), false).forEach(shard -> cleanUp(name, shard, owners.drop(shard, deleted)));
+    }
+
+    /** Waits for a step that follows a deletion. The reconciliation repeats it if it fails. */
+    private static void cleanUp(TenantName deleted, int shard, CompletionStage<?> step) {
+        try {
+            await(step);
+        } catch (ShardUnavailableException | CmqException e) {
+            LOG.warn(
+                    "Failed to remove the deleted tenant {} from shard {}: {}. Will retry in the background",
+                    deleted,
+                    shard,
+                    e.getMessage());
+        }
+    }
+
+    /**
+     * Brings shard 0's record, the owner's record and the layout of a tenant into agreement.
+     *
+     * @return shard 0's record, or empty if the tenant does not exist any more
+     */
+    Optional<Tenant> settle(TenantName name) {
+        while (true) {
+            var recorded = tenants.ownership().find(name);
+            if (recorded.isEmpty() || recorded.get().shard() == 0) {
+                changeLayout(now -> recorded.isEmpty() ? now.withoutTenant(name) : now.withTenant(name, 0));
+                return recorded;
+            }
+            var shard = recorded.get().shard();
+            var owned = await(owners.adopt(recorded.get()));
+            if (owned.isEmpty()) {
+                finishDeletion(name);
+            } else if (owned.get().shard() > shard) {
+                // A tenant only ever moves to a new shard, so following its moves ends.
+                follow(name, owned.get().shard());
+            } else if (owned.get().shard() == shard) {
+                changeLayout(now -> now.withTenant(name, shard));
+                return recorded;
+            } else {
+                throw new IllegalStateException("shard 0 records tenant " + name + " on shard " + shard
+                        + ", which records it on the older shard " + owned.get().shard());
+            }
+        }
+    }
+
+    private void follow(TenantName name, int shard) {
+        await(tenants.ownership().assign(name, shard));
+        LOG.info("Tenant {} has moved to shard {}", name, shard);
+        if (shard < layout.current().shardCount()) {
+            changeLayout(now -> now.withTenant(name, shard));
+        }
+    }
+
+    /** Keeps a tenant that has got a credential, which would otherwise pass to the next tenant of that name. */
+    private void finishDeletion(TenantName name) {
+        if (credentials.anyOf(name).isPresent()) {
+            LOG.warn(
+                    "Tenant {} is not deleted, because a credential was added during its deletion. Its limits are reset"
+                            + " to those that it was created with",
+                    name);
+            changeLayout(now -> now.withRanges(name, NameRanges.NONE));
+            await(tenants.ownership().renew(name));
+        } else {
+            changeLayout(now -> now.withoutTenant(name));
+            deleteRecord(name);
+        }
+    }
+
+    private void deleteRecord(TenantName name) {
+        var deleted = tenants.get(name);
+        await(tenants.delete(name));
+        for (var shard : layout.current().rangesOf(TenantName.DEFAULT).shards(defaultTenantShard())) {
+            if (shard != 0) {
+                cleanUp(name, shard, owners.releaseName(shard, deleted));
+            }
+        }
+    }
+
+    /**
+     * Adds the tenants that are missing from the layout and removes those that do not exist, without waiting for any
+     * data shard. It is harmless for the layout to name an owner that has yet to adopt its tenant.
+     */
+    void completeLayout() {
+        changeLayout(before -> {
+            var after = before;
+            var obsolete = new HashSet<>(before.tenants().keySet());
+            for (var tenant : tenants.ownership().records()) {
+                if (tenant.shard() != 0 && !obsolete.remove(tenant.name()) && tenant.shard() < before.shardCount()) {
+                    after = after.withTenant(tenant.name(), tenant.shard());
+                }
+            }
+            for (var name : obsolete) {
+                after = after.withTenant(name, 0);
+            }
+            for (var name : before.ranges().keySet()) {
+                if (!tenants.exists(name)) {
+                    after = after.withoutTenant(name);
+                }
+            }
+            return after;
+        });
+    }
+
+    /**
+     * Returns the tenants that need to be {@linkplain #settle settled}, given a data shard's records. Those may be
+     * outdated, because settling asks the owner again.
+     */
+    List<TenantName> disagreements(int shard, List<Tenant> theirs) {
+        var owned = new HashSet<Tenant>();
+        theirs.forEach(tenant -> owned.add(tenant.reference()));
+        return tenants.ownership().records().stream()
+                .filter(tenant -> tenant.shard() == shard)
+                .filter(tenant ->
+                        !owned.contains(tenant.reference()) || layout.current().shardOf(tenant.name()) != shard)
+                .map(Tenant::name)
+                .toList();
+    }
+
+    /**
+     * Restores shard 0's record of a tenant that a data shard owns. A restored backup lacks it if the tenant was created
+     * while the backup was being written.
+     */
+    void restoreIfUnrecorded(Tenant owned) {
+        if (!tenants.exists(owned.name()) && await(owners.adopt(owned)).isPresent()) {
+            LOG.warn(
+                    "Restoring shard 0's missing record of tenant {}, which is on shard {}",
+                    owned.name(),
+                    owned.shard());
+            await(tenants.create(owned));
+            settle(owned.name());
+        }
+    }
+
+    /**
+     * Returns the tenants whose names a data shard has yet to reserve, given its records. A restored backup lacks a
+     * reservation if the tenant was created while the backup was being written.
+     */
+    List<Tenant> unreserved(int shard, List<Tenant> theirs) {
+        var known = theirs.stream().map(Tenant::name).collect(Collectors.toSet());
+        return tenants.ownership().records().stream()
+                .filter(tenant -> !known.contains(tenant.name()) && hasDefaultTenant(shard))
+                .toList();
+    }
+
+    private boolean hasDefaultTenant(int shard) {
+        return layout.current()
+                .rangesOf(TenantName.DEFAULT)
+                .shards(defaultTenantShard())
+                .contains(shard);
+    }
+
+    void reserveName(int shard, Tenant tenant) {
+        await(owners.reserveName(shard, tenant));
+    }
+
+    /**
+     * Brings a shard's record of a tenant with ranges up to date: tells it about the splits of the tenant's other
+     * shards, or drops its part if the tenant has been deleted.
+     */
+    void updatePart(int shard, Tenant theirs) {
+        if (theirs.ranges().isEmpty() || !theirs.shards().contains(shard)) {
+            return;
+        }
+        var ownership = tenants.ownership();
+        var exists = ownership
+                .find(theirs.name())
+                .filter(recorded -> recorded.createdMillis() == theirs.createdMillis())
+                .isPresent();
+        var merged = theirs.withRanges(theirs.ranges().merge(layout.current().rangesOf(theirs.name())));
+        if (!exists && shard != theirs.shard()) {
+            await(ownership.confirmCurrent()); // A deposed leader would not know the newest tenants.
+            await(owners.drop(shard, theirs));
+        } else if (exists && !merged.equals(theirs)) {
+            if (shard == 0) {
+                await(ownership.mergeRanges(merged));
+            } else {
+                await(owners.mergeRanges(shard, merged));
+            }
+        }
+    }
+
+    /** Returns shard 0's own records. */
+    List<Tenant> records() {
+        return tenants.ownership().records();
+    }
+
+    /** Releases the names that a shard of the default tenant has reserved for tenants that do not exist. */
+    void releaseUnusedNames(int shard, List<Tenant> theirs) {
+        var obsolete = theirs.stream()
+                .filter(tenant -> tenant.shard() != shard && !tenants.exists(tenant.name()))
+                .toList();
+        if (hasDefaultTenant(shard) && !obsolete.isEmpty()) {
+            // A deposed leader would not know the tenants that its successor has created.
+            await(tenants.ownership().confirmCurrent());
+            obsolete.forEach(tenant -> await(owners.releaseName(shard, tenant)));
+        }
+    }
+
+    private void changeLayout(UnaryOperator<Layout> change) {
+        var now = layout.current();
+        if (!change.apply(now).equals(now)) {
+            await(layout.update(leader.files(), change));
+        }
+    }
+
+    private static <T> T await(CompletionStage<T> step) {
+        try {
+            return step.toCompletableFuture().get(STEP_MAX.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            var cause = FutureFailure.cause(e);
+            if (cause instanceof CmqException || cause instanceof ShardUnavailableException) {
+                throw (RuntimeException) cause;
+            }
+            throw new IllegalStateException("failed to store a change of a tenant: " + cause, e);
+        } catch (TimeoutException e) {
+            throw new IllegalStateException(
+                    "a change of a tenant was not stored within " + STEP_MAX.toSeconds() + " s", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("the node is stopping", e);
+        }
+    }
+}

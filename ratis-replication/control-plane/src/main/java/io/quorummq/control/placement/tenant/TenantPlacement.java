@@ -1,0 +1,257 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.control.placement.tenant;
+
+import io.quorummq.control.layout.ReplicatedLayout;
+import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.Json;
+import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
+import io.quorummq.control.shard.Shards;
+import io.quorummq.core.CmqError;
+import io.quorummq.core.CmqException;
+import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.queue.BrokerClosedException;
+import io.quorummq.core.tenant.Tenant;
+import io.quorummq.core.tenant.TenantDirectory;
+import io.quorummq.core.tenant.TenantDirectory.PartialStatistics;
+import io.quorummq.core.tenant.TenantName;
+import io.quorummq.core.tenant.Tenants.TenantStatistics;
+import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.FutureFailure;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The directory of tenants in a cluster with several shards. While this node is the leader of shard 0, it runs the
+ * {@link PlacementSteps} one at a time, and finishes those that a failure or an earlier leader has left unfinished.
+ */
+public final class TenantPlacement implements TenantDirectory, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(TenantPlacement.class);
+    private static final String RECONCILE = "tenant-reconcile";
+    private static final int WAITING_CHANGES_MAX = 1000;
+
+    /** Catches what no failure announces: a command that arrived very late, or a split whose notice was lost. */
+    private static final Duration RECONCILE_PERIOD = Duration.ofMinutes(1);
+
+    private final Shards shards;
+    private final ReplicatedLayout layout;
+    private final Credentials credentials;
+    private final LongSupplier nanoTime;
+    private final OwnerCommands owners;
+    private final StatisticsCollector collector;
+    private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
+            0,
+            1,
+            30,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(WAITING_CHANGES_MAX),
+            new DaemonThreadFactory("tenant-placement"));
+    private final AtomicBoolean isDue = new AtomicBoolean();
+    private volatile boolean isFailureLogged;
+    private CompletableFuture<?> reconciliation = CompletableFuture.completedFuture(null);
+    private @Nullable Object reconciledTerm;
+    private long reconciledNanos;
+
+    /** Creates the directory and registers its commands. Must be called before the node starts. */
+    public TenantPlacement(Shards shards, ReplicatedLayout layout, Credentials credentials, LongSupplier nanoTime) {
+        this.shards = shards;
+        this.layout = layout;
+        this.credentials = credentials;
+        this.nanoTime = nanoTime;
+        this.owners = new OwnerCommands(shards);
+        this.collector = new StatisticsCollector(owners);
+        shards.forEachCurrentAndFuture(shard -> {
+            if (shard.number() == 0) {
+                shard.commands().onLeader(RECONCILE, (request, leader) -> settle(request));
+                OwnerCommands.registerStatistics(shard.commands());
+            } else {
+                OwnerCommands.register(shard.commands());
+            }
+        });
+    }
+
+    /**
+     * Makes shard 0 and the layout follow a tenant that has moved. May be called on any node, and again after a failure.
+     * The future completes when the new owner has confirmed that it serves the tenant. The layout changes before that,
+     * as soon as the previous owner reports the move, provided that it lists the new shard.
+     */
+    public static CompletableFuture<byte[]> reconcile(Shards shards, TenantName tenant) {
+        return shards.execute(0, ClusterRequest.of(RECONCILE).with(ClusterRequest.TENANT, tenant.value()));
+    }
+
+    private CompletableFuture<byte[]> settle(ClusterRequest request) {
+        var name = new TenantName(request.argument(ClusterRequest.TENANT));
+        return run(steps -> {
+                    steps.completeLayout();
+                    steps.settle(name);
+                    if (!layout.current().rangesOf(name).isEmpty()) {
+                        isDue.set(true); // The tenant's other shards have yet to hear of the split.
+                    }
+                })
+                .thenApply(done -> Json.bytes(Map.of()));
+    }
+
+    @Override
+    public int shardCount() {
+        return layout.current().shardCount();
+    }
+
+    @Override
+    public CompletionStage<Void> create(Tenant tenant, OptionalInt shard) {
+        return explainUnavailability(
+                run(steps -> steps.create(tenant, shard)),
+                "tenant " + tenant.name() + " is recorded and becomes usable when its shard is back");
+    }
+
+    @Override
+    public CompletionStage<Void> delete(TenantName name) {
+        return explainUnavailability(
+                run(steps -> steps.delete(name)), "it is unknown whether tenant " + name + " was deleted");
+    }
+
+    @Override
+    public CompletionStage<List<TenantStatistics>> statistics() {
+        var own = OwnerCommands.statisticsOf(OwnerCommands.tenants(leader()));
+        return explainUnavailability(collector.ofAll(own, shardCount()), "the tenants cannot be listed completely");
+    }
+
+    @Override
+    public CompletionStage<PartialStatistics> partialStatistics() {
+        return collector.ofAvailable(OwnerCommands.statisticsOf(OwnerCommands.tenants(leader())), shardCount());
+    }
+
+    /** Also works on a node that is not the leader of shard 0. */
+    @Override
+    public CompletionStage<List<TenantStatistics>> statistics(TenantName name) {
+        var local = shards.metadata().serving().map(OwnerCommands::tenants);
+        var recorded = local.map(tenants -> tenants.get(name));
+        if (recorded.filter(tenant -> tenant.shards().equals(Set.of(0))).isPresent()) {
+            return CompletableFuture.completedStage(local.orElseThrow().statistics(name::equals));
+        }
+        var home = recorded.map(Tenant::shard).orElseGet(() -> layout.current().shardOf(name));
+        return explainUnavailability(collector.of(name, home), "the usage of tenant " + name + " cannot be read");
+    }
+
+    /**
+     * Turns an unavailable shard into an error for the client. That is left out after a loss of leadership, because the
+     * request would then count as not executed and be repeated.
+     */
+    private <T> CompletionStage<T> explainUnavailability(CompletableFuture<T> result, String consequence) {
+        var term = shards.metadata().serving();
+        return result.exceptionally(failure -> {
+            var cause = FutureFailure.cause(failure);
+            throw cause instanceof ShardUnavailableException
+                            && shards.metadata().serving().equals(term)
+                    ? CmqError.INTERNAL_ERROR.explained(consequence + "; " + cause.getMessage())
+                    : new CompletionException(cause);
+        });
+    }
+
+    /** Starts a reconciliation if one is due. Must be called periodically, from one thread. */
+    public void check() {
+        var term = shards.metadata().serving().map(LeaderContext::leadership).orElse(null);
+        if (term == null || shardCount() == 1 || !reconciliation.isDone()) {
+            return;
+        }
+        var now = nanoTime.getAsLong();
+        if (isDue.getAndSet(false)
+                || !term.equals(reconciledTerm)
+                || now - reconciledNanos >= RECONCILE_PERIOD.toNanos()) {
+            reconciledTerm = term;
+            reconciledNanos = now;
+            reconciliation = reconcileAll();
+            BackgroundTasks.whenDone(reconciliation, (done, failure) -> report(failure));
+        }
+    }
+
+    /** Asks the data shards outside the thread, so that one that is unavailable does not hold up other changes. */
+    private CompletableFuture<?> reconcileAll() {
+        return run(steps -> {
+                    steps.completeLayout();
+                    steps.records().forEach(tenant -> steps.updatePart(0, tenant));
+                })
+                .thenCompose(completed -> CompletableFuture.allOf(IntStream.range(1, shardCount())
+                        .mapToObj(shard -> owners.records(shard).thenCompose(theirs -> reconcile(shard, theirs)))
+                        .toArray(CompletableFuture[]::new)));
+    }
+
+    private CompletableFuture<Void> reconcile(int shard, List<Tenant> theirs) {
+        return run(steps -> {
+            steps.disagreements(shard, theirs).forEach(name -> attempt(() -> steps.settle(name)));
+            theirs.stream()
+                    .filter(tenant -> tenant.shard() == shard)
+                    .forEach(tenant -> attempt(() -> steps.restoreIfUnrecorded(tenant)));
+            steps.unreserved(shard, theirs).forEach(tenant -> attempt(() -> steps.reserveName(shard, tenant)));
+            theirs.forEach(tenant -> attempt(() -> steps.updatePart(shard, tenant)));
+            steps.releaseUnusedNames(shard, theirs);
+        });
+    }
+
+    /** Keeps a tenant that a shard rejects from stopping the reconciliation of the others. */
+    private static void attempt(Runnable step) {
+        try {
+            step.run();
+        } catch (CmqException rejected) {
+            LOG.warn(
+                    "Failed to reconcile the records of a tenant: {}. Will retry in {} s",
+                    rejected.getMessage(),
+                    RECONCILE_PERIOD.toSeconds());
+        }
+    }
+
+    private void report(@Nullable Throwable failure) {
+        if (failure != null) {
+            isDue.set(true);
+            if (!isFailureLogged && shards.metadata().serving().isPresent()) {
+                LOG.warn(
+                        "Failed to reconcile the tenants of all shards: {}. Will keep retrying",
+                        FutureFailure.cause(failure).getMessage());
+            }
+        }
+        isFailureLogged = failure != null;
+    }
+
+    private CompletableFuture<Void> run(Consumer<PlacementSteps> change) {
+        try {
+            return CompletableFuture.runAsync(() -> runNow(change), thread);
+        } catch (RejectedExecutionException full) {
+            return CompletableFuture.failedFuture(CmqError.INTERFACE_FREQUENCY.naming(
+                    "more than " + WAITING_CHANGES_MAX + " changes of tenants are waiting"));
+        }
+    }
+
+    private void runNow(Consumer<PlacementSteps> change) {
+        try {
+            change.accept(new PlacementSteps(leader(), layout, credentials, owners));
+        } catch (ShardUnavailableException | IllegalStateException e) {
+            isDue.set(true);
+            throw e;
+        }
+    }
+
+    private LeaderContext leader() {
+        return shards.metadata().serving().orElseThrow(BrokerClosedException::new);
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+}

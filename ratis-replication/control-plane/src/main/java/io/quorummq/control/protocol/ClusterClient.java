@@ -1,0 +1,114 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.control.protocol;
+
+import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.replication.identity.ClusterConfiguration;
+import io.quorummq.replication.peer.NodeAddress;
+import io.quorummq.replication.peer.NotSentException;
+import io.quorummq.replication.peer.PeerClient;
+import io.quorummq.replication.peer.PeerRejectedException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends administrative requests to the cluster of an instance. It tries the local node first and then the other nodes.
+ */
+public final class ClusterClient {
+    private final Map<String, NodeAddress> nodes = new LinkedHashMap<>();
+    private final PeerClient peers;
+    private final @Nullable String user;
+
+    private ClusterClient(Map<String, NodeAddress> nodes, PeerClient peers, @Nullable String user) {
+        this.nodes.putAll(nodes);
+        this.user = user;
+        this.peers = peers;
+    }
+
+    /**
+     * Creates a client that sends its requests through {@code peers}.
+     *
+     * @param own the endpoint on which the local node currently listens
+     */
+    public ClusterClient(ClusterConfiguration cluster, NodeAddress own, PeerClient peers) {
+        nodes.put(cluster.self(), own);
+        nodes.putAll(cluster.others());
+        this.peers = peers;
+        this.user = null;
+    }
+
+    /** Returns a copy of this client that identifies the given user in its requests. */
+    public ClusterClient withUser(String name) {
+        return new ClusterClient(nodes, peers, name);
+    }
+
+    /**
+     * Sends a request to the local node only and returns its response.
+     *
+     * @throws ClusterException if the node does not respond or rejects the request
+     */
+    public <T> T callLocalNode(ClusterRequest request, Duration limit, Function<byte[], T> reader) {
+        var own = nodes.entrySet().iterator().next();
+        return new ClusterClient(Map.ofEntries(own), peers, user).call(request, limit, reader);
+    }
+
+    /**
+     * Returns the response of the first node that serves the request. A request that is not read-only is retried on
+     * another node only if the previous node certainly did not execute it.
+     *
+     * @throws ClusterException if no node responds or the request is rejected
+     */
+    public <T> T call(ClusterRequest request, Duration limit, Function<byte[], T> reader) {
+        var sent = user == null ? request : request.with(ClusterRequest.BY, user);
+        ClusterException rejection = null;
+        var absent = new ArrayList<String>();
+        for (var node : nodes.entrySet()) {
+            var name = node.getKey() + " (" + node.getValue() + ")";
+            try {
+                var answer = peers.call(node.getValue(), ClusterRequest.SERVICE, sent.bytes(), limit)
+                        .get();
+                return read(name, answer, reader);
+            } catch (ExecutionException e) {
+                var cause = FutureFailure.cause(e);
+                if (cause instanceof PeerRejectedException) {
+                    rejection = first(rejection, new ClusterException(String.valueOf(cause.getMessage()), true, cause));
+                } else if (cause instanceof NotSentException || request.isReadOnly()) {
+                    absent.add(name + ": " + cause.getMessage());
+                } else {
+                    throw new ClusterException(
+                            name + " did not respond, so the outcome of the request is unknown: check"
+                                    + " 'quorummq cluster status' (" + cause.getMessage() + ")",
+                            false,
+                            cause);
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new ClusterException("interrupted", false, e);
+            }
+        }
+        if (rejection != null) {
+            throw rejection;
+        }
+        throw new ClusterException(
+                "no node of the cluster responded: " + String.join("; ", absent),
+                false,
+                new IllegalStateException("no response"));
+    }
+
+    private static <T> T read(String name, byte[] answer, Function<byte[], T> reader) {
+        try {
+            return reader.apply(answer);
+        } catch (IllegalArgumentException e) {
+            throw new ClusterException(
+                    name + " sent a response that this version cannot parse: " + e.getMessage(), false, e);
+        }
+    }
+
+    private static ClusterException first(@Nullable ClusterException before, ClusterException now) {
+        return before == null ? now : before;
+    }
+}

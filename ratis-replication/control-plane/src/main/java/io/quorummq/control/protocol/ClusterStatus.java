@@ -1,0 +1,252 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.control.protocol;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The status of the cluster as seen by one node. The leader has more information about the other replicas than a
+ * follower does.
+ *
+ * @param level the cluster's current feature level; see {@link ClusterFeatureLevels}
+ */
+public record ClusterStatus(String cluster, List<ShardStatus> shards, List<String> warnings, int level) {
+    /** The value of an index or a lag that is not known. */
+    public static final long UNKNOWN = -1;
+
+    /**
+     * The status of one shard.
+     *
+     * @param leader null if the shard has no leader
+     * @param tenants the number of tenants that the layout assigns to the shard; {@value #UNKNOWN} for shard 0, which
+     *     has all others
+     */
+    public record ShardStatus(
+            String shard, @Nullable String leader, long term, List<ReplicaStatus> replicas, long tenants) {
+        /** Makes a defensive copy of the list. */
+        public ShardStatus {
+            replicas = List.copyOf(replicas);
+        }
+
+        /** Creates a status without a number of tenants. */
+        public ShardStatus(String shard, @Nullable String leader, long term, List<ReplicaStatus> replicas) {
+            this(shard, leader, term, replicas, UNKNOWN);
+        }
+
+        public ShardStatus withTenants(long count) {
+            return new ShardStatus(shard, leader, term, replicas, count);
+        }
+
+        public Optional<ReplicaStatus> replica(String label) {
+            return replicas.stream().filter(one -> one.id().equals(label)).findFirst();
+        }
+
+        private Map<String, Object> members() {
+            var members = new LinkedHashMap<String, Object>();
+            members.put("shard", shard);
+            members.put("leader", leader);
+            members.put("term", term);
+            if (tenants != UNKNOWN) {
+                members.put("tenants", tenants);
+            }
+            members.put(
+                    "replicas", replicas.stream().map(ReplicaStatus::members).toList());
+            return members;
+        }
+
+        private static ShardStatus of(Json json) {
+            return new ShardStatus(
+                    json.text("shard"),
+                    json.textOrNull("leader"),
+                    json.number("term"),
+                    json.objects("replicas").stream().map(ReplicaStatus::of).toList(),
+                    json.number("tenants", UNKNOWN));
+        }
+    }
+
+    /**
+     * The status of one replica.
+     *
+     * @param role {@value #LEADER}, {@value #FOLLOWER} or {@value #JOINING}; other values denote non-voting
+     *     replicas
+     * @param applied the index of the last log entry applied to the replica's files
+     * @param fsynced the index of the last log entry synced to the replica's disk
+     * @param lagEntries the number of entries by which the replica is behind the leader
+     * @param lagBytes the approximate size of those entries
+     * @param clockAheadSeconds how far the node's wall clock is ahead of the cluster time; null if unknown
+     * @param state {@value #OK}, or a description of a problem or of pending work
+     * @param level the highest feature level that the node supports, or {@link ClusterFeatureLevels#UNKNOWN}
+     */
+    public record ReplicaStatus(
+            String id,
+            String uuid,
+            String address,
+            String role,
+            long applied,
+            long fsynced,
+            long lagEntries,
+            long lagBytes,
+            @Nullable Double clockAheadSeconds,
+            String state,
+            int level,
+            @Nullable MachineInfo machine) {
+        public static final String LEADER = "leader";
+        public static final String FOLLOWER = "follower";
+        /** The role of a node that has been admitted but is not yet a voting member. */
+        public static final String JOINING = "joining";
+
+        public static final String OK = "ok";
+
+        /**
+         * The prefix of the state of a node that must not become the leader because it could not open its acceptors.
+         */
+        public static final String CANNOT_SERVE = "cannot serve JMS and AMQP";
+
+        /** The state of a leader whose engine is still starting. */
+        public static final String OPENING = "opens its queues";
+
+        /** The largest lag that counts as up to date. Under load, some entries are always in flight. */
+        private static final long LAG_ENTRIES_MAX = 200;
+
+        /** Creates a status without information about the node's machine. */
+        public ReplicaStatus(
+                String id,
+                String uuid,
+                String address,
+                String role,
+                long applied,
+                long fsynced,
+                long lagEntries,
+                long lagBytes,
+                @Nullable Double clockAheadSeconds,
+                String state,
+                int level) {
+            this(
+                    id,
+                    uuid,
+                    address,
+                    role,
+                    applied,
+                    fsynced,
+                    lagEntries,
+                    lagBytes,
+                    clockAheadSeconds,
+                    state,
+                    level,
+                    null);
+        }
+
+        /** Returns whether the replica is a voting member and has caught up with the leader. */
+        public boolean isUpToDate() {
+            return (role.equals(LEADER) || role.equals(FOLLOWER)) && lagEntries >= 0 && lagEntries <= LAG_ENTRIES_MAX;
+        }
+
+        /** Returns a copy of this status with the given lag. */
+        public ReplicaStatus withLag(long entries, long bytes) {
+            return new ReplicaStatus(
+                    id,
+                    uuid,
+                    address,
+                    role,
+                    applied,
+                    fsynced,
+                    entries,
+                    bytes,
+                    clockAheadSeconds,
+                    state,
+                    level,
+                    machine);
+        }
+
+        private Map<String, Object> members() {
+            var members = new LinkedHashMap<String, Object>();
+            members.put("id", id);
+            members.put("uuid", uuid);
+            members.put("address", address);
+            members.put("role", role);
+            members.put("applied", applied);
+            members.put("fsynced", fsynced);
+            members.put("lagEntries", lagEntries);
+            members.put("lagBytes", lagBytes);
+            members.put("clockAheadSeconds", clockAheadSeconds);
+            members.put("state", state);
+            members.put("level", level);
+            if (machine != null) {
+                machine.addTo(members);
+            }
+            return members;
+        }
+
+        private static ReplicaStatus of(Json json) {
+            return new ReplicaStatus(
+                    json.text("id"),
+                    json.text("uuid"),
+                    json.text("address"),
+                    json.text("role"),
+                    json.number("applied"),
+                    json.number("fsynced"),
+                    json.number("lagEntries"),
+                    json.number("lagBytes"),
+                    json.doubleOrNull("clockAheadSeconds"),
+                    json.text("state"),
+                    levelOf(json),
+                    MachineInfo.of(json));
+        }
+    }
+
+    /** Makes defensive copies of the lists. */
+    public ClusterStatus {
+        shards = List.copyOf(shards);
+        warnings = List.copyOf(warnings);
+    }
+
+    /** Returns the current feature level and the levels that the nodes support. */
+    public ClusterFeatureLevels levels() {
+        return ClusterFeatureLevels.of(
+                level,
+                shards.stream().flatMap(shard -> shard.replicas().stream()).toList());
+    }
+
+    /** Reads the feature level. Nodes of the first release do not report one. */
+    private static int levelOf(Json json) {
+        return Math.toIntExact(json.number("level", ClusterFeatureLevels.FIRST_LEVEL));
+    }
+
+    /** Returns whether every shard has a leader. */
+    public boolean hasLeader() {
+        return shards.stream().allMatch(shard -> shard.leader() != null);
+    }
+
+    /** Returns the replicas of the given node, one for each shard. */
+    public Stream<ReplicaStatus> replicas(String label) {
+        return shards.stream().flatMap(shard -> shard.replica(label).stream());
+    }
+
+    /**
+     * Parses a serialized response.
+     *
+     * @throws IllegalArgumentException if the bytes are not a valid response
+     */
+    public static ClusterStatus parse(byte[] bytes) {
+        var json = Json.of(Json.parse(bytes));
+        return new ClusterStatus(
+                json.text("cluster"),
+                json.objects("shards").stream().map(ShardStatus::of).toList(),
+                json.texts("warnings"),
+                levelOf(json));
+    }
+
+    public byte[] bytes() {
+        var members = new LinkedHashMap<String, Object>();
+        members.put("cluster", cluster);
+        members.put("shards", shards.stream().map(ShardStatus::members).toList());
+        members.put("warnings", warnings);
+        members.put("level", level);
+        members.put("heldBackBy", levels().heldBackBy());
+        return Json.bytes(members);
+    }
+}

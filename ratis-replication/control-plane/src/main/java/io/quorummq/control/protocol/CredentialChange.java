@@ -1,0 +1,91 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.control.protocol;
+
+import io.quorummq.core.credential.Credential;
+import io.quorummq.core.tenant.TenantName;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An update to a credential. Null components leave the corresponding property unchanged.
+ *
+ * @param roles the complete new list of roles
+ * @param isOlderKeyDropped whether to keep only the newest key; this is applied before a new key is added
+ * @param newKey a key to add; the previous key stays valid
+ * @param near the name whose shard is to serve the credential, or an empty string for its tenant's home shard
+ * @param isConfirmed whether the credential moves even if it leaves transactions or MQTT sessions behind
+ */
+public record CredentialChange(
+        @Nullable List<String> roles,
+        boolean isOlderKeyDropped,
+        @Nullable String newKey,
+        @Nullable String near,
+        boolean isConfirmed) {
+    /** Creates an update that is rejected if it would leave state behind on the credential's shard. */
+    public CredentialChange(
+            @Nullable List<String> roles, boolean isOlderKeyDropped, @Nullable String newKey, @Nullable String near) {
+        this(roles, isOlderKeyDropped, newKey, near, false);
+    }
+
+    /** Creates an update that leaves the credential on its shard. */
+    public CredentialChange(@Nullable List<String> roles, boolean isOlderKeyDropped, @Nullable String newKey) {
+        this(roles, isOlderKeyDropped, newKey, null);
+    }
+
+    /** Extracts the update from a request. */
+    public static CredentialChange of(ClusterRequest request) {
+        var arguments = request.arguments();
+        return new CredentialChange(
+                roles(request),
+                arguments.containsKey(ClusterRequest.DROP_OLDER_KEY),
+                arguments.get(ClusterRequest.SECRET_KEY),
+                arguments.get(ClusterRequest.NEAR),
+                arguments.containsKey(ClusterRequest.CONFIRMED));
+    }
+
+    /** Returns the roles listed in a request, or null if the request has no roles argument. */
+    public static @Nullable List<String> roles(ClusterRequest request) {
+        var roles = request.arguments().get(ClusterRequest.ROLES);
+        return roles == null
+                ? null
+                : Arrays.stream(roles.split(",", -1))
+                        .filter(role -> !role.isEmpty())
+                        .toList();
+    }
+
+    /** Creates the request that applies this update to the given credential. */
+    public ClusterRequest request(String secretId) {
+        var command = near == null
+                ? ClusterRequest.of(ClusterRequest.CREDENTIAL_SET)
+                : ClusterRequest.of(ClusterRequest.CREDENTIAL_SET_NEAR).with(ClusterRequest.NEAR, near);
+        var request = command.with(ClusterRequest.SECRET_ID, secretId);
+        if (roles != null) {
+            request = request.with(ClusterRequest.ROLES, String.join(",", roles));
+        }
+        if (isOlderKeyDropped) {
+            request = request.with(ClusterRequest.DROP_OLDER_KEY, "");
+        }
+        if (isConfirmed) {
+            request = request.with(ClusterRequest.CONFIRMED, "true");
+        }
+        return newKey == null ? request : request.with(ClusterRequest.SECRET_KEY, newKey);
+    }
+
+    /**
+     * Returns the updated credential, or throws {@link io.quorummq.core.credential.CredentialException} if the update
+     * is invalid.
+     */
+    public Credential applyTo(Credential before) {
+        return applyTo(before, tenant -> false);
+    }
+
+    /** Works like {@link #applyTo(Credential)} in a cluster that has the given tenants. */
+    public Credential applyTo(Credential before, Predicate<TenantName> tenants) {
+        var after = roles == null ? before : before.withRoles(roles);
+        after = near == null ? after : after.withNear(near, tenants);
+        after = isOlderKeyDropped ? after.withoutOlderKey() : after;
+        return newKey == null ? after : after.withKey(newKey);
+    }
+}

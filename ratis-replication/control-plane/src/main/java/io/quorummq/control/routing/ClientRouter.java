@@ -1,0 +1,121 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.control.routing;
+
+import io.quorummq.control.shard.Shard;
+import io.quorummq.core.artemis.gateway.Gateway;
+import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.replication.identity.Member;
+import io.quorummq.replication.leadership.ReplicaLag;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/** Observes the shards on a dedicated thread, and keeps the routes of the gateway and the node's readiness up to date. */
+public final class ClientRouter implements AutoCloseable {
+    /** Raft announces a new leader, but not the loss of one. */
+    private static final Duration PERIOD = Duration.ofMillis(100);
+
+    private final IntSupplier shardCount;
+    private final Gateway gateway;
+    private final RelayPortService relayPorts;
+    private final LongSupplier nanoTicker;
+    private final NodeReadiness readiness;
+    private final List<ShardRoute> routes = new CopyOnWriteArrayList<>();
+    private final ScheduledExecutorService timer = new ScheduledThreadPoolExecutor(
+            1, new DaemonThreadFactory("client-router"), new ThreadPoolExecutor.DiscardPolicy());
+    private volatile boolean isReady;
+
+    /**
+     * Creates a router without shards.
+     *
+     * @param shardCount supplies the number of the cluster's shards, including those that have not been added here yet
+     */
+    public ClientRouter(IntSupplier shardCount, Gateway gateway, RelayPortService relayPorts, LongSupplier nanoTicker) {
+        this.shardCount = shardCount;
+        this.gateway = gateway;
+        this.relayPorts = relayPorts;
+        this.nanoTicker = nanoTicker;
+        readiness = new NodeReadiness(nanoTicker);
+    }
+
+    /** Adds a shard, which need not be open yet. */
+    public void add(Shard shard) {
+        routes.add(new ShardRoute(shard, gateway, this::check, nanoTicker));
+        updateAtNextChange(shard);
+    }
+
+    /** Starts observing. */
+    public void start() {
+        BackgroundTasks.every(timer, PERIOD, this::update);
+    }
+
+    private void updateAtNextChange(Shard shard) {
+        BackgroundTasks.whenDone(shard.nextChange(), (changed, failure) -> {
+            updateAtNextChange(shard);
+            updateSoon();
+        });
+    }
+
+    private CompletableFuture<RelayCheck> check(Member leader) {
+        var check = relayPorts.check(leader);
+        BackgroundTasks.whenDone(check, (result, failure) -> updateSoon());
+        return check;
+    }
+
+    private void updateSoon() {
+        BackgroundTasks.after(timer, Duration.ZERO, this::update);
+    }
+
+    /** Brings the routes and the readiness up to date before it returns. */
+    public synchronized void update() {
+        if (timer.isShutdown()) {
+            return;
+        }
+        var states = new ArrayList<NodeReadiness.ReplicaState>();
+        routes.forEach(route -> states.add(route.update()));
+        if (shardCount.getAsInt() > states.size()) {
+            states.add(NodeReadiness.ReplicaState.CATCHING_UP);
+        }
+        isReady = readiness.update(states) && gateway.portProblems().isEmpty();
+    }
+
+    /**
+     * Closes the connections that vanished members relayed to this node. Must be called about once per second.
+     *
+     * @param unreachable the nodes that do not respond to this one, which counts where a node has no replica
+     */
+    public void closeConnectionsOfVanishedMembers(List<ReplicaLag> unreachable) {
+        routes.forEach(route -> route.closeConnectionsOfVanishedMembers(unreachable));
+    }
+
+    /** Returns whether this node has caught up, is in contact with a majority, and has lost none of its client ports to another program. Does not block. */
+    public boolean isReady() {
+        return isReady;
+    }
+
+    /** Returns why this node cannot relay connections to a leader, and why other nodes cannot relay theirs to it. */
+    public List<String> warnings() {
+        return Stream.concat(
+                        routes.stream().flatMap(route -> route.warning().stream()),
+                        gateway.relayProblem().stream()
+                                .map(reason -> "other nodes cannot relay client connections to this node: " + reason))
+                .toList();
+    }
+
+    /** Stops accepting and relaying connections. Connections to this node's engines stay open until they stop. */
+    @Override
+    public synchronized void close() {
+        isReady = false;
+        timer.shutdownNow();
+        routes.forEach(ShardRoute::close);
+    }
+}

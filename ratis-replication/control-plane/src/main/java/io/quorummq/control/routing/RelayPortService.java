@@ -1,0 +1,85 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.control.routing;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorummq.core.artemis.gateway.Gateway;
+import io.quorummq.core.artemis.gateway.RelaySettings;
+import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.replication.identity.Member;
+import io.quorummq.replication.peer.NodeAddress;
+import io.quorummq.replication.peer.PeerClient;
+import io.quorummq.replication.peer.PeerRejectedException;
+import io.quorummq.replication.peer.PeerService;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Opens this node's relay port, names it to other nodes, and checks theirs. The response is the port number in decimal,
+ * or a text that names the port and says why it is not open.
+ */
+public final class RelayPortService implements PeerService {
+    private static final String NAME = "relay-port";
+    private static final Duration RESPONSE_MAX = Duration.ofSeconds(3);
+
+    /** How every release rejects a call to a service that it does not have. */
+    private static final String UNKNOWN_SERVICE = "has no service";
+
+    private final Gateway gateway;
+    private final RelaySettings settings;
+    private final PeerClient peers;
+
+    public RelayPortService(Gateway gateway, RelaySettings settings, PeerClient peers) {
+        this.gateway = gateway;
+        this.settings = settings;
+        this.peers = peers;
+    }
+
+    /** Opens the relay port unless that was already done. A single node does so only when another node has joined. */
+    public void open() {
+        gateway.openRelayPort(settings);
+    }
+
+    @Override
+    public String name() {
+        return NAME;
+    }
+
+    @Override
+    public CompletableFuture<byte[]> call(byte[] request) {
+        open();
+        var port = gateway.relayPort();
+        var response = port.isPresent()
+                ? Integer.toString(port.getAsInt())
+                : gateway.relayProblem().orElse("the relay port: the node is stopping");
+        return CompletableFuture.completedFuture(response.getBytes(UTF_8));
+    }
+
+    /** Asks the leader for its relay port and connects to it. The future never fails. */
+    CompletableFuture<RelayCheck> check(Member leader) {
+        open();
+        return peers.call(leader.peerAddress(), NAME, new byte[0], RESPONSE_MAX)
+                .thenCompose(response -> probe(leader, new String(response, UTF_8)))
+                .exceptionally(failure -> failed(leader, FutureFailure.cause(failure)));
+    }
+
+    private CompletableFuture<RelayCheck> probe(Member leader, String response) {
+        if (!response.matches("\\d{1,5}")) {
+            return CompletableFuture.completedFuture(
+                    new RelayCheck.Unreachable("the leader " + leader.label() + " has not opened " + response));
+        }
+        var endpoint = new NodeAddress(leader.host(), Integer.parseInt(response));
+        return gateway.probe(endpoint.host(), endpoint.port())
+                .thenApply(failure -> failure.isEmpty()
+                        ? new RelayCheck.Reachable(endpoint.port())
+                        : new RelayCheck.Unreachable("the relay port " + endpoint + " of the leader " + leader.label()
+                                + " is unreachable (" + failure.get() + "); check that the firewall allows it"));
+    }
+
+    private static RelayCheck failed(Member leader, Throwable failure) {
+        var reason = String.valueOf(failure.getMessage());
+        return failure instanceof PeerRejectedException && reason.contains(UNKNOWN_SERVICE)
+                ? new RelayCheck.Unsupported()
+                : new RelayCheck.NoResponse("the leader " + leader.label() + " did not name its relay port: " + reason);
+    }
+}

@@ -1,0 +1,147 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.control.shard;
+
+import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.artemis.QueuePlugin;
+import io.quorummq.core.artemis.configuration.BrokerConfiguration;
+import io.quorummq.core.artemis.configuration.EngineSettings;
+import io.quorummq.core.artemis.engine.EmbeddedArtemis;
+import io.quorummq.core.artemis.feature.outbox.OutboxEngine;
+import io.quorummq.core.artemis.gateway.Gateway;
+import io.quorummq.core.artemis.reload.ConfigurationReloader;
+import io.quorummq.core.artemis.split.LoadSampler;
+import io.quorummq.core.artemis.split.SplitCheck;
+import io.quorummq.core.artemis.storage.Storage;
+import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.memory.MemoryAlarm;
+import io.quorummq.core.memory.MemoryBudget;
+import io.quorummq.core.push.PushListener;
+import io.quorummq.core.queue.Broker;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The broker of one leadership term: the engine running on the stored files, with its queues, leases, timers and
+ * acceptors. Callers must not cache it; they obtain an {@code Optional} of it for each use.
+ */
+public final class ActiveBroker implements AutoCloseable {
+    private static final Duration ABANDON_MAX = Duration.ofSeconds(10);
+
+    private final EmbeddedArtemis engine;
+    private @Nullable PushListener pusher;
+    private @Nullable Gateway gateway;
+    private int shard;
+    private volatile Runnable afterClose = () -> {};
+
+    /** Creates the broker without starting it. */
+    public ActiveBroker(
+            BrokerConfiguration configuration,
+            MemoryBudget budget,
+            MemoryAlarm alarm,
+            Storage storage,
+            Credentials credentials,
+            InstantSource clock,
+            SecureRandom random,
+            FeatureLevel level) {
+        engine = new EmbeddedArtemis(
+                configuration,
+                EngineSettings.of(configuration.pluginSettings(new QueuePlugin()), budget),
+                alarm,
+                storage,
+                credentials,
+                clock,
+                random,
+                level);
+    }
+
+    /**
+     * Sets the listener that delivers pending messages to HTTP endpoints. Must be called before the broker is started.
+     */
+    public void pushTo(PushListener listener) {
+        pusher = listener;
+    }
+
+    /**
+     * Makes the broker take its connections from the gateway instead of opening ports. Must be called before the broker
+     * is started.
+     */
+    public void serveBehind(Gateway nodeGateway, int shardNumber) {
+        shard = shardNumber;
+        gateway = nodeGateway;
+    }
+
+    /** Starts the broker and returns once JMS and AMQP clients can connect. */
+    public void start() {
+        if (gateway == null) {
+            engine.start();
+        } else {
+            engine.start(gateway, shard);
+        }
+        if (pusher != null) {
+            engine.pushTo(pusher);
+        }
+    }
+
+    public Broker broker() {
+        return engine.broker();
+    }
+
+    public OutboxEngine outboxes() {
+        return engine.outboxes();
+    }
+
+    public SplitCheck splitCheck() {
+        return engine.splitCheck();
+    }
+
+    public LoadSampler loadSampler() {
+        return engine.loadSampler();
+    }
+
+    public ConfigurationReloader reloader() {
+        return engine.reloader();
+    }
+
+    /** Sets an action that runs during a graceful stop, when the last client is gone but the outboxes still work. */
+    public void afterLastClient(Runnable action) {
+        engine.afterLastClient(action);
+    }
+
+    /** Sets an action that runs after a graceful stop, while the leader can still write to the log. */
+    public void afterClose(Runnable action) {
+        afterClose = action;
+    }
+
+    public void catchUp() {
+        engine.catchUp();
+    }
+
+    public boolean isActive() {
+        return engine.isActive();
+    }
+
+    /** Returns the port on which an acceptor listens. */
+    public int port(String acceptor) {
+        return engine.port(acceptor);
+    }
+
+    public void closeConnectionsOf(String secretId) {
+        engine.closeConnectionsOf(secretId);
+    }
+
+    /** Stops the broker gracefully, after completing and persisting the operations in progress. */
+    @Override
+    public void close() {
+        engine.close();
+        afterClose.run();
+    }
+
+    /**
+     * Closes all connections immediately and stops without writing anything. Called when this node has lost leadership.
+     */
+    void abandon() {
+        engine.abandon(ABANDON_MAX);
+    }
+}

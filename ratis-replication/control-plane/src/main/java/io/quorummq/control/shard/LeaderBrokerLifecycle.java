@@ -1,0 +1,124 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.control.shard;
+
+import io.quorummq.replication.leadership.LeaderFiles;
+import io.quorummq.replication.leadership.Leadership;
+import io.quorummq.replication.leadership.LeadershipHandler;
+import io.quorummq.replication.state.StoreState;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs a broker while this node is the leader. A new {@link ActiveBroker} is created for each leadership term. */
+public final class LeaderBrokerLifecycle implements LeadershipHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderBrokerLifecycle.class);
+
+    private final int shard;
+    private final Supplier<StoreState> state;
+    private final BrokerPreparer activation;
+    private final ChangeNotifier change;
+    private final LongSupplier nanoTicker;
+    private final CompletableFuture<Void> first = new CompletableFuture<>();
+    private volatile @Nullable LeaderContext serving;
+    private volatile Duration lastActivation = Duration.ZERO;
+
+    /** The leadership, files and broker of the term in which this node is currently serving. */
+    public record LeaderContext(Leadership leadership, LeaderFiles files, ActiveBroker broker) {}
+
+    /** Creates the broker of a new leader without starting it, after writing any files that must exist first. */
+    public interface BrokerPreparer {
+        ActiveBroker prepare(LeaderFiles files) throws Exception;
+    }
+
+    LeaderBrokerLifecycle(
+            int shard,
+            Supplier<StoreState> state,
+            BrokerPreparer activation,
+            ChangeNotifier change,
+            LongSupplier nanoTicker) {
+        this.shard = shard;
+        this.state = state;
+        this.activation = activation;
+        this.change = change;
+        this.nanoTicker = nanoTicker;
+    }
+
+    /** Returns the current leader context, if this node is serving. Callers must not cache the result. */
+    Optional<LeaderContext> serving() {
+        return Optional.ofNullable(serving);
+    }
+
+    /** Returns a future that completes when this node first starts serving, or fails if its first attempt fails. */
+    public CompletableFuture<Void> firstActivation() {
+        return first;
+    }
+
+    /** Returns how long the most recent activation took, from becoming the leader to serving clients. */
+    public Duration lastActivation() {
+        return lastActivation;
+    }
+
+    @Override
+    public void becomeLeader(Leadership leadership) throws Exception {
+        var begun = nanoTicker.getAsLong();
+        var files = new LeaderFiles(leadership, state.get().store());
+        try {
+            var broker = activation.prepare(files);
+            broker.start();
+            serving = new LeaderContext(leadership, files, broker);
+        } catch (Exception | Error e) {
+            first.completeExceptionally(e);
+            throw e;
+        }
+        lastActivation = Duration.ofNanos(nanoTicker.getAsLong() - begun);
+        LOG.info(
+                "Serving as the leader{} in term {}; activation took {} ms",
+                shard == 0 ? "" : " of shard " + shard,
+                leadership.term(),
+                lastActivation.toMillis());
+        first.complete(null);
+        change.signal();
+    }
+
+    /**
+     * Steps down if the engine has stopped unexpectedly. Such an engine cannot resume, so the next leader recovers from
+     * the replicated files.
+     */
+    public void stepDownIfEngineStopped() {
+        var now = serving;
+        if (now != null && !now.broker().isActive() && now.equals(serving)) {
+            now.leadership().log().fence("the engine stopped unexpectedly; see the preceding log entries");
+        }
+    }
+
+    @Override
+    public void prepareToStepDown(Leadership leadership) {
+        end(ActiveBroker::close);
+    }
+
+    @Override
+    public void loseLeadership(Leadership leadership) {
+        end(ActiveBroker::abandon);
+    }
+
+    @Override
+    public void leaderChanged() {
+        change.signal();
+    }
+
+    /** Stops the broker, after first making it inaccessible to callers. */
+    private void end(Consumer<ActiveBroker> way) {
+        var last = serving;
+        serving = null;
+        change.signal();
+        if (last != null) {
+            way.accept(last.broker());
+        }
+    }
+}

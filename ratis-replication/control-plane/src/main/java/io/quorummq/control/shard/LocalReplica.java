@@ -1,0 +1,117 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.control.shard;
+
+import io.quorummq.core.ConfigurationException;
+import io.quorummq.replication.consensus.RaftMember;
+import io.quorummq.replication.consensus.ShardId;
+import io.quorummq.replication.state.BackgroundScrubber;
+import io.quorummq.replication.state.StoreState;
+import io.quorummq.replication.store.LocalDisk;
+import io.quorummq.replication.store.StoreSettings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The files and the Raft member of a shard on this node. They exist from when a replica is placed here until it leaves. */
+final class LocalReplica {
+    private static final Logger LOG = LoggerFactory.getLogger(LocalReplica.class);
+    private static final Duration SCRUB_REST = Duration.ofHours(1);
+
+    private final ShardId id;
+    private final StoreState state;
+    private final BackgroundScrubber scrubbing;
+    private final ReplicaRepair repair;
+    private @Nullable RaftMember created;
+    private volatile @Nullable RaftMember member;
+
+    /** Creates the replica's directory if it is missing, but opens nothing. */
+    LocalReplica(ReplicaSpec spec, long scrubBytesPerSecond, InstantSource wall, Executor threads) {
+        id = spec.id();
+        state = new StoreState(id.name(), disk(id, spec.data()), StoreSettings.DEFAULT);
+        scrubbing = new BackgroundScrubber(
+                id.name(),
+                state::store,
+                new BackgroundScrubber.ScrubRate(scrubBytesPerSecond, SCRUB_REST),
+                wall,
+                System::nanoTime,
+                state.damage()::report);
+        repair =
+                new ReplicaRepair(() -> member().filter(RaftMember::isOpen), state.damage(), threads, System::nanoTime);
+    }
+
+    private static LocalDisk disk(ShardId id, Path data) {
+        try {
+            return new LocalDisk(id.filesDirectory(data));
+        } catch (IOException e) {
+            throw new ConfigurationException(
+                    "cannot open the replicated files in this node's data directory " + data + ": " + e, e);
+        }
+    }
+
+    /** Opens the Raft member. It registers peer services, so an attempt that follows a failure uses the same one. */
+    void open(Supplier<RaftMember> factory, RaftMember.StartupMode mode) throws IOException {
+        if (created == null) {
+            created = factory.get();
+        }
+        created.open(mode);
+        member = created;
+        scrubbing.start();
+    }
+
+    Optional<RaftMember> member() {
+        return Optional.ofNullable(member);
+    }
+
+    StoreState state() {
+        return state;
+    }
+
+    BackgroundScrubber scrubbing() {
+        return scrubbing;
+    }
+
+    ReplicaRepair repair() {
+        return repair;
+    }
+
+    /** Closes the replica, so that its files can be deleted and another can take its place. */
+    void discard() throws IOException {
+        scrubbing.close();
+        if (created != null) {
+            created.discard();
+        }
+    }
+
+    /** Transfers leadership if this node is the leader, and stops participating in the Raft group. */
+    void close() {
+        member().ifPresent(here -> {
+            retire(here);
+            try {
+                here.close();
+            } catch (IOException e) {
+                LOG.error("Failed to close the Raft member of shard {} cleanly; the shutdown continues", id.name(), e);
+            }
+        });
+        scrubbing.close();
+    }
+
+    private static void retire(RaftMember member) {
+        try {
+            member.retire().get(30, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.warn("Leadership transfer did not complete in time; shutting down anyway");
+        }
+    }
+}

@@ -1,0 +1,74 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.control.shard;
+
+import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.file.DurableFile;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * Records how far this node's replica of a data shard has come. The file is outside the shard's directory, so that a
+ * replica whose directory was lost or deleted is never mistaken for a new one, which could vote twice in one term.
+ *
+ * @param replica the replica's UUID; empty if it has that of its node, as the founders of a shard do
+ */
+public record ReplicaMarker(State state, Optional<UUID> replica) {
+    /** The state of a replica. */
+    public enum State {
+        /** This node has never had a replica of the shard. */
+        NEW,
+        /** The replica has never been opened, and its files come from a backup. */
+        RESTORED,
+        /** The replica is being created to join the existing shard. */
+        JOINING,
+        /** The replica's Raft vote is on disk. */
+        STARTED,
+        /** The replica has left the shard for good, and its files can be deleted. */
+        LEFT
+    }
+
+    public static ReplicaMarker read(Path data, int shard) {
+        var file = file(data, shard);
+        var text = file.read();
+        if (text.isEmpty()) {
+            return new ReplicaMarker(State.NEW, Optional.empty());
+        }
+        var words = List.of(text.get().strip().split(" ", 2));
+        try {
+            var state = State.valueOf(words.get(0).toUpperCase(Locale.ROOT));
+            if (state == State.NEW) {
+                throw new IllegalArgumentException("a new replica has no marker");
+            }
+            return new ReplicaMarker(
+                    state, words.stream().skip(1).map(UUID::fromString).findFirst());
+        } catch (IllegalArgumentException e) {
+            throw new ConfigurationException(file + " is damaged or was written by a newer version of QuorumMQ", e);
+        }
+    }
+
+    /** Makes the replica form its Raft group with the initial members of the new cluster. */
+    public static void markRestored(Path data, int shard) {
+        new ReplicaMarker(State.RESTORED, Optional.empty()).write(data, shard);
+    }
+
+    /** Undoes {@link #markRestored}, because the restored files are about to be deleted. */
+    public static void clear(Path data, int shard) {
+        file(data, shard).delete();
+    }
+
+    public ReplicaMarker at(State next) {
+        return new ReplicaMarker(next, replica);
+    }
+
+    public void write(Path data, int shard) {
+        var id = replica.map(uuid -> " " + uuid).orElse("");
+        file(data, shard).write(state.name().toLowerCase(Locale.ROOT) + id + "\n");
+    }
+
+    private static DurableFile file(Path data, int shard) {
+        return new DurableFile(data.resolve("replica-" + shard));
+    }
+}

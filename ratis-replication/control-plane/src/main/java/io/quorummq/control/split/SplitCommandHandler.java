@@ -1,0 +1,249 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.control.split;
+
+import io.quorummq.control.layout.Layout;
+import io.quorummq.control.layout.MetadataPropagation;
+import io.quorummq.control.layout.ReplicatedLayout;
+import io.quorummq.control.layout.ShardSplit;
+import io.quorummq.control.layout.ShardSplit.Trigger;
+import io.quorummq.control.placement.FounderProvider;
+import io.quorummq.control.placement.NewShardCheck;
+import io.quorummq.control.placement.NewShardRules;
+import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.Json;
+import io.quorummq.control.protocol.SplitCopyReport;
+import io.quorummq.control.protocol.SplitStatus;
+import io.quorummq.control.protocol.SplitStep;
+import io.quorummq.control.shard.Shard;
+import io.quorummq.control.shard.Shards;
+import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.LineSanitizer;
+import io.quorummq.core.tenant.NameRange;
+import io.quorummq.core.tenant.TenantName;
+import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.core.thread.Futures;
+import io.quorummq.replication.identity.Member;
+import io.quorummq.replication.leadership.LeaderFiles;
+import io.quorummq.replication.peer.PeerClient;
+import io.quorummq.replication.peer.PeerRejectedException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Executes the commands that start a split and that report on the last one. */
+public record SplitCommandHandler(
+        Shards shards,
+        ReplicatedLayout layout,
+        FeatureLevel level,
+        NewShardCheck newShardCheck,
+        FounderProvider founderProvider,
+        MetadataPropagation propagation,
+        PeerClient peers) {
+    private static final Logger LOG = LoggerFactory.getLogger(SplitCommandHandler.class);
+
+    /** Asks a shard's leader whether the split in the argument {@link NodeCopies#PLAN} is possible. */
+    private static final String CHECK = "split-check";
+
+    private static final Duration ESTIMATE_MAX = Duration.ofSeconds(10);
+    private static final int SHOWN_CHARACTERS_MAX = 80;
+    private static final int BOUND_CHARACTERS_MAX = 256;
+
+    /** Registers the commands. Must be called before the node starts. */
+    public void register() {
+        var commands = shards.metadata().commands();
+        commands.onLeader(ClusterRequest.SHARD_SPLIT, (request, serving) -> split(request, serving.files()));
+        commands.onReplica(ClusterRequest.SHARD_SPLIT_STATUS, request -> status());
+        shards.forEachCurrentAndFuture(SplitCommandHandler::registerCheck);
+    }
+
+    private static void registerCheck(Shard shard) {
+        shard.commands().onLeader(CHECK, (request, serving) -> {
+            var split = ShardSplit.parse(request.argument(NodeCopies.PLAN));
+            var obstacle = SourcePreparation.obstacle(split, shard, serving);
+            if (obstacle.isPresent()) {
+                throw new PeerRejectedException(obstacle.get());
+            }
+            return CompletableFuture.completedFuture(Json.bytes(Map.of()));
+        });
+    }
+
+    private CompletableFuture<byte[]> split(ClusterRequest request, LeaderFiles files) throws PeerRejectedException {
+        var arguments = request.arguments();
+        var subject = new Subject(
+                tenantIn(request),
+                Optional.ofNullable(arguments.get(ClusterRequest.RANGE)).map(NameRange::parse),
+                arguments.containsKey(ClusterRequest.CONFIRMED) ? Trigger.CONFIRMED : Trigger.MANUAL);
+        return start(subject, arguments.containsKey(ClusterRequest.DRY_RUN), files)
+                .thenApply(SplitStatus::bytes);
+    }
+
+    /**
+     * Starts an automatic split on shard 0's leader. The future completes when all nodes know of the split, and fails
+     * with a {@link PeerRejectedException} if it is not possible.
+     *
+     * @param range the names to move, or null to move the whole tenant
+     */
+    public CompletableFuture<SplitStatus> startAutomatic(
+            TenantName tenant, @Nullable NameRange range, LeaderFiles files) {
+        try {
+            return start(new Subject(tenant, Optional.ofNullable(range), Trigger.AUTOMATIC), false, files);
+        } catch (PeerRejectedException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private CompletableFuture<SplitStatus> start(Subject subject, boolean isDryRun, LeaderFiles files)
+            throws PeerRejectedException {
+        var planned = layout.current();
+        NewShardRules.requireAllowed(level, planned);
+        subject.requireShortBounds();
+        return founderProvider.foundersFor(subject.sourceIn(planned)).thenCompose(founders -> {
+            var split = subject.plan(planned, founders);
+            requireNoMove(split, planned);
+            return check(split)
+                    .thenCompose(copies -> isDryRun
+                            ? CompletableFuture.completedFuture(statusOf(split, SplitStep.PLANNED, copies))
+                            : begin(split, planned, files)
+                                    .thenApply(known -> statusOf(split, SplitStep.COPYING, copies)));
+        });
+    }
+
+    private CompletableFuture<List<SplitCopyReport>> check(ShardSplit split) {
+        return shards.execute(split.source(), ClusterRequest.of(CHECK).with(NodeCopies.PLAN, split.text()))
+                .thenCompose(possible -> estimate(split))
+                .thenCompose(copies ->
+                        newShardCheck.check(split.target(), split.founders()).thenApply(free -> copies));
+    }
+
+    private CompletableFuture<?> begin(ShardSplit split, Layout planned, LeaderFiles files) {
+        return layout.update(files, before -> {
+                    NewShardRules.requireUnchanged(planned, before, shards.metadata(), split.founders());
+                    requireNoMove(split, before);
+                    if (split.isAutomatic()) {
+                        requireAutomaticSplits(before);
+                    }
+                    return before.withSplit(split);
+                })
+                .thenCompose(started -> {
+                    LOG.info(
+                            "Starting to split {} from shard {} into shard {}",
+                            split.subject(),
+                            split.source(),
+                            split.target());
+                    return propagation.awaitAllNodes();
+                });
+    }
+
+    private void requireAutomaticSplits(Layout now) {
+        if (!now.policy().autoSplit().isOn()
+                || now.policy().isPausedAt(shards.metadata().clock().millis())
+                || !now.moves().isEmpty()) {
+            throw new CompletionException(new PeerRejectedException(
+                    "automatic splits have been turned off or paused, or a replica is being moved"));
+        }
+    }
+
+    private static void requireNoMove(ShardSplit split, Layout now) {
+        if (split.source() > 0 && now.dataShard(split.source()).move().isPresent()) {
+            throw new CompletionException(new PeerRejectedException("a replica of shard " + split.source()
+                    + " is being moved: try again when 'quorummq cluster plan' no longer shows that move"));
+        }
+    }
+
+    private static TenantName tenantIn(ClusterRequest request) throws PeerRejectedException {
+        var name = request.argument(ClusterRequest.TENANT);
+        if (!TenantName.isValid(name)) {
+            throw new PeerRejectedException("tenant is '" + LineSanitizer.of(name, SHOWN_CHARACTERS_MAX)
+                    + "'; allowed: a tenant that 'quorummq tenant list' shows");
+        }
+        return new TenantName(name);
+    }
+
+    private CompletableFuture<List<SplitCopyReport>> estimate(ShardSplit split) {
+        var request = ClusterRequest.of(NodeCopies.ESTIMATE).with(NodeCopies.PLAN, split.text());
+        return Futures.allOf(
+                split.founders().stream().map(node -> estimate(node, request)).toList());
+    }
+
+    private CompletableFuture<SplitCopyReport> estimate(Member node, ClusterRequest request) {
+        return peers.call(node.peerAddress(), ClusterRequest.SERVICE, request.bytes(), ESTIMATE_MAX)
+                .thenApply(SplitCopyReport::parse)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        new PeerRejectedException("node " + node.label() + " cannot take part in the split: "
+                                + FutureFailure.cause(failure).getMessage())));
+    }
+
+    private CompletableFuture<byte[]> status() throws PeerRejectedException {
+        var split = layout.current()
+                .lastSplit()
+                .orElseThrow(() -> new PeerRejectedException("this node knows of no shard split"));
+        var asked = split.step() == SplitStep.COPYING ? split.founders() : List.<Member>of();
+        return Futures.allOf(asked.stream()
+                        .map(node -> CopyPoll.ask(peers, node, split)
+                                .handle((report, failure) -> Optional.ofNullable(report)))
+                        .toList())
+                .thenApply(reports -> statusOf(
+                                split,
+                                stepOf(split),
+                                reports.stream().flatMap(Optional::stream).toList())
+                        .bytes());
+    }
+
+    /** Returns the state of the cluster's last split, without asking other nodes. */
+    public Optional<SplitStatus> lastSplit() {
+        return layout.current().lastSplit().map(split -> statusOf(split, stepOf(split), List.of()));
+    }
+
+    private SplitStep stepOf(ShardSplit split) {
+        return SplitCoordinator.stepOf(shards, split);
+    }
+
+    private static SplitStatus statusOf(ShardSplit split, SplitStep step, List<SplitCopyReport> copies) {
+        return new SplitStatus(
+                split.number(),
+                split.tenant().value(),
+                split.range(),
+                split.source(),
+                split.target(),
+                step,
+                split.reason(),
+                copies);
+    }
+
+    /** The tenant or range that is to move, and who has asked for that. */
+    private record Subject(TenantName tenant, Optional<NameRange> range, Trigger trigger) {
+        void requireShortBounds() throws PeerRejectedException {
+            var length = range.map(names -> Math.max(
+                            names.from().length(), names.to().orElse("").length()))
+                    .orElse(0);
+            if (length > BOUND_CHARACTERS_MAX) {
+                throw new PeerRejectedException(
+                        "a bound of the range has " + length + " characters; allowed: at most " + BOUND_CHARACTERS_MAX);
+            }
+        }
+
+        /** Returns the shard on which the range begins. That shard checks whether it has all of the range. */
+        int sourceIn(Layout now) {
+            return range.map(names -> now.shardOf(tenant, names.from())).orElseGet(() -> now.shardOf(tenant));
+        }
+
+        ShardSplit plan(Layout now, List<Member> founders) {
+            return new ShardSplit(
+                    now.lastSplit().map(ShardSplit::number).orElse(0L) + 1,
+                    tenant,
+                    sourceIn(now),
+                    now.shardCount(),
+                    SplitStep.COPYING,
+                    founders,
+                    "",
+                    range,
+                    trigger);
+        }
+    }
+}

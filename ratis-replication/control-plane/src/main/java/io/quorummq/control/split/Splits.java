@@ -1,0 +1,173 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.control.split;
+
+import io.quorummq.control.layout.ReplicatedLayout;
+import io.quorummq.control.layout.ShardSplit;
+import io.quorummq.control.protocol.SplitStep;
+import io.quorummq.control.shard.Shard;
+import io.quorummq.control.shard.Shards;
+import io.quorummq.replication.identity.RetrySleeper;
+import io.quorummq.replication.installation.DiskSpace;
+import io.quorummq.replication.leadership.LeaderFiles;
+import io.quorummq.replication.peer.PeerClient;
+import io.quorummq.replication.peer.PeerRejectedException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * This node's part in the splits of its cluster. A split takes these steps:
+ *
+ * <ol>
+ *   <li>Shard 0's leader records it in the layout, which reserves the new shard's number ({@link SplitCommandHandler}).
+ *   <li>Each founder of the new shard copies its replica of the source shard, over and over ({@link NodeCopies}).
+ *   <li>The source shard's leader stops its engine and writes "prepared" ({@link SourcePreparation}).
+ *   <li>The nodes seal their copies. The next leader writes "done" if a majority reports the same hash, and otherwise
+ *       "cancelled" ({@link SplitActivation}). This one entry decides.
+ *   <li>The layout gets the new shard and the hash ({@link SplitCoordinator}), and the nodes open their copies.
+ *   <li>The leader of each side deletes the other side's data before it starts an engine.
+ * </ol>
+ */
+public final class Splits implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Splits.class);
+
+    private final Shards shards;
+    private final ReplicatedLayout layout;
+    private final PeerClient peers;
+    private final Path data;
+    private final LongSupplier nanoTicker;
+    private final NodeCopies copies;
+    private final SplitActivation activation;
+    private final SplitCoordinator coordinator;
+    private final SplitLoop copying;
+    private final SplitLoop coordinating = new SplitLoop("split-coordinator", this::coordinate);
+    private volatile Runnable openNewShards = () -> {};
+    private volatile boolean mayHaveCopies = true;
+    private @Nullable SourcePreparation preparation;
+
+    /**
+     * Creates the component, which does nothing until the layout names a split.
+     *
+     * @param node the label of this node
+     * @param data the node's data directory
+     */
+    public Splits(
+            String node,
+            Shards shards,
+            ReplicatedLayout layout,
+            PeerClient peers,
+            Path data,
+            DiskSpace space,
+            int journalFileBytes,
+            LongSupplier nanoTicker) {
+        this.shards = shards;
+        this.layout = layout;
+        this.peers = peers;
+        this.data = data;
+        this.nanoTicker = nanoTicker;
+        copies = new NodeCopies(node, shards, layout, data, space, nanoTicker);
+        activation = new SplitActivation(layout, peers, journalFileBytes, nanoTicker, RetrySleeper.real());
+        coordinator = new SplitCoordinator(shards, layout);
+        copying = new SplitLoop("split-copy", this::copy);
+    }
+
+    /**
+     * Registers the commands on shard 0.
+     *
+     * @param opener opens this node's replicas of the shards that the layout has gained, in the background
+     * @param isBackingUp tells whether this node is writing a backup
+     */
+    public void register(Runnable opener, BooleanSupplier isBackingUp) {
+        openNewShards = opener;
+        var commands = shards.metadata().commands();
+        coordinator.register(commands);
+        commands.onReplica(NodeCopies.ESTIMATE, request -> {
+            if (isBackingUp.getAsBoolean()) {
+                throw new PeerRejectedException("it is writing a backup; try again when that has finished");
+            }
+            return copies.estimate(request);
+        });
+        commands.onReplica(NodeCopies.REPORT, request -> {
+            check();
+            return copies.report(request);
+        });
+    }
+
+    /** Starts working on a split that has begun, and on the leftovers of earlier ones. Must be called periodically. */
+    public void check() {
+        var now = layout.current();
+        if (now.runningSplit().isPresent()) {
+            mayHaveCopies = true;
+            coordinating.wake();
+        }
+        if (mayHaveCopies && now.lastSplit().isPresent()) {
+            copying.wake();
+        }
+    }
+
+    private boolean copy() throws IOException {
+        mayHaveCopies = copies.advance();
+        return layout.current().runningSplit().isPresent();
+    }
+
+    private boolean coordinate() throws IOException {
+        var running = layout.current().runningSplit();
+        if (running.isEmpty()) {
+            preparation = null;
+            return false;
+        }
+        var split = running.get();
+        if (split.step() == SplitStep.COPYING) {
+            prepareIfLeader(split);
+        } else if (shards.find(split.target()).isEmpty()) {
+            openNewShards.run();
+        }
+        coordinator.advance(split);
+        return true;
+    }
+
+    private void prepareIfLeader(ShardSplit split) throws IOException {
+        var source = shards.find(split.source());
+        var leader = source.flatMap(Shard::serving);
+        if (leader.isEmpty()) {
+            preparation = null;
+            return;
+        }
+        if (preparation == null || !preparation.isFor(split, leader.get())) {
+            preparation = new SourcePreparation(split, source.get(), leader.get(), peers, nanoTicker);
+        }
+        preparation.advance();
+    }
+
+    /** Completes what a split has left to a shard's new leader. No engine may start unless this method has returned. */
+    public void beforeEngineStart(Shard shard, LeaderFiles files) throws Exception {
+        activation.complete(shard, files);
+    }
+
+    /**
+     * Gives a founder's new replica the files with which its shard begins. Returns false if the shard results from a
+     * split and this node has no complete copy. The replica must then not vote until it has received a snapshot, so that
+     * empty replicas can never elect one of their own.
+     */
+    public boolean provideInitialFiles(Shard shard) throws IOException {
+        var hash = layout.current().dataShard(shard.number()).initialHash();
+        if (hash.isEmpty() || copies.adopt(hash.get(), shard.id().filesDirectory(data))) {
+            return true;
+        }
+        LOG.warn(
+                "This node has no complete copy from the split that created shard {}; it will receive a snapshot",
+                shard.name());
+        return false;
+    }
+
+    @Override
+    public void close() {
+        coordinating.close();
+        copying.close();
+        copies.close();
+    }
+}

@@ -1,0 +1,99 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.control.split.automatic;
+
+import io.quorummq.control.protocol.LoadReport;
+import io.quorummq.control.protocol.SplitProposal;
+import io.quorummq.control.shard.ActiveBroker;
+import io.quorummq.control.shard.Shard;
+import io.quorummq.control.shard.Shards;
+import io.quorummq.core.artemis.split.NameLoad;
+import io.quorummq.core.limit.LimitUsage;
+import io.quorummq.core.limit.ResourceLimit;
+import io.quorummq.core.tenant.ConsumerLogins;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+
+/** Responds to the requests of shard 0's leader for this node's load, and for proposals how to split a shard. */
+public final class LoadReporter {
+    private final Shards shards;
+    private final long heapBytes;
+    private final BooleanSupplier isBackingUp;
+    private final ProcessorUsage processors;
+
+    public LoadReporter(Shards shards, long heapBytes, BooleanSupplier isBackingUp, LongSupplier nanoTicker) {
+        this.shards = shards;
+        this.heapBytes = heapBytes;
+        this.isBackingUp = isBackingUp;
+        processors = ProcessorUsage.ofThisProcess(nanoTicker);
+    }
+
+    /** Registers the commands. Must be called before the node starts. */
+    public void register() {
+        shards.metadata()
+                .commands()
+                .onReplica(LoadReport.COMMAND, request -> CompletableFuture.completedFuture(report().bytes()));
+        shards.forEachCurrentAndFuture(shard -> shard.commands().onLeader(SplitProposal.COMMAND, (request, serving) -> {
+            var isByRate = request.arguments().containsKey(SplitProposal.BY_RATE);
+            return CompletableFuture.completedFuture(
+                    propose(shard, serving.broker(), isByRate).bytes());
+        }));
+    }
+
+    private LoadReport report() {
+        var usage = processors.sample();
+        var led = shards.all().stream()
+                .flatMap(shard -> shard.serving().map(serving -> loadOf(shard, serving.broker())).stream())
+                .toList();
+        return new LoadReport(heapBytes, usage.busy(), usage.spare(), isBackingUp.getAsBoolean(), led);
+    }
+
+    private static LoadReport.ShardLoad loadOf(Shard shard, ActiveBroker broker) {
+        var limits = broker.broker().limits();
+        var queues = usageOf(ResourceLimit.QUEUES, limits);
+        return new LoadReport.ShardLoad(
+                shard.number(),
+                queues.used(),
+                queues.max(),
+                usageOf(ResourceLimit.CONNECTIONS, limits).used(),
+                Math.round(broker.loadSampler().sampleRate()));
+    }
+
+    private static LimitUsage usageOf(ResourceLimit limit, List<LimitUsage> usages) {
+        return usages.stream().filter(usage -> usage.limit() == limit).findAny().orElseThrow();
+    }
+
+    private static SplitProposal propose(Shard shard, ActiveBroker broker, boolean isByRate) {
+        var tenants = broker.broker().tenants().orElseThrow();
+        var logins = tenants.consumerLogins();
+        var names = broker.loadSampler().names().stream().collect(Collectors.groupingBy(NameLoad::tenant));
+        var parts = names.entrySet().stream()
+                .sorted(Comparator.comparing(part -> part.getKey().value()))
+                .map(part -> {
+                    var tenant = tenants.get(part.getKey());
+                    return new SplitProposer.TenantPart(
+                            tenant, part.getValue(), tenant.isSpread() ? logins.groups(tenant.name()) : List.of());
+                })
+                .toList();
+        return new SplitProposer(shard.number(), parts, isByRate).propose(part -> rejection(broker, logins, part));
+    }
+
+    private static Optional<String> rejection(ActiveBroker broker, ConsumerLogins logins, SplitProposal part) {
+        var check = broker.splitCheck();
+        var tenant = part.tenant();
+        var range = part.range();
+        if (range != null) {
+            return check.obstacle(tenant, range).or(() -> check.crossingRoute(tenant, range));
+        }
+        var operators = logins.separatedBy(tenant);
+        return operators.isEmpty()
+                ? check.obstacle(tenant).or(() -> check.crossingRoute(tenant)).or(() -> check.leadingWildcard(tenant))
+                : Optional.of(
+                        "that would cut off consumers of the operators " + SplitProposer.listed(operators.stream())
+                                + "; give them credentials of the tenants that they consume");
+    }
+}

@@ -1,0 +1,146 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.control.split.automatic;
+
+import io.quorummq.control.protocol.SplitProposal;
+import io.quorummq.core.LineSanitizer;
+import io.quorummq.core.artemis.split.NameLoad;
+import io.quorummq.core.tenant.ConsumerLogins.Group;
+import io.quorummq.core.tenant.NameRange;
+import io.quorummq.core.tenant.Tenant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the tenant or range that divides a shard most evenly and separates no login from the names that it consumes.
+ *
+ * @param isByRate whether to divide the message rate instead of the queues
+ */
+record SplitProposer(int shard, List<TenantPart> tenants, boolean isByRate) {
+    private static final int QUEUES_PERCENT_MIN = 10;
+    private static final int RATE_PERCENT_MIN = 20;
+
+    private static final int SHOWN_LOGINS_MAX = 5;
+    private static final int SHOWN_CHARACTERS_MAX = 256;
+
+    /**
+     * What the shard has of one tenant.
+     *
+     * @param names not empty
+     */
+    record TenantPart(Tenant tenant, List<NameLoad> names, List<Group> groups) {}
+
+    /**
+     * Returns the best proposal that passes the check.
+     *
+     * @param check describes why the shard would reject a proposal, if it would
+     */
+    SplitProposal propose(Function<SplitProposal, Optional<String>> check) {
+        var total = tenants.stream().mapToDouble(this::weight).sum();
+        if (total <= 0) {
+            return SplitProposal.none("it has no named queues or topics that could move");
+        }
+        var candidates = tenants.stream()
+                .flatMap(part -> candidates(part, total / 2))
+                .filter(candidate -> smallerPercent(candidate, total) >= percentMin())
+                .sorted(Comparator.comparingDouble(
+                        candidate -> -smallerPercent(candidate, total) - preferencePercent(candidate)))
+                .toList();
+        var rejections = new ArrayList<String>();
+        for (var candidate : candidates) {
+            var rejection = check.apply(candidate);
+            if (rejection.isEmpty()) {
+                return candidate;
+            }
+            rejections.add(candidate.description() + " cannot move: " + rejection.get());
+        }
+        return SplitProposal.none(rejections.isEmpty() ? explainIndivisible(total) : rejections.get(0));
+    }
+
+    private Stream<SplitProposal> candidates(TenantPart part, double target) {
+        var tenant = part.tenant();
+        var candidates = new ArrayList<SplitProposal>();
+        if (tenant.ranges().isEmpty()) {
+            candidates.add(proposal(part, null));
+        }
+        if (tenant.isSpread()) {
+            var weights = part.names().stream().collect(Collectors.toMap(NameLoad::name, this::weight, Double::sum));
+            new RangeFinder(weights, part.groups())
+                    .nearest(target, tenant.ranges().of(shard, tenant.shard()))
+                    .ifPresent(range -> candidates.add(proposal(part, range)));
+        }
+        return candidates.stream();
+    }
+
+    private static SplitProposal proposal(TenantPart part, @Nullable NameRange range) {
+        var moving = part.names().stream()
+                .filter(name -> range == null || range.contains(name.name()))
+                .toList();
+        return new SplitProposal(
+                part.tenant().name(),
+                range,
+                moving.stream().mapToLong(NameLoad::queues).sum(),
+                Math.round(moving.stream().mapToDouble(NameLoad::rate).sum()),
+                null);
+    }
+
+    private double smallerPercent(SplitProposal candidate, double total) {
+        var moving = (double) (isByRate ? candidate.rate() : candidate.queues());
+        return 100 * Math.min(moving, total - moving) / total;
+    }
+
+    /** A tenant that stays in one piece needs no forwarding, and moving the default tenant also moves the operators. */
+    private static int preferencePercent(SplitProposal candidate) {
+        if (candidate.range() != null) {
+            return 0;
+        }
+        return candidate.tenant().isDefault() ? 10 : 15;
+    }
+
+    private String explainIndivisible(double total) {
+        var measure = isByRate ? "messages" : "queues";
+        var largest = Collections.max(tenants, Comparator.comparingDouble(this::weight));
+        var tenant = largest.tenant();
+        var heaviest = Collections.max(largest.names(), Comparator.comparingDouble(this::weight));
+        if (100 * weight(heaviest) > (100 - percentMin()) * total) {
+            return "most of its " + measure + " belong to "
+                    + LineSanitizer.of(tenant.name().addressOf(heaviest.name()), SHOWN_CHARACTERS_MAX)
+                    + ", and one queue or topic cannot be divided; use several";
+        }
+        if (100 * weight(largest) < percentMin() * total) {
+            return "a split moves one tenant, and none has " + percentMin() + "% of its " + measure
+                    + "; add a shard for new tenants with 'quorummq shard add'";
+        }
+        if (!tenant.isSpread()) {
+            return "most of its " + measure + " belong to tenant " + tenant.name()
+                    + "; allow splits inside it with 'quorummq tenant set " + tenant.name() + " spread=1'";
+        }
+        return largest.groups().isEmpty()
+                ? "no range of tenant " + tenant.name() + " has " + percentMin() + "% of its " + measure
+                : "every useful range of tenant " + tenant.name() + " would cut off consumers of the logins "
+                        + listed(largest.groups().stream().map(Group::login))
+                        + "; give each group of consumers its own credential with --near";
+    }
+
+    static String listed(Stream<String> logins) {
+        return logins.limit(SHOWN_LOGINS_MAX).collect(Collectors.joining(", "));
+    }
+
+    private int percentMin() {
+        return isByRate ? RATE_PERCENT_MIN : QUEUES_PERCENT_MIN;
+    }
+
+    private double weight(TenantPart part) {
+        return part.names().stream().mapToDouble(this::weight).sum();
+    }
+
+    private double weight(NameLoad name) {
+        return isByRate ? name.rate() : (double) name.queues();
+    }
+}

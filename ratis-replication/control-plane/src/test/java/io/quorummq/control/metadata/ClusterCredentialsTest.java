@@ -1,0 +1,128 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.control.metadata;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorummq.core.credential.Credential;
+import io.quorummq.core.credential.HashedKey;
+import io.quorummq.core.file.DurableFile;
+import io.quorummq.replication.leadership.LeaderFiles;
+import io.quorummq.replication.leadership.WarmupLeadership;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests how a leader imports the users of an Artemis instance into the replicated files. */
+final class ClusterCredentialsTest {
+    private static final BrokerConfigFingerprint BEHAVIOUR = new BrokerConfigFingerprint("0123", 10L << 20);
+    private static final Credential ADMIN = new Credential("admin", "admin").withRoles(List.of("amq"));
+    private static final Credential ORDERS = new Credential("orders", "secret").withRoles(List.of());
+
+    @TempDir
+    private Path directory;
+
+    private WarmupLeadership leadership;
+    private LeaderFiles files;
+    private ClusterCredentials credentials;
+
+    @BeforeEach
+    void open() throws IOException {
+        leadership = new WarmupLeadership(directory.resolve("files"), InstantSource.system(), System::nanoTime);
+        files = new LeaderFiles(leadership.leadership(), leadership.store());
+        var home = Files.writeString(directory.resolve("credential"), "AKIDfirst key\norders older-password\n");
+        credentials = new ClusterCredentials(new ClusterFiles(leadership::store), new DurableFile(home));
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        leadership.close();
+    }
+
+    private void becomeLeader(Credential... users) throws IOException {
+        var clusterFiles = new ClusterFiles(leadership::store);
+        new LeaderInitializer(
+                        "n1",
+                        () -> BEHAVIOUR,
+                        clusterFiles,
+                        credentials,
+                        new ArtemisUsers(List.of(users), List.of("etc/staff.properties", "etc/robots.properties")),
+                        ReplicatedFeatureLevel.OWN)
+                .prepare(files);
+        files.sync();
+    }
+
+    @Test
+    void importsUsersWithoutReplacingExistingCredentials() throws IOException {
+        becomeLeader(ADMIN, ORDERS);
+
+        assertThat(credentials.list())
+                .containsExactly(new Credential("AKIDfirst", "key"), new Credential("orders", "older-password"), ADMIN);
+        assertThat(new ClusterFiles(leadership::store).text(ClusterFiles.CREDENTIALS))
+                .contains(credentials.text());
+    }
+
+    @Test
+    void doesNotReimportRemovedUser() throws IOException {
+        becomeLeader(ADMIN);
+        files.replace(ClusterFiles.CREDENTIALS, UTF_8.encode(credentials.without("admin")))
+                .join();
+
+        becomeLeader(ADMIN);
+
+        assertThat(credentials.find("admin")).isEmpty();
+    }
+
+    @Test
+    void remembersImportedFilesAfterTheirUsersAreRemoved() throws IOException {
+        assertThat(credentials.hasImported("etc/staff.properties")).isFalse();
+        becomeLeader(ADMIN);
+        files.replace(ClusterFiles.CREDENTIALS, UTF_8.encode(credentials.without("admin")))
+                .join();
+
+        var seed = Files.writeString(directory.resolve("credential-of-n2"), "AKIDfirst key\n");
+        var otherNode = new ClusterCredentials(new ClusterFiles(leadership::store), new DurableFile(seed));
+
+        assertThat(otherNode.hasImported("etc/staff.properties")).isTrue();
+        assertThat(otherNode.hasImported("etc/robots.properties")).isTrue();
+        assertThat(otherNode.hasImported("etc/artemis-users.properties")).isFalse();
+    }
+
+    @Test
+    void importByAnEarlierVersionCountsForTheDefaultFile() throws IOException {
+        var text = "AKIDfirst key\n# taken over from artemis-users.properties\n";
+        files.replace(ClusterFiles.CREDENTIALS, UTF_8.encode(text)).join();
+
+        assertThat(credentials.hasImported("etc/artemis-users.properties")).isTrue();
+        assertThat(credentials.hasImported("etc/staff.properties")).isFalse();
+    }
+
+    @Test
+    void defersImportUntilFeatureLevelSupportsRoles() throws IOException {
+        files.replace(ClusterFiles.CONFIGURATION, UTF_8.encode(new LastLeaderRecord("n0", BEHAVIOUR, 1).text()))
+                .join();
+        becomeLeader(ADMIN);
+        assertThat(credentials.find("admin")).isEmpty();
+
+        files.replace(ClusterFiles.CONFIGURATION, UTF_8.encode(new LastLeaderRecord("n0", BEHAVIOUR, 2).text()))
+                .join();
+        becomeLeader(ADMIN);
+        assertThat(credentials.find("admin")).contains(ADMIN);
+    }
+
+    @Test
+    void detectsImportedHashesBeforeClientsConnect() throws IOException {
+        assertThat(credentials.haveHashes()).isFalse();
+
+        becomeLeader(new Credential("admin", HashedKey.hashPassword("admin", new SecureRandom())));
+
+        assertThat(credentials.haveHashes()).isTrue();
+    }
+}

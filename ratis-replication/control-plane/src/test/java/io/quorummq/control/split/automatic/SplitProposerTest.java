@@ -1,0 +1,128 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.control.split.automatic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorummq.control.protocol.SplitProposal;
+import io.quorummq.control.split.automatic.SplitProposer.TenantPart;
+import io.quorummq.core.artemis.split.NameLoad;
+import io.quorummq.core.tenant.ConsumerLogins.Group;
+import io.quorummq.core.tenant.NamePrefix;
+import io.quorummq.core.tenant.NameRange;
+import io.quorummq.core.tenant.NameRanges;
+import io.quorummq.core.tenant.Tenant;
+import io.quorummq.core.tenant.TenantName;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+final class SplitProposerTest {
+    private static final Tenant ACME = tenant("acme");
+    private static final Tenant SPREAD = ACME.withSpread(true);
+
+    @Test
+    void theTenantNearestToHalfMoves() {
+        var proposal = propose(part(tenant("big"), 50), part(ACME, 40), part(tenant("small"), 30));
+
+        assertThat(proposal).isEqualTo(new SplitProposal(new TenantName("big"), null, 50, 50, null));
+    }
+
+    @Test
+    void aWholeTenantIsPreferredToARangeAndToTheDefaultTenant() {
+        assertThat(propose(part(tenant("default").withSpread(true), 60), part(ACME, 40))
+                        .description())
+                .isEqualTo("tenant acme");
+    }
+
+    @Test
+    void aRejectedCandidateIsSkipped() {
+        var proposer = new SplitProposer(0, List.of(part(tenant("big"), 50), part(ACME, 40)), false);
+
+        var other = proposer.propose(part -> Optional.of("divert d").filter(text -> part.queues() == 50));
+        var none = proposer.propose(part -> Optional.of("divert d"));
+
+        assertThat(other.description()).isEqualTo("tenant acme");
+        assertThat(none.obstacle()).isEqualTo("tenant big cannot move: divert d");
+    }
+
+    @Test
+    void aSingleTenantIsDividedOnlyIfItIsSpread() {
+        var proposal = propose(part(SPREAD, 100));
+
+        assertThat(propose(part(ACME, 100)).obstacle()).contains("quorummq tenant set acme spread=1");
+        assertThat(proposal.description()).isEqualTo("tenant acme (names from q50 onward)");
+        assertThat(SplitProposal.parse(proposal.bytes())).isEqualTo(proposal);
+    }
+
+    @Test
+    void aRangeStaysWithinTheNamesOfTheShard() {
+        var divided = SPREAD.withRanges(NameRanges.NONE
+                .with(new NameRange("q70x", Optional.of("q71")), 1)
+                .with(new NameRange("q49x", Optional.of("q50")), 2));
+
+        assertThat(propose(part(divided, 100)).description()).isEqualTo("tenant acme (names from q00 to q49x)");
+    }
+
+    @Test
+    void theNamesOfALoginWithoutNearStay() {
+        var login = new Group("home", Optional.empty(), Set.of("q10", "q55"), Set.of(new NamePrefix("q9")), false);
+
+        assertThat(propose(part(SPREAD, 100, login)).description()).isEqualTo("tenant acme (names from q11 to q55)");
+    }
+
+    @Test
+    void aRangeHasAllOrNoneOfTheNamesOfALoginWithNear() {
+        var home = new Group("home", Optional.empty(), Set.of("q29"));
+        var near = new Group("near", Optional.of("q40"), Set.of("q31", "q95"));
+
+        assertThat(propose(part(SPREAD, 100, home, near)).description())
+                .isEqualTo("tenant acme (names from q45 to q95)");
+        assertThat(propose(part(SPREAD, 100, home, new Group("near", Optional.of("q60"), Set.of("q70", "q80"))))
+                        .description())
+                .isEqualTo("tenant acme (names from q50 onward)");
+    }
+
+    @Test
+    void aLoginThatConsumesEverythingPreventsTheSplit() {
+        var login = new Group("AKIDall", Optional.empty(), Set.of(), Set.of(NamePrefix.ALL), false);
+
+        assertThat(propose(part(SPREAD, 100, login)).obstacle()).contains("AKIDall", "--near");
+    }
+
+    @Test
+    void oneHotQueueIsNotSplit() {
+        var names = Stream.concat(
+                        part(SPREAD, 50).names().stream(), Stream.of(new NameLoad(ACME.name(), "hot", 1, 900)))
+                .toList();
+        var proposer = new SplitProposer(0, List.of(new TenantPart(SPREAD, names, List.of())), true);
+
+        assertThat(proposer.propose(part -> Optional.empty()).obstacle()).contains("acme.hot", "cannot be divided");
+    }
+
+    @Test
+    void manySmallTenantsAreNotSplit() {
+        var parts = IntStream.range(0, 20).mapToObj(n -> part(tenant("t" + n), 5));
+
+        assertThat(propose(parts.toArray(TenantPart[]::new)).obstacle()).contains("quorummq shard add");
+    }
+
+    private static Tenant tenant(String name) {
+        return new Tenant(new TenantName(name), Map.of());
+    }
+
+    /** Returns a tenant with the queues q00, q01 and so on. */
+    private static TenantPart part(Tenant tenant, int queues, Group... groups) {
+        var names = IntStream.range(0, queues)
+                .mapToObj(n -> new NameLoad(tenant.name(), (n < 10 ? "q0" : "q") + n, 1, 1))
+                .toList();
+        return new TenantPart(tenant, names, List.of(groups));
+    }
+
+    private static SplitProposal propose(TenantPart... parts) {
+        return new SplitProposer(0, List.of(parts), false).propose(part -> Optional.empty());
+    }
+}

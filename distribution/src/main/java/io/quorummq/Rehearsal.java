@@ -10,6 +10,7 @@ import io.quorummq.control.protocol.ClusterRequest;
 import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
 import io.quorummq.control.protocol.ClusterStatus.ShardStatus;
+import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.PeerPort;
 import io.quorummq.replication.peer.PeerService;
@@ -116,9 +117,8 @@ public final class Rehearsal {
         @Override
         public CompletableFuture<byte[]> call(byte[] request) {
             var replica = new ReplicaStatus("n1", "", HOST, ReplicaStatus.LEADER, 1, 1, 0, 0, 0.0, ReplicaStatus.OK, 1);
-            return CompletableFuture.completedFuture(
-                    new ClusterStatus("", List.of(new ShardStatus("0", "n1", 1, List.of(replica))), List.of(), 1)
-                            .bytes());
+            return CompletableFuture.completedFuture(JsonCodec.bytes(
+                    new ClusterStatus("", List.of(new ShardStatus("0", "n1", 1, List.of(replica))), List.of(), 1)));
         }
     }
 }

@@ -3,7 +3,7 @@ package io.quorummq.definitions;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorummq.control.protocol.Json;
+import io.quorummq.core.json.Json;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;

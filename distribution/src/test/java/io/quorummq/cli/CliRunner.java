@@ -20,7 +20,7 @@ import io.quorummq.cli.topic.TopicCommand;
 import io.quorummq.cluster.PeerConnector;
 import io.quorummq.cmqclient.ResponseRow;
 import io.quorummq.config.Port;
-import io.quorummq.control.protocol.Json;
+import io.quorummq.core.json.Json;
 import io.quorummq.localcluster.NodeCommandResult;
 import io.quorummq.queues.TestNode;
 import io.quorummq.replication.identity.RetrySleeper;

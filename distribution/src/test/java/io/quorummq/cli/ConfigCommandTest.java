@@ -8,10 +8,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorummq.cli.cluster.ConfigCommand;
 import io.quorummq.cluster.PeerConnector;
+import io.quorummq.control.protocol.AdminCommands;
+import io.quorummq.control.protocol.AdminRequests.ConfigApplyRequest;
+import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ClusterException;
-import io.quorummq.control.protocol.ClusterRequest;
 import io.quorummq.control.protocol.ConfigHistory;
 import io.quorummq.control.protocol.ConfigReport;
+import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.core.artemis.configuration.BrokerDocument;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.localcluster.BrokerXmlEditor;
@@ -21,7 +24,6 @@ import jakarta.jms.Session;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -85,8 +87,7 @@ final class ConfigCommandTest {
     }
 
     private ConfigHistory history() {
-        return ConfigHistory.parse(
-                cluster.command("config", "history", "--json").getBytes(StandardCharsets.UTF_8));
+        return JsonCodec.parse(cluster.command("config", "history", "--json"), ConfigHistory.class);
     }
 
     @Test
@@ -203,14 +204,11 @@ final class ConfigCommandTest {
     /** Sends the request of {@code config apply} as if the given revision had just been compared. */
     private ConfigReport applyDirectly(String file, long compared) {
         var home = cluster.home("n1");
-        var request = ClusterRequest.of(ClusterRequest.CONFIG_APPLY)
-                .with(
-                        ClusterRequest.SETTINGS,
-                        BrokerDocument.read(Path.of(file), home.directory()).text())
-                .with(ClusterRequest.NODE, "n1")
-                .with(ClusterRequest.REVISION, Long.toString(compared));
+        var settings = BrokerDocument.read(Path.of(file), home.directory()).text();
+        var request =
+                Call.of(AdminCommands.CONFIG_APPLY, new ConfigApplyRequest(settings, "n1", compared, false, null));
         try (var session = new PeerConnector().open(home)) {
-            return session.client().call(request, PATIENCE, ConfigReport::parse);
+            return session.client().call(request);
         }
     }
 

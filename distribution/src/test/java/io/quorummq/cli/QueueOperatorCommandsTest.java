@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorummq.cli.output.Terminal;
 import io.quorummq.cmqclient.ResponseRow;
-import io.quorummq.control.protocol.Json;
+import io.quorummq.core.json.Json;
 import io.quorummq.queues.TestNode;
 import jakarta.jms.JMSContext;
 import java.io.ByteArrayOutputStream;

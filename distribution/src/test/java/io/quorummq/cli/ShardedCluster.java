@@ -14,6 +14,7 @@ import io.quorummq.config.NodeOption;
 import io.quorummq.config.Port;
 import io.quorummq.config.PortSettings;
 import io.quorummq.control.protocol.ClusterStatus;
+import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.control.protocol.PlacementStatus;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.localcluster.BrokerXmlEditor;
@@ -153,14 +154,13 @@ public final class ShardedCluster implements AutoCloseable {
     }
 
     public ClusterStatus status() {
-        return ClusterStatus.parse(commandOn(runningNodes().get(0), "cluster", "status", "--json")
-                .output()
-                .getBytes(UTF_8));
+        return JsonCodec.parse(
+                commandOn(runningNodes().get(0), "cluster", "status", "--json").output(), ClusterStatus.class);
     }
 
     /** Returns the placement of the replicas. The command must succeed. */
     public PlacementStatus plan() {
-        return PlacementStatus.parse(command("cluster", "plan", "--json").getBytes(UTF_8));
+        return JsonCodec.parse(command("cluster", "plan", "--json"), PlacementStatus.class);
     }
 
     /** Waits until a running node serves the shard as its leader, and returns that node. */

@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorummq.config.Port;
 import io.quorummq.console.ConsoleClient;
 import io.quorummq.control.protocol.ClusterStatus;
+import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.node.restore.OldBrokerFiles;
 import io.quorummq.replication.ReplicationSettings;
@@ -100,7 +101,7 @@ final class ShardedOperationsIT {
 
         assertThat(ofOperator).contains(shardPort, "\"tenants\":1");
         assertThat(ofTenant).doesNotContain(shardPort, "tenants");
-        assertThat(ClusterStatus.parse(ofTenant.getBytes(UTF_8)).shards())
+        assertThat(JsonCodec.parse(ofTenant, ClusterStatus.class).shards())
                 .singleElement()
                 .returns("0", ClusterStatus.ShardStatus::shard)
                 .returns("n2", ClusterStatus.ShardStatus::leader);

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.control.protocol.ShardListing;
 import io.quorummq.control.protocol.SplitStatus;
 import java.util.Objects;
@@ -36,6 +36,6 @@ public final class SpreadTenant {
     private static SplitStatus lastSplitOn(ShardedCluster cluster, String node) {
         var listing = cluster.commandOn(node, "shard", "list", "--json").output();
         return Objects.requireNonNull(
-                ShardListing.parse(listing.getBytes(UTF_8)).split());
+                JsonCodec.parse(listing, ShardListing.class).split());
     }
 }

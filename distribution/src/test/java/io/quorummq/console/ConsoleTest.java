@@ -7,9 +7,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorummq.cluster.PeerConnector;
 import io.quorummq.config.Port;
-import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.AdminCommands;
+import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.control.protocol.CredentialChange;
+import io.quorummq.control.protocol.Empty;
+import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.HashedKey;
 import io.quorummq.queues.TestNode;
@@ -127,11 +130,11 @@ final class ConsoleTest {
     @Test
     void sessionEndsWhenKeyOrCredentialIsRemoved() throws Exception {
         var byOlder = stranger.loggedIn(add("rotating", KEY));
-        command(new CredentialChange(null, false, "newer").request("rotating"));
+        command(new CredentialChange(null, false, "newer").call("rotating"));
         var byNewer = stranger.loggedIn(new Credential("rotating", "newer"));
         assertThat(byOlder.status("DescribeSession")).isEqualTo(200);
 
-        command(new CredentialChange(null, true, null).request("rotating"));
+        command(new CredentialChange(null, true, null).call("rotating"));
         assertThat(byOlder.status("DescribeSession")).isEqualTo(401);
         assertThat(byNewer.status("DescribeSession")).isEqualTo(200);
 
@@ -264,8 +267,7 @@ final class ConsoleTest {
 
     @Test
     void setsSecureCookieOverTls() throws Exception {
-        var status = ClusterStatus.parse(
-                admin.call("DescribeCluster", Map.of()).body().getBytes(UTF_8));
+        var status = JsonCodec.parse(admin.call("DescribeCluster", Map.of()).body(), ClusterStatus.class);
         var url = status.shards().get(0).replicas().get(0).machine().console();
         var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         trust.init(KeyStore.getInstance(keyStore.toFile(), KEY.toCharArray()));
@@ -317,15 +319,13 @@ final class ConsoleTest {
     }
 
     private static Credential add(String user, String key) {
-        command(ClusterRequest.of(ClusterRequest.CREDENTIAL_ADD)
-                .with(ClusterRequest.SECRET_ID, user)
-                .with(ClusterRequest.SECRET_KEY, key));
+        command(AdminCommands.addCredential(user, key, null));
         return new Credential(user, key);
     }
 
-    private static void command(ClusterRequest request) {
+    private static void command(Call<Empty> call) {
         try (var session = new PeerConnector().open(node.home())) {
-            session.client().call(request, Duration.ofMinutes(1), answer -> answer);
+            session.client().call(call.withTimeout(Duration.ofMinutes(1)));
         }
     }
 

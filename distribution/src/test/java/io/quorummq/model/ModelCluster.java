@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.model;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,6 +8,7 @@ import io.quorummq.cli.InProcessCommand;
 import io.quorummq.config.InstallationDirectory;
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.Port;
+import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.control.protocol.OutboxListing;
 import io.quorummq.control.protocol.ShardListing;
 import io.quorummq.core.credential.Credential;
@@ -194,7 +194,7 @@ final class ModelCluster implements AutoCloseable {
     }
 
     private int shardCount() {
-        return ShardListing.parse(run("shard", "list", "--json").getBytes(UTF_8))
+        return JsonCodec.parse(run("shard", "list", "--json"), ShardListing.class)
                 .shards()
                 .size();
     }
@@ -244,8 +244,7 @@ final class ModelCluster implements AutoCloseable {
         synchronized (this) {
             if (listedNanos - askedNanos < 0) {
                 listedNanos = System.nanoTime();
-                outboxes =
-                        OutboxListing.parse(run("shard", "outboxes", "--json").getBytes(UTF_8));
+                outboxes = JsonCodec.parse(run("shard", "outboxes", "--json"), OutboxListing.class);
             }
             return outboxes.outboxes();
         }

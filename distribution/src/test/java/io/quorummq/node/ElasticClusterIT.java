@@ -112,7 +112,7 @@ final class ElasticClusterIT {
             assertThat(plan.isSettled() && plan.underReplicated().isEmpty())
                     .as("%s", plan)
                     .isTrue();
-            var shardCount = cluster.node("n1").member().layout().current().shardCount();
+            var shardCount = cluster.node("n1").assembly().layout().current().shardCount();
             for (var shard = 1; shard < shardCount; shard++) {
                 var name = "shard-" + shard;
                 assertThat(cluster.runningNodes().stream()
@@ -175,7 +175,7 @@ final class ElasticClusterIT {
             assertThat(ShardSplitTest.queuesOn(restored, 1)).contains("acme.relayed");
             await().atMost(PATIENCE)
                     .untilAsserted(() -> assertThat(restored.node("n1")
-                                    .member()
+                                    .assembly()
                                     .layout()
                                     .current()
                                     .dataShard(1)
@@ -187,7 +187,7 @@ final class ElasticClusterIT {
     private void deadNodeIsHealedAndDeletesItsOldReplicas() {
         var dead = otherNodeWithShardOne();
         // With its replicas closed, the node cannot announce its shutdown.
-        cluster.node(dead).member().shards().close();
+        cluster.node(dead).assembly().shards().close();
         cluster.stop(dead);
 
         assertThat(holders(awaitThreeCopies(), 1)).doesNotContain(dead);
@@ -217,7 +217,7 @@ final class ElasticClusterIT {
     }
 
     private PlacementPolicy policy() {
-        return cluster.node("n1").member().layout().current().policy();
+        return cluster.node("n1").assembly().layout().current().policy();
     }
 
     private void shardIsSplitWithoutAReplicaOnTheLeaderOfShardZero() {

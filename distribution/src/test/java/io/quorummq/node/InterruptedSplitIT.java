@@ -8,7 +8,9 @@ import static org.awaitility.Awaitility.await;
 import io.quorummq.cli.ShardedCluster;
 import io.quorummq.control.layout.ShardSplit;
 import io.quorummq.control.metadata.ClusterFiles;
-import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.AdminCommands;
+import io.quorummq.control.protocol.AdminRequests.SplitRequest;
+import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.SplitStatus;
 import io.quorummq.control.protocol.SplitStep;
 import io.quorummq.control.shard.Shard;
@@ -94,7 +96,8 @@ final class InterruptedSplitIT {
     /** Holds back the copying meanwhile, because the split would otherwise end the leader's term or finish. */
     private SplitStatus startSplitThatExcludesOtherOperations(Path backup) {
         var copying = cluster.runningNodes().stream()
-                .map(node -> FieldSupport.extraction().fieldValue("splits.copies.lock", Lock.class, member(node)))
+                .map(node ->
+                        FieldSupport.extraction().fieldValue("shared.splits.copies.lock", Lock.class, assemblyOf(node)))
                 .toList();
         copying.forEach(Lock::lock);
         try {
@@ -110,35 +113,32 @@ final class InterruptedSplitIT {
 
     /** Gives a node a sealed copy without any files for the next split. */
     private void plantWrongCopy(String node, long clockMillis) throws IOException {
-        var next = member(cluster.leaderOf(0))
+        var next = assemblyOf(cluster.leaderOf(0))
                         .layout()
                         .current()
                         .lastSplit()
                         .map(ShardSplit::number)
                         .orElse(0L)
                 + 1;
-        var nothing = member(node).shards().metadata().state().store().image(name -> false);
+        var nothing = assemblyOf(node).shards().metadata().state().store().image(name -> false);
         try (var copy = new StoreCopy(new LocalDisk(cluster.home(node).data().resolve("split-" + next)), nothing)) {
             copy.seal(nothing, clockMillis);
         }
     }
 
     private SplitStatus startSplit() {
-        var request = ClusterRequest.of(ClusterRequest.SHARD_SPLIT).with(ClusterRequest.TENANT, "acme");
+        var request = Call.of(AdminCommands.SHARD_SPLIT, new SplitRequest("acme", null, false, false));
         // The request is rejected while the leaders are being balanced.
         return await().pollDelay(Duration.ZERO)
                 .atMost(PATIENCE)
                 .ignoreExceptions()
-                .until(
-                        () -> SplitStatus.parse(
-                                member("n1").shards().execute(0, request).join()),
-                        split -> true);
+                .until(() -> assemblyOf("n1").shards().execute(0, request).join(), split -> true);
     }
 
     /** Returns the source shard's leader once its replica shows the step, or a later one if the step was missed. */
     private Optional<String> leaderAt(SplitStatus split, SplitStep step) {
         return cluster.runningNodes().stream()
-                .filter(node -> member(node)
+                .filter(node -> assemblyOf(node)
                         .shards()
                         .find(split.source())
                         .filter(replica -> replica.running()
@@ -174,7 +174,7 @@ final class InterruptedSplitIT {
     private ShardSplit awaitEnd(SplitStatus split) {
         return await().atMost(PATIENCE)
                 .until(
-                        () -> member(cluster.runningNodes().get(0))
+                        () -> assemblyOf(cluster.runningNodes().get(0))
                                 .layout()
                                 .current()
                                 .lastSplit(),
@@ -185,7 +185,7 @@ final class InterruptedSplitIT {
     }
 
     private void requireOneOwnerAndEqualReplicas() {
-        var shards = member(cluster.leaderOf(0)).layout().current().shardCount();
+        var shards = assemblyOf(cluster.leaderOf(0)).layout().current().shardCount();
         assertThat(IntStream.range(0, shards)
                         .filter(shard -> ShardSplitTest.queuesOn(cluster, shard).contains("acme.load")))
                 .containsExactly(shards - 1);
@@ -196,8 +196,8 @@ final class InterruptedSplitIT {
                                 assertThat(cluster.home(node).data()).isDirectoryNotContaining("glob:**/split-*")));
     }
 
-    private ClusterMember member(String node) {
-        return cluster.node(node).member();
+    private NodeAssembly assemblyOf(String node) {
+        return cluster.node(node).assembly();
     }
 
     /** Sends numbered messages, repeating each until it is confirmed, and finally expects each of them exactly once. */

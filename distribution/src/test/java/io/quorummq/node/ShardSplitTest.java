@@ -226,7 +226,7 @@ final class ShardSplitTest {
         return await().atMost(PATIENCE)
                 .until(
                         () -> cluster.runningNodes().stream()
-                                .flatMap(node -> cluster.node(node).member().shards().find(shard).stream())
+                                .flatMap(node -> cluster.node(node).assembly().shards().find(shard).stream())
                                 .flatMap(replica -> replica.serving().stream())
                                 .findAny(),
                         Optional::isPresent)

@@ -78,7 +78,7 @@ final class SpreadCmqTest {
         subscribe("m-old-topic", "a-old-copy");
         SpreadTenant.splitOff(cluster, "acme", "m");
         SpreadTenant.splitOff(cluster, "acme", "mz");
-        routers = new TwoRouters(node(), 3, node().member().layout().current()::rangesOf);
+        routers = new TwoRouters(node(), 3, node().assembly().layout().current()::rangesOf);
     }
 
     @AfterEach
@@ -380,7 +380,7 @@ final class SpreadCmqTest {
     }
 
     private List<String> queuesOn(int shard, String word) {
-        return node().member().shards().all().get(shard).broker().orElseThrow().queues().stream()
+        return node().assembly().shards().all().get(shard).broker().orElseThrow().queues().stream()
                 .map(QueueRecord::name)
                 .filter(name -> name.tenant().equals(ACME) && name.value().contains(word))
                 .map(QueueName::value)

@@ -130,13 +130,13 @@ final class TenantPlacementIT {
     void requestThatAStaleLayoutMisroutesIsExecutedOnlyByTheOwner() {
         var name = new TenantName("stale");
         cluster.command("tenant", "create", "stale", "--shard=1");
-        join(member("n1").layout().update(leader(0).files(), layout -> layout.withTenant(name, 2)));
-        await().atMost(PATIENCE).until(() -> member("n1").layout().current().shardOf(name) == 2);
+        join(assemblyOf("n1").layout().update(leader(0).files(), layout -> layout.withTenant(name, 2)));
+        await().atMost(PATIENCE).until(() -> assemblyOf("n1").layout().current().shardOf(name) == 2);
 
         var request = CompletableFuture.runAsync(() -> operate("CreateQueue queueName=once tenant=stale"));
         await().atMost(PATIENCE)
                 .until(() -> request.isDone() || cluster.metrics("n1").contains("quorummq_cmq_waiting_for_leader 1"));
-        join(TenantPlacement.reconcile(member("n2").shards(), name));
+        join(TenantPlacement.reconcile(assemblyOf("n2").shards(), name));
 
         request.join();
         assertThat(queuesOn(1)).contains("stale.once");
@@ -151,7 +151,7 @@ final class TenantPlacementIT {
         join(tenants(2).ownership().adopt(tenants(1).get(name)));
         join(tenants(1).ownership().assign(name, 2));
 
-        join(TenantPlacement.reconcile(member("n3").shards(), name));
+        join(TenantPlacement.reconcile(assemblyOf("n3").shards(), name));
 
         assertThat(layout().shardOf(name)).isEqualTo(2);
         assertThat(tenants(0).get(name).shard()).isEqualTo(2);
@@ -268,15 +268,15 @@ final class TenantPlacementIT {
 
     /** Returns the layout of shard 0's leader, which is never outdated. */
     private Layout layout() {
-        return member(cluster.leaderOf(0)).layout().current();
+        return assemblyOf(cluster.leaderOf(0)).layout().current();
     }
 
     private Shard replica(String node, int shard) {
-        return member(node).shards().find(shard).orElseThrow();
+        return assemblyOf(node).shards().find(shard).orElseThrow();
     }
 
-    private ClusterMember member(String node) {
-        return cluster.node(node).member();
+    private NodeAssembly assemblyOf(String node) {
+        return cluster.node(node).assembly();
     }
 
     private static void join(CompletionStage<?> stage) {

@@ -55,13 +55,13 @@ final class TwoRouters implements AutoCloseable {
         for (var index = 0; index < 2; index++) {
             var router = new RequestRouter(
                     settings.requests(),
-                    node.member().credentials(),
+                    node.assembly().credentials(),
                     tenant -> 0,
                     ranges,
                     new JsonResponseCodec(true),
                     new Random(1),
                     new SimpleMeterRegistry());
-            for (var shard : node.member().shards().all().subList(0, shardCount)) {
+            for (var shard : node.assembly().shards().all().subList(0, shardCount)) {
                 var leader = leaderOf(shard, index);
                 router.addShard(new CmqQueueService(leader::broker, settings.limits()), leader);
             }

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorummq.cluster.PeerConnector;
 import io.quorummq.config.Port;
-import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.AdminCommands;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.rest.json.JsonValues;
 import java.net.URI;
@@ -311,11 +311,8 @@ final class RestApiTest {
     void permissionsOfTheCredentialApply() throws Exception {
         var producer = new Credential("producer", "key");
         try (var session = new PeerConnector().open(node.home())) {
-            var add = ClusterRequest.of(ClusterRequest.CREDENTIAL_ADD)
-                    .with(ClusterRequest.SECRET_ID, producer.secretId())
-                    .with(ClusterRequest.SECRET_KEY, producer.secretKey())
-                    .with(ClusterRequest.ROLES, "producer");
-            session.client().call(add, PATIENCE, response -> response);
+            var add = AdminCommands.addCredential(producer.secretId(), producer.secretKey(), "producer");
+            session.client().call(add);
         }
         call("PUT /queues/guarded");
 

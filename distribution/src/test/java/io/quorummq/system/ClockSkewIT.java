@@ -6,13 +6,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
+import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.localcluster.FaultPrerequisite;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.LocalNode;
 import io.quorummq.torture.history.ClientHistory;
 import io.quorummq.torture.load.LoadSettings;
 import io.quorummq.torture.load.TortureLoad;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -155,7 +155,7 @@ final class ClockSkewIT {
 
     private static void assertStatusReportsSkew(LocalCluster cluster, LocalNode wrong) throws Exception {
         var said = cluster.nodes().get(0).command("cluster", "status", "--json").out();
-        var status = ClusterStatus.parse(said.getBytes(StandardCharsets.UTF_8));
+        var status = JsonCodec.parse(said, ClusterStatus.class);
         var replicas = status.shards().get(0).replicas();
         assertThat(replicas)
                 .filteredOn(one -> one.id().equals(wrong.label()))

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.system;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,6 +8,7 @@ import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqReply;
 import io.quorummq.cmqclient.ReceivedMessage;
 import io.quorummq.control.protocol.ClusterStatus;
+import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.localcluster.BrokerXmlEditor;
 import io.quorummq.localcluster.LocalCluster;
@@ -65,7 +65,7 @@ final class LeaseFailoverIT {
 
     private static int featureLevel() throws Exception {
         var status = cluster.command(cluster.nodes().get(0), "cluster", "status", "--json");
-        return ClusterStatus.parse(status.out().getBytes(UTF_8)).levels().inForce();
+        return JsonCodec.parse(status.out(), ClusterStatus.class).levels().inForce();
     }
 
     @AfterAll

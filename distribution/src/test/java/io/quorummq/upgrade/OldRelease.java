@@ -4,13 +4,18 @@ package io.quorummq.upgrade;
 import io.quorummq.config.InstallationDirectory;
 import java.io.File;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * An installation of an earlier release. Its own JAR files, launcher and templates are test data. Its
@@ -84,5 +89,18 @@ public final class OldRelease {
         try (var file = new JarFile(jar.toFile())) {
             return file.stream().anyMatch(entry -> entry.getName().startsWith(OWN_CLASSES));
         }
+    }
+
+    /** Returns a loader for the classes of a release, which takes their libraries from this process's class path. */
+    static URLClassLoader classLoader(ReleaseFixtures release) throws IOException {
+        var urls = new ArrayList<URL>();
+        try (var own = Files.list(files(release).resolve("lib"))) {
+            var libraries = Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
+                    .map(Path::of);
+            for (var jar : Stream.concat(own, libraries).toList()) {
+                urls.add(jar.toUri().toURL());
+            }
+        }
+        return new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
     }
 }

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.upgrade;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -10,6 +9,7 @@ import io.quorummq.config.InstallationDirectory;
 import io.quorummq.config.Port;
 import io.quorummq.control.protocol.ClusterFeatureLevels;
 import io.quorummq.control.protocol.ClusterStatus;
+import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.localcluster.ClusterSettings;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.LocalNode;
@@ -313,7 +313,7 @@ abstract class RollingUpgradeContract {
     /** Returns the feature levels as reported by n1, which runs the current version whenever this is called. */
     private ClusterFeatureLevels levels() throws Exception {
         var outcome = cluster.command(n1, "cluster", "status", "--json");
-        return ClusterStatus.parse(outcome.out().getBytes(UTF_8)).levels();
+        return JsonCodec.parse(outcome.out(), ClusterStatus.class).levels();
     }
 
     private String status() throws Exception {

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.upgrade;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.cli.InProcessCommand;
@@ -9,6 +8,7 @@ import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqClientSettings;
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.control.protocol.ClusterStatus;
+import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.localcluster.BrokerXmlEditor;
 import io.quorummq.node.Node;
@@ -214,7 +214,7 @@ final class StoredCluster implements AutoCloseable, InstantSource {
 
     /** Returns the cluster status as the first node reports it to an operator. */
     ClusterStatus status() {
-        return ClusterStatus.parse(command("cluster", "status", "--json").getBytes(UTF_8));
+        return JsonCodec.parse(command("cluster", "status", "--json"), ClusterStatus.class);
     }
 
     /** Runs a command on the first node, and returns everything that it printed. */

@@ -10,6 +10,7 @@ import io.quorummq.control.metadata.LastLeaderRecord;
 import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
 import io.quorummq.control.protocol.ClusterStatus.ShardStatus;
+import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.core.credential.ClusterCredentialStore;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.replication.store.Entry;
@@ -17,19 +18,12 @@ import io.quorummq.replication.store.FileId;
 import io.quorummq.replication.store.FileName;
 import io.quorummq.replication.store.FileOperation;
 import io.quorummq.rest.request.AuthenticatedRequest;
-import java.io.File;
 import java.io.IOException;
-import java.net.MalformedURLException;
-import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -44,14 +38,7 @@ final class WireCompatibilityTest {
 
     @BeforeAll
     static void load() throws IOException {
-        try (var own = Files.list(OldRelease.files(ReleaseFixtures.LEVEL_1).resolve("lib"))) {
-            var libraries = Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
-                    .map(Path::of);
-            var all = Stream.concat(own, libraries)
-                    .map(WireCompatibilityTest::url)
-                    .toArray(URL[]::new);
-            old = new URLClassLoader(all, ClassLoader.getPlatformClassLoader());
-        }
+        old = OldRelease.classLoader(ReleaseFixtures.LEVEL_1);
     }
 
     @AfterAll
@@ -134,7 +121,7 @@ final class WireCompatibilityTest {
         var replica = new ReplicaStatus("n1", "u", "h:1", ReplicaStatus.LEADER, 5, 6, 0, 0, 0.5, ReplicaStatus.OK, 2);
         var status = new ClusterStatus("c", List.of(new ShardStatus("0", "n1", 7, List.of(replica))), List.of(), 1);
 
-        assertThat(read("cluster.ClusterStatus", "parse", byte[].class, status.bytes()))
+        assertThat(read("cluster.ClusterStatus", "parse", byte[].class, JsonCodec.bytes(status)))
                 .asString()
                 .contains("leader=n1", "fsynced=6", "state=ok");
     }
@@ -149,13 +136,5 @@ final class WireCompatibilityTest {
         var writing = read.getClass().getDeclaredMethod("encode");
         writing.setAccessible(true);
         return writing.invoke(read);
-    }
-
-    private static URL url(Path file) {
-        try {
-            return file.toUri().toURL();
-        } catch (MalformedURLException e) {
-            throw new IllegalStateException(e);
-        }
     }
 }

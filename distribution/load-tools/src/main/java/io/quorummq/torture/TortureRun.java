@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.quorummq.config.InstallationDirectory;
+import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.control.protocol.VerifyReport;
 import io.quorummq.localcluster.ClusterFailure;
 import io.quorummq.localcluster.ClusterSettings;
@@ -300,7 +299,7 @@ public final class TortureRun {
             return false;
         }
         var verified =
-                VerifyReport.parse(outcome.out().getBytes(UTF_8)).shards().size();
+                JsonCodec.parse(outcome.out(), VerifyReport.class).shards().size();
         var isComplete = verified == cluster.shardCount();
         print(
                 isComplete

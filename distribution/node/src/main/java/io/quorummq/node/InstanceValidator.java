@@ -8,14 +8,12 @@ import io.quorummq.config.UnusedFiles;
 import io.quorummq.config.UserImport;
 import io.quorummq.config.UserMigration;
 import io.quorummq.core.ConfigurationException;
-import io.quorummq.core.artemis.LoginPlugin;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.configuration.ConfigFinding;
 import io.quorummq.core.artemis.configuration.ConfigurationCheck;
 import io.quorummq.core.artemis.login.JaasDomains;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.core.credential.CredentialFile;
-import io.quorummq.core.login.LoginSettings;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.node.backup.BackupPlugin;
 import io.quorummq.node.backup.BackupSettings;
@@ -111,7 +109,7 @@ public final class InstanceValidator {
     /** Returns the findings that a starting node logs as warnings. */
     static List<ConfigFinding> findingsAtStart(
             InstanceDirectory home, BrokerConfiguration configuration, SecureRandom random) {
-        var hasExternalLogins = loginSettings(configuration).isEnabled();
+        var hasExternalLogins = NodeLogins.settingsOf(configuration).isEnabled();
         var ofUsers = new UserMigration(home, random, hasExternalLogins)
                 .findings(configuration.hasPermissions(), hasExternalLogins);
         return Stream.concat(
@@ -128,7 +126,7 @@ public final class InstanceValidator {
     }
 
     private void readLoginModules(BrokerConfiguration configuration) {
-        hasExternalLogins = loginSettings(configuration).isEnabled();
+        hasExternalLogins = NodeLogins.settingsOf(configuration).isEnabled();
         if (!hasExternalLogins) {
             return;
         }
@@ -142,14 +140,10 @@ public final class InstanceValidator {
         }
     }
 
-    private static LoginSettings loginSettings(BrokerConfiguration configuration) {
-        return LoginSettings.of(LoginPlugin.class, configuration.pluginSettings(new LoginPlugin()));
-    }
-
     /** Fails if any component of the node cannot use the configuration. */
     static void requireUsable(BrokerConfiguration configuration) {
         configuration.requireUsable();
-        loginSettings(configuration);
+        NodeLogins.settingsOf(configuration);
         var budget = MemoryBudget.ofThisProcess();
         ReplicationSettings.of(ReplicationPlugin.propertiesIn(configuration), budget.heapBytes());
         BackupSettings.of(configuration.pluginSettings(new BackupPlugin()));

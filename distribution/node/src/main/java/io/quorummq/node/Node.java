@@ -1,21 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node;
 
-import io.quorummq.admin.AdminPlugin;
-import io.quorummq.admin.AdminServer;
-import io.quorummq.admin.AdminSettings;
 import io.quorummq.admin.Health;
-import io.quorummq.admin.Metrics;
-import io.quorummq.admin.ShardBrokers;
-import io.quorummq.admin.console.BasicAuthAuthenticator;
-import io.quorummq.admin.console.Console;
-import io.quorummq.admin.console.ConsoleActionHandler;
-import io.quorummq.admin.console.ConsoleAuthenticator;
-import io.quorummq.admin.console.ConsoleClusterHandler;
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.InstanceDirectoryLock;
-import io.quorummq.config.Port;
-import io.quorummq.control.shard.Shard;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.QueuePlugin;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
@@ -25,52 +13,27 @@ import io.quorummq.core.credential.Credential;
 import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.memory.MemoryAlarmSettings;
 import io.quorummq.core.memory.MemoryBudget;
-import io.quorummq.core.tenant.TenantName;
-import io.quorummq.core.thread.CauseChain;
-import io.quorummq.core.thread.OffsetClock;
-import io.quorummq.node.monitoring.AcceptorPortChecks;
-import io.quorummq.node.monitoring.MemoryMonitor;
-import io.quorummq.rest.CmqBridge;
-import io.quorummq.rest.http.CmqHttpServer;
-import io.quorummq.rest.push.Pusher;
-import io.quorummq.rest.transport.EndpointException;
-import io.quorummq.rest.transport.RestSettings;
 import java.io.IOException;
-import java.net.BindException;
 import java.net.URI;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running node. This class wires all top-level components together and is a good starting point for reading the code.
+ * A running node. {@link NodeAssembly} lists its services, and is a good starting point for reading the code.
  * A node can be started and closed only once. The HTTP servers and the gateway live as long as the node, whereas the broker exists only
  * while the node is the leader.
  */
 public final class Node implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
-    private final InstanceDirectory home;
-    private final InstanceDirectoryLock lock;
     private final BrokerConfiguration configuration;
-    private final MemoryMonitor memoryWatch;
-    private final ClusterMember member;
-    private final Shard shard;
-    private final Metrics metrics;
-    private final CmqRouting routing;
-    private final CmqHttpServer cmq;
-    private final Pusher pusher;
-    private final Console console;
-    private final AdminServer admin;
-    private final PeriodicTaskRunner housekeeping;
-    private volatile boolean isServing;
+
+    private final NodeAssembly assembly;
 
     /**
      * Creates, but does not start, an embedded node on a complete instance directory. An embedded node shares its
@@ -91,87 +54,24 @@ public final class Node implements AutoCloseable {
     }
 
     private Node(InstanceDirectory home, InstantSource wall, SecureRandom random, boolean isEmbedded) {
-        this.home = home;
-        lock = InstanceDirectoryLock.of(home);
+        var lock = InstanceDirectoryLock.of(home);
         try {
             configuration = BrokerConfiguration.read(home.brokerXml(), home.directory());
             InstanceValidator.requireUsable(configuration);
             configuration.warnings().forEach(warning -> LOG.warn("{}: {}", configuration.file(), warning));
             var budget = MemoryBudget.ofThisProcess();
             var alarm = memoryAlarm(configuration, budget, isEmbedded);
-            memoryWatch = new MemoryMonitor(alarm, System::nanoTime);
-            member = new ClusterMember(NodeResources.of(home, configuration, budget, alarm, wall, random));
+            assembly = new NodeAssembly(
+                    NodeResources.of(home, configuration, budget, alarm, wall, random), lock, new NodeHealth());
             InstanceValidator.findingsAtStart(home, configuration, random)
                     .forEach(finding -> LOG.warn("{}", finding.text()));
-            shard = member.shards().metadata();
-            member.shards().forEachCurrentAndFuture(this::alignQueueClock);
-            metrics = new Metrics(brokers());
-            member.bindTo(metrics);
-            memoryWatch.bindTo(metrics.registry());
-            var rest = RestSettings.of(configuration.pluginSettings(new CmqBridge()), budget);
-            routing = new CmqRouting(
-                    rest, member.shards(), member.layout(), member.credentials(), random, metrics.registry());
-            cmq = new CmqHttpServer(rest, routing.requests(), member.credentials(), wall);
-            pusher = new Pusher(
-                    rest.push(),
-                    new ClusterAddressMatcher(shard::hosts),
-                    budget,
-                    shard.queueClock(),
-                    random,
-                    metrics.registry());
-            member.pushTo(ofShard -> pusher.withClock(ofShard.queueClock()));
-            var adminSettings = AdminSettings.of(configuration.pluginSettings(new AdminPlugin()));
-            var logins = new ConsoleAuthenticator(
-                    member.credentials(), member.sessions(), adminSettings.session(), wall, random);
-            console = new Console(
-                    shard.id().groupId(),
-                    logins,
-                    new ConsoleActionHandler(routing.requests()),
-                    new ConsoleClusterHandler(
-                            shard.commands()::execute, this::shardOf, member.applied()::hasPermissions, random));
-            admin = new AdminServer(
-                    adminSettings,
-                    new NodeHealth(),
-                    metrics::scrape,
-                    request -> new BasicAuthAuthenticator(logins)
-                            .authenticate(request)
-                            .thenApply(metrics::scrapeFor),
-                    console);
-            watchTls();
-            housekeeping = new PeriodicTaskRunner(this::periodicTasks);
-            member.credentials().onRemoved(this::closeConnectionsOf);
+
         } catch (RuntimeException e) {
             lock.close();
             throw e instanceof ConfigurationException rejection
                     ? new InstanceValidator(home).withLocation(rejection)
                     : e;
         }
-    }
-
-    private List<PeriodicTaskRunner.PeriodicTask> periodicTasks() {
-        return Stream.concat(member.periodicTasks().stream(), Stream.of(routing.periodicTask()))
-                .toList();
-    }
-
-    /** Applies earlier calls of {@link #advanceClock} to a shard that is about to open. */
-    private void alignQueueClock(Shard added) {
-        added.queueClock().advance(Duration.ofMillis(OffsetClock.offsetMillis(shard.queueClock())));
-    }
-
-    private ShardBrokers brokers() {
-        return new ShardBrokers(
-                () -> member.layout().current().shardCount(),
-                this::shardOf,
-                number -> member.shards().find(number).flatMap(Shard::broker));
-    }
-
-    private int shardOf(TenantName tenant) {
-        return member.layout().current().shardOf(tenant);
-    }
-
-    private void watchTls() {
-        Stream.concat(cmq.tlsReloader().stream(), admin.tlsReloader().stream())
-                .forEach(tls -> member.tlsMonitor().watch(tls, metrics.registry()));
     }
 
     private static MemoryAlarm memoryAlarm(BrokerConfiguration configuration, MemoryBudget budget, boolean isEmbedded) {
@@ -190,44 +90,24 @@ public final class Node implements AutoCloseable {
      */
     public void start() {
         try {
-            AcceptorPortChecks.requireFree(configuration);
-            memoryWatch.start();
-            startAdmin();
-            announce(home.peerEndpoint(), member.address());
-            member.open();
-            LOG.info("Peer port listening on {}", member.address());
-            startCmq();
-            announce();
-            isServing = true;
-            housekeeping.start();
-            LOG.info(
-                    "Serving CMQ at {}; JMS and AMQP are served at {} while this node reaches a leader",
-                    cmqEndpoints(),
-                    acceptors());
+            assembly.services().start();
+        } catch (IOException e) {
+            close();
+            throw new ConfigurationException("this node cannot join its cluster: " + e.getMessage(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            close();
+            throw new ConfigurationException(
+                    "this node was interrupted while starting and did not finish joining its cluster", e);
         } catch (RuntimeException e) {
             close();
             throw e;
         }
     }
 
-    private void announce() {
-        AcceptorPortChecks.warnAboutPlaintextAcceptors(configuration.acceptors());
-        announce(home.cmqEndpoint(), cmqEndpoints().get(0));
-    }
-
-    private static void announce(Path file, Object where) {
-        try {
-            Files.writeString(file, where.toString());
-        } catch (IOException e) {
-            throw new ConfigurationException(
-                    "cannot write " + file + ", from which CLI commands read this node's endpoint: " + e.getMessage(),
-                    e);
-        }
-    }
-
     /** Returns whether this node has caught up with the leader, is in contact with a majority, and is not stopping. */
     public boolean isReady() {
-        return isServing && member.router().isReady();
+        return assembly.serving().isServing() && assembly.router().isReady();
     }
 
     /**
@@ -235,7 +115,7 @@ public final class Node implements AutoCloseable {
      * this method returns.
      */
     public void advanceClock(Duration time) {
-        for (var each : member.shards().all()) {
+        for (var each : assembly.shards().all()) {
             each.queueClock().advance(time);
             each.serving().ifPresent(serving -> serving.broker().catchUp());
         }
@@ -243,12 +123,19 @@ public final class Node implements AutoCloseable {
 
     /** Returns a description of what this node is waiting for while it is not ready. */
     public String startState() {
-        return member.startState();
+        var shards = assembly.shards();
+        return assembly.identity()
+                .waitingFor()
+                .or(() -> shards.dataShards().stream()
+                        .filter(shard -> shards.metadata().knowsLeader() && !shard.knowsLeader())
+                        .map(shard -> "shard " + shard.name() + ": " + shard.startState())
+                        .findFirst())
+                .orElseGet(shards.metadata()::startState);
     }
 
     /** Returns the endpoints of the CMQ API. */
     public List<URI> cmqEndpoints() {
-        return cmq.endpoints();
+        return assembly.cmq().endpoints();
     }
 
     /** Returns the acceptors for JMS and AMQP clients. */
@@ -263,7 +150,7 @@ public final class Node implements AutoCloseable {
 
     /** Returns the endpoint that serves health checks and metrics. */
     public URI adminEndpoint() {
-        return admin.endpoint();
+        return assembly.admin().endpoint();
     }
 
     /**
@@ -271,16 +158,16 @@ public final class Node implements AutoCloseable {
      * no TLS.
      */
     public Optional<URI> consoleUrl() {
-        return admin.console();
+        return assembly.admin().console();
     }
 
-    ClusterMember member() {
-        return member;
+    NodeAssembly assembly() {
+        return assembly;
     }
 
     /** Returns the cluster's credentials as known to this node. */
     public List<Credential> credentials() {
-        return member.credentials().list();
+        return assembly.credentials().list();
     }
 
     /**
@@ -289,78 +176,23 @@ public final class Node implements AutoCloseable {
      */
     @Override
     public void close() {
-        isServing = false;
-        closeAndLogFailure("announcement", () -> Files.deleteIfExists(home.cmqEndpoint()));
-        closeAndLogFailure("peer endpoint file", () -> Files.deleteIfExists(home.peerEndpoint()));
-        closeAndLogFailure("client ports", member.router());
-        closeAndLogFailure("housekeeping", housekeeping);
-        closeAndLogFailure("memory monitor", memoryWatch);
-        closeAndLogFailure("CMQ HTTP server", cmq);
-        closeAndLogFailure("tenant placement", routing);
-        closeAndLogFailure("cluster member", member);
-        closeAndLogFailure("pushes", pusher);
-        closeAndLogFailure("admin server", admin);
-        closeAndLogFailure("console", console);
-        closeAndLogFailure("metrics", metrics);
-        closeAndLogFailure("instance directory lock", lock);
-    }
-
-    private void closeConnectionsOf(String secretId) {
-        for (var each : member.shards().all()) {
-            each.serving().ifPresent(serving -> serving.broker().closeConnectionsOf(secretId));
-        }
-    }
-
-    private void startCmq() {
-        try {
-            cmq.routeTo(member.cmqEndpoints());
-            cmq.start();
-            member.cmqEndpoints()
-                    .announce(cmq.tcpEndpoint().host(), cmq.tcpEndpoint().port());
-            LOG.info("CMQ API listening at {}", cmqEndpoints());
-        } catch (EndpointException e) {
-            throw new ConfigurationException(
-                    "CMQ HTTP: " + e.getMessage() + "; change the port with " + Port.CMQ.option() + " or --port-offset",
-                    e);
-        }
-    }
-
-    private void startAdmin() {
-        try {
-            admin.start();
-            admin.console().ifPresent(member::announceConsole);
-        } catch (ConfigurationException e) {
-            throw e;
-        } catch (Exception e) {
-            var reason =
-                    CauseChain.contains(e, BindException.class) ? "the port is in use" : String.valueOf(e.getMessage());
-            throw new ConfigurationException(
-                    "admin: cannot listen on " + admin.endpoint().getAuthority() + ": " + reason
-                            + "; change the port with " + Port.ADMIN.option() + " or --port-offset",
-                    e);
-        }
-    }
-
-    private static void closeAndLogFailure(String part, AutoCloseable closeable) {
-        try {
-            closeable.close();
-        } catch (Exception e) {
-            LOG.error("Failed to close the {} cleanly; the node's shutdown continues", part, e);
-        }
+        assembly.services().close();
     }
 
     private final class NodeHealth implements Health {
         @Override
         public boolean isReady() {
             // Keeps a load balancer and a rolling update away from a node that rejects its TLS clients.
-            return Node.this.isReady() && member.tlsMonitor().loadFailures().isEmpty();
+            return Node.this.isReady() && assembly.tls().loadFailures().isEmpty();
         }
 
         @Override
         public boolean isLeader() {
             // The broker can be active before the HTTP port is open.
-            return isServing
-                    && shard.serving()
+            return assembly.serving().isServing()
+                    && assembly.shards()
+                            .metadata()
+                            .serving()
                             .filter(serving -> serving.broker().isActive())
                             .isPresent();
         }

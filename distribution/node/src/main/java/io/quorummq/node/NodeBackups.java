@@ -6,7 +6,9 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.quorummq.control.backup.BackupHandler;
 import io.quorummq.control.backup.BackupProgress;
 import io.quorummq.control.protocol.ScheduledBackupStatus;
-import io.quorummq.control.shard.ShardCommands;
+import io.quorummq.control.routing.ClientRouter;
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.DaemonThreadFactory;
@@ -19,55 +21,63 @@ import io.quorummq.replication.backup.WriteGuard;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Assembles the backups that operators request and those that are scheduled, and runs the scheduler on its own thread. */
-final class NodeBackups implements BackupWriter {
+/** Assembles the scheduled backups, and runs the scheduler on its own thread. */
+final class NodeBackups implements BackupWriter, NodeService {
     private static final Logger LOG = LoggerFactory.getLogger(NodeBackups.class);
     private static final Duration CHECK_PERIOD_MAX = Duration.ofSeconds(10);
     private static final Duration STOP_MAX = Duration.ofSeconds(10);
 
     private final NodeResources node;
-    private final ShardReplica.NodeComponents shared;
+    private final ClusterMetadata metadata;
+    private final ClientRouter router;
     private final BackupSettings settings;
-    private final BackupProgress progress = new BackupProgress(System::nanoTime);
+    private final BackupProgress progress;
     private final BackupHandler handler;
     private final Optional<BackupScheduler> scheduler;
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(new DaemonThreadFactory("backup-scheduler"));
 
-    NodeBackups(NodeResources node, ShardReplica.NodeComponents shared, Shards shards) {
+    NodeBackups(
+            NodeResources node,
+            ClusterMetadata metadata,
+            Shards shards,
+            ClientRouter router,
+            BackupHandler handler,
+            BackupProgress progress) {
         this.node = node;
-        this.shared = shared;
+        this.metadata = metadata;
+        this.router = router;
+        this.handler = handler;
+        this.progress = progress;
         var self = node.cluster().self();
         var cluster = node.cluster().clusterId();
         settings = BackupSettings.of(node.configuration().pluginSettings(new BackupPlugin()));
-        handler = new BackupHandler(
-                cluster, shards, shared.layout(), node.peers(), node.wall(), node.threads(), progress);
-        var peers = new BackupPeers(self, shards.metadata()::members, shared.level(), node.peers());
+
+        var peers = new BackupPeers(self, shards.metadata()::members, metadata.level(), node.peers());
         scheduler = settings.directory().isPresent()
                 ? Optional.of(new BackupScheduler(self, cluster, settings, this, peers::ask, node.wall()))
                 : Optional.empty();
     }
 
-    /** Registers the commands. Must be called before the node starts. */
-    void register(ShardCommands commands) {
-        handler.register();
-        commands.onReplica(
-                ScheduledBackupStatus.COMMAND, request -> CompletableFuture.completedFuture(status().bytes()));
+    @Override
+    public List<CommandHandler<?, ?>> commands() {
+        return List.of(CommandHandler.immediate(BackupPeers.STATUS, (request, context) -> status()));
     }
 
     private ScheduledBackupStatus status() {
         return scheduler.map(BackupScheduler::status).orElse(ScheduledBackupStatus.NONE);
     }
 
-    void start() {
+    @Override
+    public void start() {
         var interval = settings.schedule().interval();
         var period = interval.compareTo(CHECK_PERIOD_MAX) < 0 ? interval : CHECK_PERIOD_MAX;
         scheduler.ifPresent(enabled -> {
@@ -76,16 +86,11 @@ final class NodeBackups implements BackupWriter {
         });
     }
 
-    /** Returns whether this node is copying the shards for a backup, for which replica moves and splits wait. */
-    boolean isAdvancing() {
-        return progress.isAdvancing();
-    }
-
     @Override
     public boolean isReady() {
-        return shared.router().isReady()
+        return router.isReady()
                 && !progress.isRunning()
-                && shared.layout().current().runningSplit().isEmpty();
+                && metadata.layout().current().runningSplit().isEmpty();
     }
 
     /** Compares sizes, because two mount points of one file system, as in a container, have nothing else in common. */
@@ -102,17 +107,18 @@ final class NodeBackups implements BackupWriter {
         handler.writeNow(directory, guard);
     }
 
-    Optional<String> warning() {
-        return progress.problem()
-                .or(this::scheduleProblem)
-                .map(problem -> node.cluster().self() + ": " + problem);
+    @Override
+    public List<String> warnings() {
+        return progress.problem().or(this::scheduleProblem).map(problem -> node.self() + ": " + problem).stream()
+                .toList();
     }
 
     private Optional<String> scheduleProblem() {
         return scheduler.flatMap(BackupScheduler::problem);
     }
 
-    void bindTo(MeterRegistry registry) {
+    @Override
+    public void bindTo(MeterRegistry registry) {
         Gauge.builder("quorummq.backup.age.seconds", this::ageSeconds)
                 .description("Time since the start of the cluster's newest verified scheduled backup; NaN if there is"
                         + " none or this node has no backup directory")
@@ -135,8 +141,9 @@ final class NodeBackups implements BackupWriter {
                 .orElse(Double.NaN);
     }
 
-    /** Cancels a scheduled backup and waits for its cleanup. Must be called while the replicas are still open. */
-    void stop() {
+    /** Cancels a scheduled backup and waits for its cleanup.  */
+    @Override
+    public void close() {
         scheduler.ifPresent(BackupScheduler::stop);
         timer.shutdown();
         if (status().state() != ScheduledBackupStatus.State.WRITING) {

@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorummq.config.UserImport;
 import io.quorummq.control.metadata.ClusterCredentials;
+import io.quorummq.control.service.NodeService;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.LoginPlugin;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
@@ -22,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Assembles a node's external logins if its operator has enabled them, and publishes their metrics. */
-final class NodeLogins implements AutoCloseable {
+final class NodeLogins implements NodeService {
     private static final Logger LOG = LoggerFactory.getLogger(NodeLogins.class);
     private static final Map<String, Class<? extends LoginResult>> RESULTS = Map.of(
             "accepted", LoginResult.Accepted.class,
@@ -44,7 +45,7 @@ final class NodeLogins implements AutoCloseable {
             ClusterCredentials credentials,
             FeatureLevel level) {
         var configuration = node.configuration();
-        var settings = LoginSettings.of(LoginPlugin.class, configuration.pluginSettings(new LoginPlugin()));
+        var settings = settingsOf(configuration);
         if (!settings.isEnabled()) {
             logins = null;
             return;
@@ -70,7 +71,12 @@ final class NodeLogins implements AutoCloseable {
         }
     }
 
-    void bindTo(MeterRegistry registry) {
+    static LoginSettings settingsOf(BrokerConfiguration configuration) {
+        return LoginSettings.of(LoginPlugin.class, configuration.pluginSettings(new LoginPlugin()));
+    }
+
+    @Override
+    public void bindTo(MeterRegistry registry) {
         RESULTS.forEach((label, kind) -> FunctionCounter.builder(
                         "quorummq.login.verifications", counters, all -> all.verifications(kind))
                 .description("External logins that the login modules were asked about, including renewals, by result:"

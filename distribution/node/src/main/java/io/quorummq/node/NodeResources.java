@@ -3,6 +3,7 @@ package io.quorummq.node;
 
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.control.membership.CertificateRenewalHandler;
+import io.quorummq.control.service.NodeService;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.gateway.RelaySettings;
@@ -23,6 +24,7 @@ import io.quorummq.replication.peer.TlsFiles;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -42,7 +44,7 @@ record NodeResources(
         LazyWakeupThreadPool forwardedRequests,
         @Nullable TlsFiles tls,
         GrpcPeerClient peers)
-        implements AutoCloseable {
+        implements NodeService {
     private static final int THREADS_MAX = 8;
 
     /**
@@ -82,6 +84,11 @@ record NodeResources(
     /** Returns the Raft settings that keep a replica within its part of the heap. */
     RaftSettings raftSettings(int replicaCount) {
         return settings(configuration, budgetPerShard(replicaCount)).raft();
+    }
+
+    /** Returns this node's label. */
+    String self() {
+        return cluster.self();
     }
 
     /** Returns the endpoint of this node's peer port. */
@@ -129,6 +136,11 @@ record NodeResources(
                 new DaemonThreadFactory("node"));
         pool.allowCoreThreadTimeOut(true);
         return pool;
+    }
+
+    @Override
+    public List<String> warnings() {
+        return alarm.warning().map(warning -> self() + ": " + warning).stream().toList();
     }
 
     @Override

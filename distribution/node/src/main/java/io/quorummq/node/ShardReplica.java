@@ -1,89 +1,57 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node;
 
-import io.quorummq.control.configuration.AppliedConfiguration;
 import io.quorummq.control.layout.AutoSplitState;
 import io.quorummq.control.layout.PlacementPolicy;
-import io.quorummq.control.layout.ReplicatedLayout;
-import io.quorummq.control.leadership.TransferHandler;
 import io.quorummq.control.membership.LocalNodeIdentity;
-import io.quorummq.control.metadata.ClusterCredentials;
 import io.quorummq.control.metadata.LeaderInitializer;
-import io.quorummq.control.metadata.ReplicatedFeatureLevel;
 import io.quorummq.control.outbox.PeerShardTransport;
-import io.quorummq.control.protocol.ClusterRequest;
-import io.quorummq.control.protocol.MachineInfo;
-import io.quorummq.control.routing.ClientRouter;
+import io.quorummq.control.replica.ManagedReplica;
+import io.quorummq.control.service.PeriodicTask;
 import io.quorummq.control.shard.ActiveBroker;
 import io.quorummq.control.shard.ReplicaSpec;
 import io.quorummq.control.shard.Shard;
+import io.quorummq.control.shard.ShardCommands;
+import io.quorummq.control.shard.Shards;
 import io.quorummq.control.split.Splits;
-import io.quorummq.control.status.ClusterStatusCollector;
-import io.quorummq.control.status.LocalStatusProvider;
-import io.quorummq.control.status.ReplicaVerifier;
 import io.quorummq.core.FeatureLevel;
-import io.quorummq.core.artemis.gateway.Gateway;
-import io.quorummq.core.push.PushListener;
-import io.quorummq.node.PeriodicTaskRunner.PeriodicTask;
-import io.quorummq.node.monitoring.AcceptorMonitor;
-import io.quorummq.node.monitoring.ClockSkewMonitor;
 import io.quorummq.node.monitoring.DiskSpaceMonitor;
 import io.quorummq.node.monitoring.LeaderHeapCheck;
 import io.quorummq.node.monitoring.PeerLivenessLog;
 import io.quorummq.replication.artemis.ReplicatedStorage;
 import io.quorummq.replication.consensus.LocalNodeContext;
 import io.quorummq.replication.consensus.RaftMember;
-import io.quorummq.replication.identity.AdmissionRecord;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.peer.PeerPort;
+import io.quorummq.rest.push.Pusher;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Function;
-import java.util.function.IntSupplier;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Assembles this node's replica of one shard: its Raft group, its broker, and the commands that every shard has. */
-final class ShardReplica {
+/** Assembles this node's replica of one shard: its Raft group and its broker. */
+final class ShardReplica implements ManagedReplica {
     private final NodeResources node;
     private final NodeComponents shared;
     private final Shard shard;
     private final LeaderHeapCheck heap;
-    private final ClusterStatusCollector status;
-    private final ReplicaVerifier verifier;
+
     private final PeerLivenessLog liveness;
     private volatile Optional<String> openFailure = Optional.empty();
 
-    /**
-     * The components of the node that every replica uses.
-     *
-     * @param pushers supplies the listener that delivers a shard's messages to HTTP endpoints
-     * @param replicaCount supplies the number of replicas that this node has
-     * @param warnings supplies the warnings about the node as a whole, which shard 0 reports
-     * @param joining supplies the nodes that are about to join a shard
-     */
+    /** The components of the node that every replica uses. */
     record NodeComponents(
+            Shards shards,
+            ShardCommands.Handlers handlers,
             LocalNodeIdentity identity,
-            ReplicatedFeatureLevel level,
-            ClusterCredentials credentials,
-            ReplicatedLayout layout,
-            AppliedConfiguration applied,
-            LeaderInitializer initializer,
+            ClusterMetadata metadata,
+            ClientPorts ports,
             Splits splits,
             PeerShardTransport transport,
-            Gateway gateway,
-            ClientRouter router,
-            AcceptorMonitor acceptors,
-            DiskSpaceMonitor disk,
-            ClockSkewMonitor clockSkew,
-            Function<Shard, PushListener> pushers,
-            IntSupplier replicaCount,
-            Supplier<MachineInfo> machine,
-            Supplier<List<String>> warnings,
-            Function<Shard, List<AdmissionRecord>> joining) {}
+            Pusher pusher,
+            DiskSpaceMonitor disk) {}
 
     ShardReplica(int number, PeerPort port, NodeResources node, NodeComponents shared) {
         this.node = node;
@@ -101,62 +69,40 @@ final class ShardReplica {
                 node.wall(),
                 this::broker,
                 () -> isHolder(number, cluster.self()),
-                node.peers().withCallStreams(() -> shared.level().allows(FeatureLevel.CALL_STREAMS)),
+                shared.handlers(),
+                node.peers().withCallStreams(() -> shared.metadata().level().allows(FeatureLevel.CALL_STREAMS)),
                 node.threads());
-        var own = new LocalStatusProvider(
-                shared.identity(),
-                shard,
-                label -> isHolder(number, label),
-                shared.level(),
-                shared.clockSkew()::aheadSeconds,
-                shared.machine(),
-                this::problems,
-                number == 0 ? shared.warnings() : List::of);
-        status = new ClusterStatusCollector(
-                cluster.clusterId(), own, () -> shared.joining().apply(shard), node.peers());
-        verifier = new ReplicaVerifier(cluster.self(), shard, node.peers());
+
         liveness = new PeerLivenessLog(number, shard::lags);
-        registerCommands();
     }
 
-    private void registerCommands() {
-        var commands = shard.commands();
-        var transfers = new TransferHandler(shard, node.peers());
-        commands.onReplica(ReplicaVerifier.HASH, verifier::hash);
-        commands.onLeader(ClusterRequest.TRANSFER, (request, serving) -> transfers.transfer(request));
-        // Shard 0 responds to these two for the whole cluster.
-        if (shard.number() > 0) {
-            commands.onReplica(ClusterRequest.STATUS, status::of);
-            commands.onLeader(ClusterRequest.VERIFY, (request, serving) -> verifier.verify());
-        }
-    }
-
-    private boolean isHolder(int number, String label) {
+    /** Returns whether the layout lists a replica of the shard on a node. */
+    boolean isHolder(int number, String label) {
         return number == 0
-                || shared.layout().current().dataShard(number).holders().contains(label);
+                || shared.metadata()
+                        .layout()
+                        .current()
+                        .dataShard(number)
+                        .holders()
+                        .contains(label);
     }
 
     /** Returns the number of replicas that share this node, or that will once it has its share of them. */
     private int replicaCount() {
-        var layout = shared.layout().current();
+        var layout = shared.metadata().layout().current();
         var cluster = node.cluster();
         var share = layout.policy()
                 .evenShare(layout.shardCount() - 1, cluster.nodes().size());
-        return Math.max(shared.replicaCount().getAsInt(), 1 + Math.max(share, layout.replicaCountOn(cluster.self())));
+        return Math.max(shared.shards().replicaCount(), 1 + Math.max(share, layout.replicaCountOn(cluster.self())));
     }
 
-    /** Gives this node a replica, without opening it. */
-    void create() {
+    @Override
+    public void create() {
         shard.createReplica(node.settings().scrubBytesPerSecond() / replicaCount());
     }
 
-    /**
-     * Joins the Raft group. After a failure, the method can be called again.
-     *
-     * @param id the UUID under which the replica votes
-     * @param founders the nodes that form the group, with their peer endpoints; empty if this node joins it later
-     */
-    void open(UUID id, List<Member> founders, RaftMember.StartupMode mode) throws IOException {
+    @Override
+    public void open(UUID id, List<Member> founders, RaftMember.StartupMode mode) throws IOException {
         var self = shard.replicaOn(shared.identity().self());
         var context = new LocalNodeContext(
                 new Member(id, self.label(), self.host(), self.port()),
@@ -183,26 +129,26 @@ final class ShardReplica {
     /** Creates, but does not start, the broker for a new leadership term. */
     private ActiveBroker broker(LeaderFiles files) throws Exception {
         heap.check(files);
-        shared.router().update(); // Makes the gateway open its ports, if it has not yet.
-        shared.acceptors().requireUsable();
+        shared.ports().router().update(); // Makes the gateway open its ports, if it has not yet.
+        shared.ports().acceptors().requireUsable();
         if (shard.number() == 0) {
             prepareMetadata(files);
         } else {
-            shared.initializer().prepareDataShard(files);
+            shared.metadata().initializer().prepareDataShard(files);
         }
         shared.splits().beforeEngineStart(shard, files);
         var broker = new ActiveBroker(
-                shared.applied().forNewLeader(shard.number(), files),
+                shared.metadata().applied().forNewLeader(shard.number(), files),
                 node.budgetPerShard(replicaCount()),
                 node.alarm(),
                 new ReplicatedStorage(files, shard.id().groupId(), node.home().data()),
-                shared.credentials(),
+                shared.metadata().credentials(),
                 shard.queueClock(),
                 node.random(),
                 featureLevel());
-        broker.serveBehind(shared.gateway(), shard.number());
+        broker.serveBehind(shared.ports().gateway(), shard.number());
         broker.outboxes().connect(shared.transport());
-        broker.pushTo(shared.pushers().apply(shard));
+        broker.pushTo(shared.pusher().withClock(shard.queueClock()));
         return broker;
     }
 
@@ -213,36 +159,38 @@ final class ShardReplica {
             var policy = PlacementPolicy.EVERY_NODE
                     .withCopies(PlacementPolicy.COPIES_MIN)
                     .withAutoSplit(AutoSplitState.OFF.turned(true));
-            shared.layout()
+            shared.metadata()
+                    .layout()
                     .update(files, layout -> layout.withPolicy(none -> policy).withShardCount(initialShards, founders))
                     .get();
         }
-        shared.initializer().prepare(files);
-        if (shared.applied().hasPermissions()) {
-            shared.credentials().warnAboutUnrestrictedCredentials();
+        shared.metadata().initializer().prepare(files);
+        if (shared.metadata().applied().hasPermissions()) {
+            shared.metadata().credentials().warnAboutUnrestrictedCredentials();
         }
     }
 
     /** A data shard exists only at the level that has shards, whatever this node's replica of shard 0 has applied. */
     private FeatureLevel featureLevel() {
-        var level = shared.level();
+        var level = shared.metadata().level();
         return shard.number() == 0 ? level : needed -> needed <= FeatureLevel.SHARDS || level.allows(needed);
     }
 
     /** Returns the tasks that must run periodically. */
     List<PeriodicTask> periodicTasks() {
+        var ofShard = " of shard " + shard.name();
         return List.of(
-                new PeriodicTask("check engine health", shard.leaderBroker()::stepDownIfEngineStopped),
-                new PeriodicTask("check peer liveness", liveness::check),
-                new PeriodicTask("repair replica files", shard::repairFilesIfNeeded));
+                new PeriodicTask("check the engine" + ofShard, shard.leaderBroker()::stepDownIfEngineStopped),
+                new PeriodicTask("check the peers" + ofShard, liveness::check),
+                new PeriodicTask("repair the files" + ofShard, shard::repairFilesIfNeeded));
     }
 
     /** Returns descriptions of this replica's current problems. */
-    private List<String> problems() {
+    List<String> problems() {
         return Stream.of(
                         openFailure,
                         heap.problem(),
-                        shared.acceptors().problem(),
+                        shared.ports().acceptors().problem(),
                         shard.activationState(),
                         shared.disk().problem(),
                         shard.damage())
@@ -250,15 +198,8 @@ final class ShardReplica {
                 .toList();
     }
 
-    Shard shard() {
+    @Override
+    public Shard shard() {
         return shard;
-    }
-
-    ClusterStatusCollector status() {
-        return status;
-    }
-
-    ReplicaVerifier verifier() {
-        return verifier;
     }
 }

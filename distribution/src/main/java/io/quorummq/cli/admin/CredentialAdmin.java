@@ -3,10 +3,11 @@ package io.quorummq.cli.admin;
 
 import io.quorummq.cluster.ClusterConnector;
 import io.quorummq.config.InstanceDirectory;
+import io.quorummq.control.protocol.AdminCommands;
+import io.quorummq.control.protocol.AdminRequests.CredentialRequest;
+import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ClusterException;
-import io.quorummq.control.protocol.ClusterRequest;
 import io.quorummq.control.protocol.CredentialChange;
-import io.quorummq.control.protocol.CredentialListing;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.credential.Credential;
@@ -15,9 +16,7 @@ import io.quorummq.core.credential.CredentialFile;
 import io.quorummq.definitions.UserRegistry;
 import io.quorummq.replication.identity.IdentityFiles;
 import java.nio.file.Files;
-import java.time.Duration;
 import java.util.List;
-import java.util.function.Function;
 
 /**
  * Manages the credentials of an instance for the CLI: in its credential file before the first start, and in the running
@@ -90,34 +89,30 @@ interface CredentialAdmin extends UserRegistry {
 
     /** Edits the credentials through the running cluster, once the instance has been started. */
     record ClusterCredentialAdmin(InstanceDirectory home, ClusterConnector connector) implements CredentialAdmin {
-        private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
 
         @Override
         public List<Credential> list() {
-            return call(ClusterRequest.of(ClusterRequest.CREDENTIAL_LIST), CredentialListing::parse)
-                    .credentials();
+            return call(Call.of(AdminCommands.CREDENTIAL_LIST)).credentials();
         }
 
         @Override
         public void add(Credential added) {
-            call(ClusterRequest.addCredential(added), answer -> true);
+            call(AdminCommands.addCredential(added));
         }
 
         @Override
         public void change(String secretId, CredentialChange change) {
-            call(change.request(secretId), answer -> true);
+            call(change.call(secretId));
         }
 
         @Override
         public void remove(String secretId) {
-            call(
-                    ClusterRequest.of(ClusterRequest.CREDENTIAL_REMOVE).with(ClusterRequest.SECRET_ID, secretId),
-                    answer -> true);
+            call(Call.of(AdminCommands.CREDENTIAL_REMOVE, new CredentialRequest(secretId)));
         }
 
-        private <T> T call(ClusterRequest request, Function<byte[], T> reader) {
+        private <T> T call(Call<T> call) {
             try (var session = connector.open(home)) {
-                return session.client().call(request, ANSWER_MAX, reader);
+                return session.client().call(call);
             } catch (ClusterException e) {
                 if (e.isRejection()) {
                     throw new CredentialException(String.valueOf(e.getMessage()), e);

@@ -3,7 +3,7 @@ package io.quorummq.cli.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorummq.control.protocol.Json;
+import io.quorummq.core.json.Json;
 import java.math.BigDecimal;
 import java.util.Base64;
 import java.util.LinkedHashMap;

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.cluster;
 
+import io.quorummq.control.protocol.AdminCommands;
+import io.quorummq.control.protocol.AdminRequests.StatusRequest;
 import io.quorummq.control.protocol.AdmissionResponse;
+import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ClusterClient;
 import io.quorummq.control.protocol.ClusterException;
-import io.quorummq.control.protocol.ClusterRequest;
 import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
 import io.quorummq.control.protocol.ClusterStatus.ShardStatus;
@@ -57,7 +59,8 @@ final class CatchUpWaiter {
     private String progress(AdmissionResponse admitted) {
         ClusterStatus status;
         try {
-            status = client.call(ClusterRequest.of(ClusterRequest.STATUS), ANSWER_MAX, ClusterStatus::parse);
+            status = client.call(
+                    Call.of(AdminCommands.STATUS, new StatusRequest(false)).withTimeout(ANSWER_MAX));
         } catch (ClusterException e) {
             // A leader change may be in progress.
             return "status unavailable: " + e.getMessage();

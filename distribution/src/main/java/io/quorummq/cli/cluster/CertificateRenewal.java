@@ -2,24 +2,24 @@
 package io.quorummq.cli.cluster;
 
 import io.quorummq.config.CertificateAuthority;
+import io.quorummq.control.protocol.AdminCommands;
+import io.quorummq.control.protocol.AdminRequests.RenewalRequest;
+import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.CertificateRenewalResponse;
 import io.quorummq.control.protocol.ClusterClient;
 import io.quorummq.control.protocol.ClusterException;
-import io.quorummq.control.protocol.ClusterRequest;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 
 /**
  * Issues a new certificate to every node of a cluster, one node at a time. The old certificates remain valid until they
  * expire.
  */
 final class CertificateRenewal {
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(15);
 
     private final CertificateAuthority authority;
     private final ClusterConfiguration cluster;
@@ -48,16 +48,11 @@ final class CertificateRenewal {
     }
 
     private CertificateRenewalResponse renew(ClusterClient client, String label) {
-        var request = ClusterRequest.of(ClusterRequest.RENEW).with(ClusterRequest.NODE, label);
-        var holder = client.call(
-                request,
-                ANSWER_MAX,
-                answer -> CertificateRenewalResponse.parse(answer).publicKey());
-        var signed = request.with(
-                        ClusterRequest.CERTIFICATE,
-                        authority.certify(label, cluster.address(label).host(), holder))
-                .with(ClusterRequest.AUTHORITY, authority.trustedCertificates());
-        return client.call(signed, ANSWER_MAX, CertificateRenewalResponse::parse);
+        var key = client.call(Call.of(AdminCommands.RENEW, new RenewalRequest(label, null, null)))
+                .decodeKey();
+        var certificate = authority.certify(label, cluster.address(label).host(), key);
+        return client.call(
+                Call.of(AdminCommands.RENEW, new RenewalRequest(label, certificate, authority.trustedCertificates())));
     }
 
     /** Writes the new TLS files to one directory per node, from which the operator copies them to that node. */

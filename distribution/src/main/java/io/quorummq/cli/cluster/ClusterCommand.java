@@ -15,16 +15,25 @@ import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.NodeOption;
 import io.quorummq.config.PortSettings;
 import io.quorummq.config.ShellQuoter;
+import io.quorummq.control.protocol.AdminCommands;
+import io.quorummq.control.protocol.AdminRequests.AddNodeRequest;
+import io.quorummq.control.protocol.AdminRequests.AutoSplitRequest;
+import io.quorummq.control.protocol.AdminRequests.CopiesRequest;
+import io.quorummq.control.protocol.AdminRequests.DrainRequest;
+import io.quorummq.control.protocol.AdminRequests.MaintenanceRequest;
+import io.quorummq.control.protocol.AdminRequests.NodeRequest;
+import io.quorummq.control.protocol.AdminRequests.ReplaceNodeRequest;
+import io.quorummq.control.protocol.AdminRequests.StatusRequest;
+import io.quorummq.control.protocol.AdminRequests.ZoneRequest;
 import io.quorummq.control.protocol.AdmissionResponse;
+import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ClusterException;
 import io.quorummq.control.protocol.ClusterOverview;
-import io.quorummq.control.protocol.ClusterRequest;
 import io.quorummq.control.protocol.ClusterStatus;
-import io.quorummq.control.protocol.Json;
-import io.quorummq.control.protocol.LeadershipTransferResponse;
+import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.control.protocol.PlacementStatus;
-import io.quorummq.control.protocol.VerifyReport;
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.json.Json;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.identity.RetrySleeper;
 import io.quorummq.replication.peer.NodeAddress;
@@ -35,7 +44,6 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -57,11 +65,6 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class)
 public final class ClusterCommand implements Runnable {
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(15);
-    /**
-     * A membership change waits for the new member, and a leadership transfer waits until the new leader is serving.
-     */
-    private static final Duration CHANGE_MAX = Duration.ofSeconds(90);
 
     /** The status must not wait long for information that it can do without. */
     private static final Duration OPTIONAL_ANSWER_MAX = Duration.ofSeconds(3);
@@ -121,7 +124,7 @@ public final class ClusterCommand implements Runnable {
                     @Nullable
                     String stopped) {
         try (var session = connector.open(home.home())) {
-            var status = send(session, ClusterRequest.of(ClusterRequest.STATUS), ANSWER_MAX, ClusterStatus::parse);
+            var status = session.client().call(Call.of(AdminCommands.STATUS, new StatusRequest(false)));
             if (stopped != null) {
                 return printStopCheck(status, stopped, isJson);
             }
@@ -155,7 +158,7 @@ public final class ClusterCommand implements Runnable {
             return null;
         }
         try {
-            return send(session, ClusterRequest.of(ClusterRequest.PLAN), OPTIONAL_ANSWER_MAX, PlacementStatus::parse);
+            return session.client().call(Call.of(AdminCommands.PLAN).withTimeout(OPTIONAL_ANSWER_MAX));
         } catch (ClusterException e) {
             err().println("quorummq: the placement of replicas is not shown: " + e.getMessage());
             return null;
@@ -186,9 +189,9 @@ public final class ClusterCommand implements Runnable {
             var placement = isWaiting
                     ? new PlacementWaiter(session.client(), pause, nanoTime, isJson ? err() : out())
                             .awaitSettled(Duration.ofSeconds(seconds))
-                    : sendToPlanner(session, ClusterRequest.of(ClusterRequest.PLAN));
+                    : session.client().call(Call.of(AdminCommands.PLAN));
             if (isJson) {
-                print(placement.bytes());
+                print(JsonCodec.bytes(placement));
             } else {
                 new PlacementPrinter(placement, out()).printPlan();
             }
@@ -207,7 +210,7 @@ public final class ClusterCommand implements Runnable {
             @Mixin HomeOption home,
             @Parameters(paramLabel = "N|all", description = "3 to 15, or all for a replica on every node")
                     String count) {
-        var isAll = count.equals(ClusterRequest.ALL);
+        var isAll = count.equals(CopiesRequest.ALL);
         var number = count.matches("[0-9]{1,2}") ? Integer.parseInt(count) : 0;
         if (!isAll && (number < COPIES_MIN || number > ClusterConfiguration.NODES_MAX)) {
             throw new ConfigurationException("cluster copies " + count + "; allowed: " + COPIES_MIN + " to "
@@ -215,7 +218,7 @@ public final class ClusterCommand implements Runnable {
         }
         changePlacement(
                 home,
-                ClusterRequest.of(ClusterRequest.COPIES).with(ClusterRequest.COUNT, count),
+                Call.of(AdminCommands.COPIES, new CopiesRequest(count)),
                 "Set the number of replicas of each data shard to " + count);
     }
 
@@ -234,12 +237,10 @@ public final class ClusterCommand implements Runnable {
         if (isCleared == (zone != null)) {
             throw new ConfigurationException("cluster zone " + label + " needs either ZONE or --clear");
         }
-        var request = ClusterRequest.of(ClusterRequest.ZONE).with(ClusterRequest.NODE, label);
-        if (zone == null) {
-            changePlacement(home, request, "Cleared the zone of " + label);
-        } else {
-            changePlacement(home, request.with(ClusterRequest.NAME, zone), "Assigned " + label + " to zone " + zone);
-        }
+        changePlacement(
+                home,
+                Call.of(AdminCommands.ZONE, new ZoneRequest(label, zone)),
+                zone == null ? "Cleared the zone of " + label : "Assigned " + label + " to zone " + zone);
     }
 
     @Command(
@@ -254,13 +255,13 @@ public final class ClusterCommand implements Runnable {
                     boolean isCanceled,
             @Option(names = "--no-wait", description = "Start the drain and exit") boolean isDetached)
             throws InterruptedException {
-        var request = ClusterRequest.of(ClusterRequest.DRAIN).with(ClusterRequest.NODE, label);
+        var request = Call.of(AdminCommands.DRAIN, new DrainRequest(label, isCanceled));
         if (isCanceled) {
-            changePlacement(home, request.with(ClusterRequest.CANCEL, "true"), "Canceled the drain of " + label);
+            changePlacement(home, request, "Canceled the drain of " + label);
             return 0;
         }
         try (var session = connector.open(home.home())) {
-            sendToPlanner(session, request);
+            session.client().call(request);
             out().println("Draining " + label);
             if (isDetached) {
                 return 0;
@@ -288,8 +289,7 @@ public final class ClusterCommand implements Runnable {
                     Duration duration) {
         changePlacement(
                 home,
-                ClusterRequest.of(ClusterRequest.MAINTENANCE)
-                        .with(ClusterRequest.SECONDS, Long.toString(duration.toSeconds())),
+                Call.of(AdminCommands.MAINTENANCE, new MaintenanceRequest(duration.toSeconds())),
                 duration.isZero() ? "Maintenance is off" : "Maintenance is on and ends " + new TimeLeft(duration));
     }
 
@@ -304,16 +304,15 @@ public final class ClusterCommand implements Runnable {
         if (!state.matches("on|off")) {
             throw new ConfigurationException("cluster auto-split " + state + "; allowed: on or off");
         }
-        var request = ClusterRequest.of(ClusterRequest.AUTO_SPLIT);
         changePlacement(
                 home,
-                state.equals("on") ? request : request.with(ClusterRequest.CANCEL, "true"),
+                Call.of(AdminCommands.AUTO_SPLIT, new AutoSplitRequest(state.equals("off"))),
                 "Automatic splits are " + state);
     }
 
-    private void changePlacement(HomeOption home, ClusterRequest request, String confirmation) {
+    private void changePlacement(HomeOption home, Call<PlacementStatus> request, String confirmation) {
         try (var session = connector.open(home.home())) {
-            var placement = sendToPlanner(session, request);
+            var placement = session.client().call(request);
             out().println(confirmation);
             if (!placement.isSettled() || !placement.obstacles().isEmpty()) {
                 out().println("Run 'quorummq cluster plan' to see the moves and obstacles.");
@@ -341,11 +340,10 @@ public final class ClusterCommand implements Runnable {
                         + session.cluster().address(node.label()) + ": use 'quorummq cluster replace " + node.label()
                         + "' to replace it");
             }
-            var request = ClusterRequest.of(ClusterRequest.ADD);
+            var request = Call.of(AdminCommands.ADD, new AddNodeRequest(node.label(), node.address(), zone));
             if (zone != null) {
                 // A leader without placement would ignore the zone, but it rejects this request.
-                sendToPlanner(session, ClusterRequest.of(ClusterRequest.PLAN));
-                request = request.with(ClusterRequest.ZONE, zone);
+                session.client().call(Call.of(AdminCommands.PLAN));
             }
             createInstance(home.home(), node, bundle);
             var admitted = admit(home.home(), session, request, node);
@@ -386,7 +384,8 @@ public final class ClusterCommand implements Runnable {
                                     address,
                                     configuredEndpoint(session.cluster(), label).port()));
             createInstance(home.home(), node, bundle);
-            var admitted = admit(home.home(), session, ClusterRequest.of(ClusterRequest.REPLACE), node);
+            var request = Call.of(AdminCommands.REPLACE, new ReplaceNodeRequest(label, node.address()));
+            var admitted = admit(home.home(), session, request, node);
             out().println("Admitted " + label + " as member " + admitted.member());
             printStartInstructions(label, bundle);
             var wait = new CatchUpWaiter(session.client(), pause, nanoTime, out());
@@ -408,11 +407,7 @@ public final class ClusterCommand implements Runnable {
             @Mixin HomeOption home,
             @Parameters(paramLabel = "ID", description = "ID of the node to remove") String label) {
         try (var session = connector.open(home.home())) {
-            send(
-                    session,
-                    ClusterRequest.of(ClusterRequest.REMOVE).with(ClusterRequest.NODE, label),
-                    CHANGE_MAX,
-                    answer -> true);
+            session.client().call(Call.of(AdminCommands.REMOVE, new NodeRequest(label)));
             var cluster = session.cluster();
             if (!label.equals(cluster.self()) && cluster.nodes().containsKey(label)) {
                 cluster.without(label).write(home.home().cluster());
@@ -435,13 +430,8 @@ public final class ClusterCommand implements Runnable {
                             description = "Shard whose leadership is transferred (default: 0)")
                     int shard) {
         try (var session = connector.open(home.home())) {
-            var request = shard == 0
-                    ? ClusterRequest.transfer(label)
-                    : ClusterRequest.of(ClusterRequest.SHARD_TRANSFER)
-                            .with(ClusterRequest.NODE, label)
-                            .with(ClusterRequest.SHARD, Integer.toString(shard));
-            var trouble = send(session, request, CHANGE_MAX, LeadershipTransferResponse::parse)
-                    .trouble();
+            var trouble =
+                    session.client().call(AdminCommands.transfer(shard, label)).trouble();
             if (!trouble.isEmpty()) {
                 return fail(trouble);
             }
@@ -465,13 +455,9 @@ public final class ClusterCommand implements Runnable {
                             description = "Timeout in seconds (default: 600)")
                     long seconds) {
         try (var session = connector.open(home.home())) {
-            var report = send(
-                    session,
-                    ClusterRequest.of(ClusterRequest.VERIFY),
-                    Duration.ofSeconds(seconds),
-                    VerifyReport::parse);
+            var report = session.client().call(Call.of(AdminCommands.VERIFY).withTimeout(Duration.ofSeconds(seconds)));
             if (isJson) {
-                print(report.bytes());
+                print(JsonCodec.bytes(report));
             } else {
                 ClusterReportPrinter.print(report, out());
             }
@@ -535,10 +521,8 @@ public final class ClusterCommand implements Runnable {
      * reach it.
      */
     private static AdmissionResponse admit(
-            InstanceDirectory home, Session session, ClusterRequest command, NodeOption node) {
-        var request = command.with(ClusterRequest.NODE, node.label())
-                .with(ClusterRequest.ADDRESS, node.address().toString());
-        var admitted = send(session, request, CHANGE_MAX, AdmissionResponse::parse);
+            InstanceDirectory home, Session session, Call<AdmissionResponse> request, NodeOption node) {
+        var admitted = session.client().call(request);
         var cluster = session.cluster();
         if (!node.address().equals(cluster.nodes().get(node.label()))) {
             cluster.with(node.label(), node.address()).write(home.cluster());
@@ -564,14 +548,6 @@ public final class ClusterCommand implements Runnable {
         } catch (IllegalArgumentException e) {
             throw new ConfigurationException(String.valueOf(e.getMessage()), e);
         }
-    }
-
-    private static PlacementStatus sendToPlanner(Session session, ClusterRequest request) {
-        return send(session, request, ANSWER_MAX, PlacementStatus::parse);
-    }
-
-    private static <T> T send(Session session, ClusterRequest request, Duration limit, Function<byte[], T> reader) {
-        return session.client().call(request, limit, reader);
     }
 
     private void print(byte[] json) {

@@ -5,18 +5,19 @@ import io.quorummq.cli.output.CliErrorHandler;
 import io.quorummq.cli.output.ConfirmationPrompt;
 import io.quorummq.cli.output.Terminal;
 import io.quorummq.cluster.ClusterConnector;
-import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.AdminCommands;
+import io.quorummq.control.protocol.AdminRequests.ConfigApplyRequest;
+import io.quorummq.control.protocol.AdminRequests.ConfigDiffRequest;
+import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ConfigReport;
 import io.quorummq.core.artemis.configuration.BrokerDocument;
 import io.quorummq.core.artemis.configuration.SettingsWarnings;
-import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /** Shows what a document would change in the cluster, and applies it. The methods return the command's exit code. */
 record ConfigChange(ClusterConnector.Session session, BrokerDocument document, CommandLine command) {
-    private static final Duration DIFF_MAX = Duration.ofMinutes(1);
-    private static final Duration APPLY_MAX = Duration.ofMinutes(4);
 
     int diff() {
         var report = preview();
@@ -35,17 +36,17 @@ record ConfigChange(ClusterConnector.Session session, BrokerDocument document, C
                 && !consent.confirm("Remove these settings?").orElse(true)) {
             throw new IllegalStateException("nothing was changed, because the removal was not confirmed");
         }
-        return apply(request(ClusterRequest.CONFIG_APPLY), report.revision(), report, consent);
+        return apply(report.revision(), null, report, consent);
     }
 
     /** Applies an earlier revision, provided that the one from which the operator goes back is still in effect. */
     int rollBack(long from, long to, ConfirmationPrompt consent) {
-        var request = request(ClusterRequest.CONFIG_APPLY).with(ClusterRequest.RESTORED, Long.toString(to));
-        return apply(request, from, preview(), consent);
+        return apply(from, to, preview(), consent);
     }
 
     private ConfigReport preview() {
-        var report = session.client().call(request(ClusterRequest.CONFIG_DIFF), DIFF_MAX, ConfigReport::parse);
+        var request = new ConfigDiffRequest(document.text(), session.cluster().self());
+        var report = session.client().call(Call.of(AdminCommands.CONFIG_DIFF, request));
         if (report.faults().isEmpty()) {
             print("", report.changes());
             print("warning: ", report.warnings());
@@ -56,27 +57,23 @@ record ConfigChange(ClusterConnector.Session session, BrokerDocument document, C
         return report;
     }
 
-    private ClusterRequest request(String name) {
-        return ClusterRequest.of(name)
-                .with(ClusterRequest.SETTINGS, document.text())
-                .with(ClusterRequest.NODE, session.cluster().self());
-    }
-
-    private int apply(ClusterRequest change, long expected, ConfigReport preview, ConfirmationPrompt consent) {
+    private int apply(long expected, @Nullable Long restored, ConfigReport preview, ConfirmationPrompt consent) {
         if (!preview.faults().isEmpty()) {
             return CliErrorHandler.USAGE;
         }
-        var request = change.with(ClusterRequest.REVISION, Long.toString(expected));
+
         var isNew = expected == 0 || !preview.changes().isEmpty();
-        if (isNew && !preview.risks().isEmpty()) {
+        var isDestructive = isNew && !preview.risks().isEmpty();
+        if (isDestructive) {
             var answer = consent.confirm("Apply these destructive changes?");
             if (!answer.orElse(false)) {
                 throw new IllegalStateException("nothing was changed, because the destructive changes were not"
                         + " confirmed" + (answer.isEmpty() ? "; add --yes to apply them" : ""));
             }
-            request = request.with(ClusterRequest.CONFIRMED, "true");
         }
-        var result = session.client().call(request, APPLY_MAX, ConfigReport::parse);
+        var request =
+                new ConfigApplyRequest(document.text(), session.cluster().self(), expected, isDestructive, restored);
+        var result = session.client().call(Call.of(AdminCommands.CONFIG_APPLY, request));
         var out = command.getOut();
         out.println(
                 result.revision() == expected

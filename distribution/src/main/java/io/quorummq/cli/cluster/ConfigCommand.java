@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.cluster;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.quorummq.cli.option.HomeOption;
 import io.quorummq.cli.option.VersionProvider;
 import io.quorummq.cli.output.ConfirmationPrompt;
@@ -11,15 +9,17 @@ import io.quorummq.cli.output.Terminal;
 import io.quorummq.cli.output.TextTable;
 import io.quorummq.cluster.ClusterConnector;
 import io.quorummq.config.InstanceDirectory;
+import io.quorummq.control.protocol.AdminCommands;
+import io.quorummq.control.protocol.AdminRequests.RevisionRequest;
+import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ClusterClient;
-import io.quorummq.control.protocol.ClusterRequest;
-import io.quorummq.control.protocol.ConfigHistory;
 import io.quorummq.control.protocol.ConfigRevision;
+import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.configuration.BrokerDocument;
+import io.quorummq.core.json.Json;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class)
 public final class ConfigCommand implements Runnable {
-    private static final Duration RESPONSE_MAX = Duration.ofSeconds(30);
+
     private static final String FILE = "A broker.xml (default: the one in the instance directory)";
     private static final String YES = "Do not ask before deleting messages or removing all security settings";
 
@@ -105,11 +105,10 @@ public final class ConfigCommand implements Runnable {
     void history(@Mixin HomeOption home, @Option(names = "--json", description = "Print JSON") boolean isJson)
             throws IOException {
         try (var session = connector.open(home.home())) {
-            var history = session.client()
-                    .call(ClusterRequest.of(ClusterRequest.CONFIG_HISTORY), RESPONSE_MAX, ConfigHistory::parse);
+            var history = session.client().call(Call.of(AdminCommands.CONFIG_HISTORY));
             var out = spec.commandLine().getOut();
             if (isJson) {
-                JsonPrinter.print(out, history.members());
+                JsonPrinter.print(out, Json.parse(JsonCodec.bytes(history)));
             } else if (history.revisions().isEmpty()) {
                 out.println("No configuration has been applied: each node uses its own broker.xml");
             } else {
@@ -121,7 +120,7 @@ public final class ConfigCommand implements Runnable {
         }
     }
 
-    private static List<String> row(ConfigRevision revision) {
+    private static List<String> row(ConfigRevision.Header revision) {
         return List.of(
                 Long.toString(revision.number()),
                 revision.time().truncatedTo(ChronoUnit.SECONDS).toString(),
@@ -155,11 +154,7 @@ public final class ConfigCommand implements Runnable {
     }
 
     private static ConfigRevision fetch(ClusterClient client, @Nullable Long number) {
-        var request = ClusterRequest.of(ClusterRequest.CONFIG_SHOW);
-        return client.call(
-                number == null ? request : request.with(ClusterRequest.REVISION, number.toString()),
-                RESPONSE_MAX,
-                bytes -> ConfigRevision.parse(new String(bytes, UTF_8)));
+        return ConfigRevision.parse(client.call(Call.of(AdminCommands.CONFIG_SHOW, new RevisionRequest(number))));
     }
 
     @Command(

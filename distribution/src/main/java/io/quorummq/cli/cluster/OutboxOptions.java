@@ -1,7 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.cluster;
 
-import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.AdminCommands;
+import io.quorummq.control.protocol.AdminRequests.DiscardRequest;
+import io.quorummq.control.protocol.AdminRequests.OutboxRequest;
+import io.quorummq.control.protocol.Call;
+import io.quorummq.control.protocol.OutboxContents;
+import io.quorummq.control.protocol.OutboxDiscardResponse;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -13,9 +18,11 @@ final class OutboxOptions {
     @Option(names = "--from", required = true, paramLabel = "SHARD", description = "The shard on which they wait")
     private int shard;
 
-    ClusterRequest request(String command) {
-        return ClusterRequest.of(command)
-                .with(ClusterRequest.SHARD, Integer.toString(shard))
-                .with(ClusterRequest.NAME, address);
+    Call<OutboxContents> list() {
+        return Call.of(AdminCommands.SHARD_OUTBOX, new OutboxRequest(shard, address));
+    }
+
+    Call<OutboxDiscardResponse> discard(long count) {
+        return Call.of(AdminCommands.SHARD_DISCARD, new DiscardRequest(shard, address, count));
     }
 }

@@ -2,9 +2,10 @@
 package io.quorummq.cli.cluster;
 
 import io.quorummq.cli.output.TimeLeft;
+import io.quorummq.control.protocol.AdminCommands;
+import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ClusterClient;
 import io.quorummq.control.protocol.ClusterException;
-import io.quorummq.control.protocol.ClusterRequest;
 import io.quorummq.control.protocol.PlacementStatus;
 import io.quorummq.control.protocol.PlacementStatus.NodeEntry;
 import io.quorummq.replication.identity.RetrySleeper;
@@ -91,7 +92,7 @@ final class PlacementWaiter {
         var begun = nanoTime.getAsLong();
         while (true) {
             try {
-                return client.call(ClusterRequest.of(ClusterRequest.PLAN), RESPONSE_MAX, PlacementStatus::parse);
+                return client.call(Call.of(AdminCommands.PLAN).withTimeout(RESPONSE_MAX));
             } catch (ClusterException e) {
                 if (since(begun).compareTo(outageMax) >= 0) {
                     throw e;

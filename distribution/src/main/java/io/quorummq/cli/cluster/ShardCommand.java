@@ -1,22 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.cluster;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.quorummq.cli.option.HomeOption;
 import io.quorummq.cli.option.VersionProvider;
 import io.quorummq.cli.output.CliErrorHandler;
 import io.quorummq.cli.output.TextTable;
 import io.quorummq.cluster.ClusterConnector;
+import io.quorummq.control.protocol.AdminCommands;
+import io.quorummq.control.protocol.AdminRequests.SplitRequest;
+import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ClusterClient;
-import io.quorummq.control.protocol.ClusterRequest;
-import io.quorummq.control.protocol.OutboxContents;
-import io.quorummq.control.protocol.OutboxDiscardResponse;
-import io.quorummq.control.protocol.OutboxListing;
-import io.quorummq.control.protocol.ShardAddedResponse;
+import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.control.protocol.ShardListing;
-import io.quorummq.control.protocol.SplitStatus;
 import io.quorummq.control.protocol.SplitStep;
+import io.quorummq.core.tenant.NameRange;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.replication.identity.RetrySleeper;
 import java.time.Duration;
@@ -38,7 +35,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class)
 public final class ShardCommand implements Runnable {
-    private static final Duration RESPONSE_MAX = Duration.ofSeconds(30);
+
     private static final Duration POLL_PERIOD = Duration.ofMillis(200);
     private static final Duration ELECTION_MAX = Duration.ofMinutes(1);
     private static final int TENANTS_SHOWN_MAX = 8;
@@ -70,7 +67,7 @@ public final class ShardCommand implements Runnable {
             var listing = list(session.client());
             var out = spec.commandLine().getOut();
             if (isJson) {
-                out.println(new String(listing.bytes(), UTF_8));
+                out.println(JsonCodec.text(listing));
             } else {
                 var rows = new ArrayList<List<String>>();
                 rows.add(List.of("SHARD", "LEADER", "UP TO DATE", "TENANTS"));
@@ -87,7 +84,7 @@ public final class ShardCommand implements Runnable {
     }
 
     private static ShardListing list(ClusterClient client) {
-        return client.call(ClusterRequest.of(ClusterRequest.SHARD_LIST), RESPONSE_MAX, ShardListing::parse);
+        return client.call(Call.of(AdminCommands.SHARD_LIST));
     }
 
     private static List<String> row(ShardListing.Entry shard, ShardListing all) {
@@ -140,11 +137,10 @@ public final class ShardCommand implements Runnable {
                     "Show the messages of spread tenants that wait to be forwarded to another shard. Exits with code 1 if a shard is unavailable.")
     int outboxes(@Mixin HomeOption home, @Option(names = "--json", description = "Print JSON") boolean isJson) {
         try (var session = connector.open(home.home())) {
-            var listing = session.client()
-                    .call(ClusterRequest.of(ClusterRequest.SHARD_OUTBOXES), RESPONSE_MAX, OutboxListing::parse);
+            var listing = session.client().call(Call.of(AdminCommands.SHARD_OUTBOXES));
             var out = spec.commandLine().getOut();
             if (isJson) {
-                out.println(new String(listing.bytes(), UTF_8));
+                out.println(JsonCodec.text(listing));
             } else {
                 new OutboxPrinter(out).print(listing);
             }
@@ -161,11 +157,10 @@ public final class ShardCommand implements Runnable {
             @Mixin OutboxOptions outbox,
             @Option(names = "--json", description = "Print JSON") boolean isJson) {
         try (var session = connector.open(home.home())) {
-            var contents = session.client()
-                    .call(outbox.request(ClusterRequest.SHARD_OUTBOX), RESPONSE_MAX, OutboxContents::parse);
+            var contents = session.client().call(outbox.list());
             var out = spec.commandLine().getOut();
             if (isJson) {
-                out.println(new String(contents.bytes(), UTF_8));
+                out.println(JsonCodec.text(contents));
             } else {
                 new OutboxPrinter(out).print(contents);
             }
@@ -185,11 +180,9 @@ public final class ShardCommand implements Runnable {
         if (count < 1) {
             throw new ParameterException(spec.commandLine(), "invalid --count " + count + "; allowed: 1 or more");
         }
-        var request = outbox.request(ClusterRequest.SHARD_DISCARD).with(ClusterRequest.COUNT, Long.toString(count));
+
         try (var session = connector.open(home.home())) {
-            var result = session.client()
-                    .call(request, RESPONSE_MAX, OutboxDiscardResponse::parse)
-                    .result();
+            var result = session.client().call(outbox.discard(count));
             spec.commandLine()
                     .getOut()
                     .println("Discarded " + result.discarded() + (result.discarded() == 1 ? " message" : " messages"));
@@ -209,9 +202,7 @@ public final class ShardCommand implements Runnable {
             description = "Add an empty shard for new tenants. All nodes must be running. A shard cannot be removed.")
     int add(@Mixin HomeOption home) throws InterruptedException {
         try (var session = connector.open(home.home())) {
-            var added = session.client()
-                    .call(ClusterRequest.of(ClusterRequest.SHARD_ADD), RESPONSE_MAX, ShardAddedResponse::parse)
-                    .shard();
+            var added = session.client().call(Call.of(AdminCommands.SHARD_ADD)).shard();
             spec.commandLine().getOut().println("Added shard " + added);
             for (var polls = ELECTION_MAX.dividedBy(POLL_PERIOD); polls > 0; polls--) {
                 if (list(session.client()).shards().stream()
@@ -247,20 +238,10 @@ public final class ShardCommand implements Runnable {
                     boolean isDryRun)
             throws InterruptedException {
         var out = spec.commandLine().getOut();
-        var request = ClusterRequest.of(ClusterRequest.SHARD_SPLIT).with(ClusterRequest.TENANT, tenant);
-        var range = names.range(spec.commandLine());
-        if (range.isPresent()) {
-            request = request.with(ClusterRequest.RANGE, range.get().text());
-        }
-        if (isConfirmed) {
-            request = request.with(ClusterRequest.CONFIRMED, "true");
-        }
+        var range = names.range(spec.commandLine()).map(NameRange::text).orElse(null);
+        var request = new SplitRequest(tenant, range, isConfirmed, isDryRun);
         try (var session = connector.open(home.home())) {
-            var started = session.client()
-                    .call(
-                            isDryRun ? request.with(ClusterRequest.DRY_RUN, "true") : request,
-                            RESPONSE_MAX,
-                            SplitStatus::parse);
+            var started = session.client().call(Call.of(AdminCommands.SHARD_SPLIT, request));
             out.println((isDryRun ? "Would move " : "Moving ") + SplitFollower.plan(started));
             if (isDryRun) {
                 return 0;

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.cluster;
 
+import io.quorummq.control.protocol.AdminCommands;
+import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ClusterClient;
 import io.quorummq.control.protocol.ClusterException;
-import io.quorummq.control.protocol.ClusterRequest;
 import io.quorummq.control.protocol.SplitCopyReport;
 import io.quorummq.control.protocol.SplitStatus;
 import io.quorummq.control.protocol.SplitStep;
@@ -15,7 +16,7 @@ import java.util.stream.Collectors;
 
 /** Prints the progress of a shard split until it has ended. The split does not depend on this process. */
 record SplitFollower(ClusterClient client, RetrySleeper pause, PrintWriter out) {
-    private static final Duration RESPONSE_MAX = Duration.ofSeconds(10);
+
     private static final Duration POLL_PERIOD = Duration.ofMillis(200);
     private static final int FAILED_POLLS_MAX = 300;
     private static final int PERCENT_STEP = 5;
@@ -57,8 +58,7 @@ record SplitFollower(ClusterClient client, RetrySleeper pause, PrintWriter out) 
         for (var failures = 1; ; failures++) {
             pause.sleep(POLL_PERIOD);
             try {
-                return client.call(
-                        ClusterRequest.of(ClusterRequest.SHARD_SPLIT_STATUS), RESPONSE_MAX, SplitStatus::parse);
+                return client.call(Call.of(AdminCommands.SHARD_SPLIT_STATUS));
             } catch (ClusterException e) {
                 if (failures == FAILED_POLLS_MAX) {
                     throw e;

@@ -4,13 +4,13 @@ package io.quorummq.cli.instance;
 import io.quorummq.cli.option.HomeOption;
 import io.quorummq.cli.option.VersionProvider;
 import io.quorummq.cluster.ClusterConnector;
-import io.quorummq.control.protocol.BackupResponse;
-import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.AdminCommands;
+import io.quorummq.control.protocol.AdminRequests.BackupRequest;
+import io.quorummq.control.protocol.Call;
 import io.quorummq.core.file.FileFailure;
 import io.quorummq.replication.backup.BackupFiles;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -27,7 +27,6 @@ import picocli.CommandLine.Spec;
                 + " instance's node. The backup contains everything acknowledged before it started;"
                 + " clients can keep working.")
 public final class BackupCommand implements Runnable {
-    private static final Duration BACKUP_MAX = Duration.ofHours(12);
 
     private final ClusterConnector connector;
 
@@ -75,8 +74,8 @@ public final class BackupCommand implements Runnable {
 
     private void write(Path target) {
         try (var session = connector.open(home.home())) {
-            var request = ClusterRequest.of(ClusterRequest.BACKUP).with(ClusterRequest.DIRECTORY, target.toString());
-            var made = session.client().callLocalNode(request, BACKUP_MAX, BackupResponse::parse);
+            var request = Call.of(AdminCommands.BACKUP, new BackupRequest(target.toString()));
+            var made = session.client().callLocalNode(request);
             var summary = made.shardCount() == 1
                     ? "shard " + made.shard() + " to " + target + ", up to entry " + made.index()
                     : "all " + made.shardCount() + " shards to " + target;

@@ -9,7 +9,7 @@ import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.core.io.CharacterEscapes;
 import com.fasterxml.jackson.core.io.SerializedString;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
-import io.quorummq.control.protocol.Json;
+import io.quorummq.core.json.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;

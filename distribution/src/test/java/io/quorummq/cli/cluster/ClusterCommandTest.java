@@ -14,6 +14,7 @@ import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
 import io.quorummq.control.protocol.ClusterStatus.ShardStatus;
 import io.quorummq.control.protocol.CredentialListing;
+import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.control.protocol.LeadershipTransferResponse;
 import io.quorummq.control.protocol.VerifyReport;
 import io.quorummq.control.protocol.VerifyReport.ReplicaReport;
@@ -123,7 +124,7 @@ final class ClusterCommandTest {
                 new ReplicaStatus("n1", "u", "h:1", "leader", 5, 6, 0, 0, null, "ok", ofFirst),
                 new ReplicaStatus("n2", "v", "h:2", "follower", 5, 6, 0, 0, null, "ok", ofSecond));
         var status = new ClusterStatus("c", List.of(new ShardStatus("0", leader, 7, replicas)), List.of(), inForce);
-        nodes.at(N1, request -> status.bytes());
+        nodes.at(N1, request -> JsonCodec.bytes(status));
 
         run("cluster", "status");
 
@@ -136,14 +137,14 @@ final class ClusterCommandTest {
 
         run("cluster", "status", "--json");
 
-        assertThat(ClusterStatus.parse(out.toString().getBytes(UTF_8)).cluster())
+        assertThat(JsonCodec.parse(out.toString(), ClusterStatus.class).cluster())
                 .isEqualTo("c");
     }
 
     @Test
     void statusExitsWithOneWhenThereIsNoLeader() {
         var shard = new ShardStatus("0", null, 7, List.of(replica("n1", "follower", 0)));
-        nodes.at(N1, request -> new ClusterStatus("c", List.of(shard), List.of(), 1).bytes());
+        nodes.at(N1, request -> JsonCodec.bytes(new ClusterStatus("c", List.of(shard), List.of(), 1)));
 
         assertThat(run("cluster", "status")).isEqualTo(1);
         assertThat(run("cluster", "status", "--json")).isEqualTo(1);
@@ -169,8 +170,8 @@ final class ClusterCommandTest {
     void addAdmitsNodeAndCreatesItsInstanceDirectory() {
         nodes.at(
                 N1,
-                request -> new AdmissionResponse("n3", NEW, NodeAddress.of(request.argument(ClusterRequest.ADDRESS)))
-                        .bytes());
+                request -> JsonCodec.bytes(new AdmissionResponse(
+                        "n3", NEW, NodeAddress.of(request.arguments().get("address")))));
         var bundle = directory.resolve("n3");
 
         int code = run("cluster", "add", "n3=127.0.0.1:7402", "--directory", bundle.toString(), "--port-offset", "2");
@@ -265,7 +266,7 @@ final class ClusterCommandTest {
 
     @Test
     void transferToNodeThatCannotServeFailsWithoutRetry() {
-        nodes.at(N1, request -> new LeadershipTransferResponse("n2 was elected and could not serve").bytes())
+        nodes.at(N1, request -> JsonCodec.bytes(new LeadershipTransferResponse("n2 was elected and could not serve")))
                 .at(new NodeAddress("127.0.0.1", 7401), request -> DONE);
 
         assertThat(run("cluster", "transfer", "n2")).isEqualTo(1);
@@ -276,11 +277,11 @@ final class ClusterCommandTest {
 
     @Test
     void verifyExitsWithZeroOnlyIfReplicasAgree() {
-        nodes.at(N1, request -> report(true).bytes());
+        nodes.at(N1, request -> JsonCodec.bytes(report(true)));
         assertThat(run("cluster", "verify")).isZero();
         assertThat(out.toString()).contains("shard 0 at index 9", "all replicas agree");
 
-        nodes.at(N1, request -> report(false).bytes());
+        nodes.at(N1, request -> JsonCodec.bytes(report(false)));
         assertThat(run("cluster", "verify")).isEqualTo(1);
         assertThat(out.toString()).contains("damage on n1: journal-1 at 4096", "the replicas do not agree");
     }
@@ -299,9 +300,9 @@ final class ClusterCommandTest {
         new IdentityFiles(home.data())
                 .write(new MemberIdentity(new UUID(1, 1), "n1", NEW, MemberIdentity.State.MEMBER, Map.of()));
         nodes.at(N1, request -> switch (request.command()) {
-            case ClusterRequest.CREDENTIAL_LIST ->
-                new CredentialListing(List.of(new Credential("AKIDcluster", "k"))).bytes();
-            case ClusterRequest.CREDENTIAL_ADD -> throw new PeerRejectedException("credential jms exists already");
+            case "credential-list" ->
+                JsonCodec.bytes(CredentialListing.of(List.of(new Credential("AKIDcluster", "k"))));
+            case "credential-add" -> throw new PeerRejectedException("credential jms exists already");
             default -> DONE;
         });
 
@@ -310,7 +311,7 @@ final class ClusterCommandTest {
         assertThat(out).hasToString("AKIDcluster k\nRemoved old\n");
         assertThat(run("credential", "add", "jms")).isEqualTo(2);
         assertThat(err).hasToString("quorummq: credential jms exists already\n");
-        assertThat(nodes.requests().get(2).argument(ClusterRequest.SECRET_KEY)).hasSize(32);
+        assertThat(nodes.requests().get(2).arguments().get("secretKey")).hasSize(32);
     }
 
     @Test
@@ -364,14 +365,15 @@ final class ClusterCommandTest {
         assertThat(run("credential", "set", "jms", "--role=")).isZero();
 
         assertThat(nodes.requests().get(0).command()).isEqualTo("credential-add-with-roles");
-        assertThat(nodes.requests().get(0).argument(ClusterRequest.ROLES)).isEqualTo("a,b");
+        assertThat(nodes.requests().get(0).arguments().get("roles")).isEqualTo("a,b");
         assertThat(nodes.requests().get(1).command()).isEqualTo("credential-set");
-        assertThat(nodes.requests().get(1).argument(ClusterRequest.ROLES)).isEmpty();
+        assertThat(nodes.requests().get(1).arguments().get("roles")).isEmpty();
     }
 
     private static byte[] answer(ClusterRequest request, Deque<byte[]> statuses) {
-        if (request.command().equals(ClusterRequest.REPLACE)) {
-            return new AdmissionResponse("n2", NEW, NodeAddress.of(request.argument(ClusterRequest.ADDRESS))).bytes();
+        if (request.command().equals("replace")) {
+            return JsonCodec.bytes(new AdmissionResponse(
+                    "n2", NEW, NodeAddress.of(request.arguments().get("address"))));
         }
         return statuses.size() > 1 ? statuses.removeFirst() : statuses.getFirst();
     }
@@ -383,8 +385,8 @@ final class ClusterCommandTest {
     }
 
     private static byte[] status(ReplicaStatus... replicas) {
-        return new ClusterStatus("c", List.of(new ShardStatus("0", "n1", 7, List.of(replicas))), List.of("look"), 1)
-                .bytes();
+        return JsonCodec.bytes(
+                new ClusterStatus("c", List.of(new ShardStatus("0", "n1", 7, List.of(replicas))), List.of("look"), 1));
     }
 
     private static ReplicaStatus replica(String id, String role, long lag) {

@@ -10,6 +10,7 @@ import io.quorummq.cluster.FakeCluster;
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.control.protocol.AdmissionResponse;
 import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.control.protocol.PlacementStatus;
 import io.quorummq.control.protocol.PlacementStatus.MoveEntry;
 import io.quorummq.control.protocol.PlacementStatus.NodeEntry;
@@ -80,7 +81,7 @@ final class PlacementCommandsTest {
 
     @Test
     void planShowsNodesMovesAndObstacles() {
-        respond(ClusterRequest.PLAN, BUSY.bytes());
+        respond("plan", JsonCodec.bytes(BUSY));
 
         assertThat(run("plan")).isZero();
 
@@ -102,7 +103,7 @@ final class PlacementCommandsTest {
 
     @Test
     void waitingForThePlanPrintsOnlyJsonToStandardOutput() {
-        respond(ClusterRequest.PLAN, REJECTED, BUSY.bytes(), placement(DRAINED));
+        respond("plan", REJECTED, JsonCodec.bytes(BUSY), placement(DRAINED));
 
         assertThat(run("plan --wait --json")).isZero();
 
@@ -112,7 +113,7 @@ final class PlacementCommandsTest {
 
     @Test
     void waitingForThePlanFailsAfterTheTimeout() {
-        respond(ClusterRequest.PLAN, BUSY.bytes());
+        respond("plan", JsonCodec.bytes(BUSY));
 
         assertThat(run("plan --wait --timeout 5")).isEqualTo(1);
 
@@ -134,7 +135,7 @@ final class PlacementCommandsTest {
             auto-split off     | auto-split  | {cancel=true}
             """)
     void commandSendsOneRequest(String words, String command, String arguments) {
-        respond(command, BUSY.bytes());
+        respond(command, JsonCodec.bytes(BUSY));
 
         assertThat(run(words)).as(err.toString()).isZero();
 
@@ -163,21 +164,21 @@ final class PlacementCommandsTest {
 
     @Test
     void addSendsTheZoneOnlyToALeaderThatSupportsIt() {
-        respond(ClusterRequest.PLAN, REJECTED, BUSY.bytes());
-        respond(ClusterRequest.ADD, new AdmissionResponse("n3", new UUID(0, 3), N2).bytes());
+        respond("plan", REJECTED, JsonCodec.bytes(BUSY));
+        respond("add", JsonCodec.bytes(new AdmissionResponse("n3", new UUID(0, 3), N2)));
 
         assertThat(run("add n3=127.0.0.1:7402 --zone east")).isEqualTo(1);
         assertThat(run("add n3=127.0.0.1:7402 --zone east")).isZero();
 
         assertThat(nodes.requests()).extracting(ClusterRequest::command).containsExactly("plan", "plan", "add");
-        assertThat(nodes.requests().get(2).argument(ClusterRequest.ZONE)).isEqualTo("east");
+        assertThat(nodes.requests().get(2).arguments().get("zone")).isEqualTo("east");
     }
 
     @Test
     void drainSurvivesALeaderChangeAndWaitsForTheLastLeadership() {
-        respond(ClusterRequest.DRAIN, placement(DRAINING));
+        respond("drain", placement(DRAINING));
         respond(
-                ClusterRequest.PLAN,
+                "plan",
                 placement(DRAINING, move(41)),
                 placement(DRAINING, move(49)),
                 placement(DRAINING, move(95)),
@@ -207,11 +208,11 @@ final class PlacementCommandsTest {
     void drainFailsWithoutProgress(long maintenanceSeconds, String obstacle, String message) {
         var planned = maintenanceSeconds > 0 ? List.of(move(0)) : List.<MoveEntry>of();
         var obstacles = obstacle == null ? List.<String>of() : List.of(obstacle);
-        respond(ClusterRequest.DRAIN, placement(DRAINING));
+        respond("drain", placement(DRAINING));
         respond(
-                ClusterRequest.PLAN,
-                new PlacementStatus(3, maintenanceSeconds, List.of(DRAINING), List.of(), planned, obstacles, List.of())
-                        .bytes());
+                "plan",
+                JsonCodec.bytes(new PlacementStatus(
+                        3, maintenanceSeconds, List.of(DRAINING), List.of(), planned, obstacles, List.of())));
 
         assertThat(run("drain n2")).isEqualTo(1);
 
@@ -220,9 +221,9 @@ final class PlacementCommandsTest {
 
     @Test
     void drainFailsWhenItIsCanceledOrTheClusterStaysUnavailable() {
-        respond(ClusterRequest.DRAIN, placement(DRAINING));
+        respond("drain", placement(DRAINING));
         respond(
-                ClusterRequest.PLAN,
+                "plan",
                 placement(DRAINING),
                 placement(new NodeEntry("n2", null, false, 0, List.of(1), List.of())),
                 REJECTED);
@@ -235,8 +236,8 @@ final class PlacementCommandsTest {
 
     @Test
     void statusOfSeveralShardsIncludesThePlacement() {
-        respond(ClusterRequest.STATUS, status(HEALTHY, HEALTHY).bytes());
-        respond(ClusterRequest.PLAN, BUSY.bytes());
+        respond("status", JsonCodec.bytes(status(HEALTHY, HEALTHY)));
+        respond("plan", JsonCodec.bytes(BUSY));
 
         assertThat(run("status")).isZero();
         assertThat(out.toString()).endsWith("""
@@ -245,13 +246,13 @@ final class PlacementCommandsTest {
                 running: move shard 1 from n2 to n4, 43% of 100 MB (n2 is being drained)
                 """);
         assertThat(run("status --json")).isZero();
-        assertThat(out.toString()).endsWith(",\"placement\":" + new String(BUSY.bytes(), UTF_8) + "}\n");
+        assertThat(out.toString()).endsWith(",\"placement\":" + new String(JsonCodec.bytes(BUSY), UTF_8) + "}\n");
     }
 
     @Test
     void statusSucceedsWithoutThePlacement() {
-        var status = status(HEALTHY, HEALTHY).bytes();
-        respond(ClusterRequest.STATUS, status);
+        var status = JsonCodec.bytes(status(HEALTHY, HEALTHY));
+        respond("status", status);
 
         assertThat(run("status --json")).isZero();
 
@@ -260,7 +261,7 @@ final class PlacementCommandsTest {
 
     @Test
     void statusOfOneShardDoesNotRequestThePlacement() {
-        respond(ClusterRequest.STATUS, status(HEALTHY).bytes());
+        respond("status", JsonCodec.bytes(status(HEALTHY)));
 
         assertThat(run("status")).isZero();
 
@@ -269,7 +270,7 @@ final class PlacementCommandsTest {
 
     @Test
     void canStopNamesTheShardsAtRisk() {
-        respond(ClusterRequest.STATUS, status(HEALTHY, "leader follower behind").bytes());
+        respond("status", JsonCodec.bytes(status(HEALTHY, "leader follower behind")));
 
         assertThat(run("status --can-stop n3")).isZero();
         assertThat(run("status --can-stop n2")).isEqualTo(1);
@@ -284,11 +285,11 @@ final class PlacementCommandsTest {
 
     @Test
     void replaceWaitsOnlyForTheShardsThatTheNodeHas() {
-        respond(ClusterRequest.REPLACE, new AdmissionResponse("n2", new UUID(0, 2), N2).bytes());
+        respond("replace", JsonCodec.bytes(new AdmissionResponse("n2", new UUID(0, 2), N2)));
         respond(
-                ClusterRequest.STATUS,
-                status(HEALTHY, "leader - follower", "leader behind follower").bytes(),
-                status(HEALTHY, "leader - follower", HEALTHY).bytes());
+                "status",
+                JsonCodec.bytes(status(HEALTHY, "leader - follower", "leader behind follower")),
+                JsonCodec.bytes(status(HEALTHY, "leader - follower", HEALTHY)));
 
         assertThat(run("replace n2")).isZero();
 
@@ -300,7 +301,8 @@ final class PlacementCommandsTest {
     }
 
     private static byte[] placement(NodeEntry node, MoveEntry... running) {
-        return new PlacementStatus(3, 0, List.of(node), List.of(running), List.of(), List.of(), List.of()).bytes();
+        return JsonCodec.bytes(
+                new PlacementStatus(3, 0, List.of(node), List.of(running), List.of(), List.of(), List.of()));
     }
 
     /** Sets the responses to a command. The last one is repeated. */

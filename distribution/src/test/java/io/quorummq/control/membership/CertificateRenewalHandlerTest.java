@@ -14,6 +14,8 @@ import io.quorummq.config.InitialCredentialProvider;
 import io.quorummq.config.InstallationDirectory;
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.PortSettings;
+import io.quorummq.control.protocol.AdminRequests.RenewalRequest;
+import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.TlsFiles;
@@ -125,7 +127,11 @@ final class CertificateRenewalHandlerTest {
         var home = homes.get(number);
         var cluster = ClusterConfiguration.read(home.cluster());
         var certificates = new CertificateRenewalHandler(cluster.self(), cluster::others, home.tls(), nodes, random);
-        nodes.at(address, request -> certificates.renew(request).get());
+        nodes.at(
+                address,
+                request -> JsonCodec.bytes(certificates
+                        .renew(request.argumentsAs(RenewalRequest.class), null)
+                        .get()));
     }
 
     private static long daysLeft(InstanceDirectory home) throws IOException {

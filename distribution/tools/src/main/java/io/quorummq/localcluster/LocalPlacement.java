@@ -4,9 +4,9 @@ package io.quorummq.localcluster;
 import io.quorummq.cluster.ClusterConnector;
 import io.quorummq.cluster.PeerConnector;
 import io.quorummq.config.InstanceDirectory;
+import io.quorummq.control.protocol.AdminCommands;
+import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ClusterException;
-import io.quorummq.control.protocol.ClusterRequest;
-import io.quorummq.control.protocol.PlacementStatus;
 import io.quorummq.core.ConfigurationException;
 import java.io.IOException;
 import java.time.Duration;
@@ -62,9 +62,7 @@ public final class LocalPlacement {
     /** Returns the current placement, or empty if the planner does not respond. May be called on any thread. */
     public synchronized Optional<PlacementSnapshot> trySnapshot() {
         try {
-            var status = session()
-                    .client()
-                    .call(ClusterRequest.of(ClusterRequest.PLAN), RESPONSE_MAX, PlacementStatus::parse);
+            var status = session().client().call(Call.of(AdminCommands.PLAN).withTimeout(RESPONSE_MAX));
             return Optional.of(new PlacementSnapshot(status, cluster.shardCount()));
         } catch (ClusterException | ConfigurationException e) {
             lastProblem = "failed to query the planner: " + e.getMessage();

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.localcluster;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.control.protocol.ShardListing;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.tenant.NameRange;
@@ -77,13 +76,13 @@ public final class LocalShards {
         if (!outcome.isSuccess()) {
             return false;
         }
-        var split = ShardListing.parse(outcome.out().getBytes(UTF_8)).split();
+        var split = JsonCodec.parse(outcome.out(), ShardListing.class).split();
         return split == null || split.step().hasEnded();
     }
 
     /** Lists the shards, which must all have a leader. From now on, the cluster's health includes all of them. */
     public ShardListing list() throws IOException, InterruptedException {
-        var listing = ShardListing.parse(run("shard", "list", "--json").getBytes(UTF_8));
+        var listing = JsonCodec.parse(run("shard", "list", "--json"), ShardListing.class);
         cluster.setShardCount(listing.shards().size());
         return listing;
     }

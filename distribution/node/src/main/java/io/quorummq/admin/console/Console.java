@@ -3,10 +3,10 @@ package io.quorummq.admin.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorummq.control.protocol.Json;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.ExternalAccount;
 import io.quorummq.core.credential.LoginRequest;
+import io.quorummq.core.json.Json;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.DaemonThreadFactory;
 import io.quorummq.core.thread.FutureFailure;

@@ -1,24 +1,27 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.admin.console;
 
+import io.quorummq.control.protocol.AdminCommands;
+import io.quorummq.control.protocol.AdminRequests.AddTenantCredentialRequest;
+import io.quorummq.control.protocol.AdminRequests.CredentialRequest;
+import io.quorummq.control.protocol.AdminRequests.StatusRequest;
+import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ClusterOverview;
 import io.quorummq.control.protocol.ClusterRequest;
 import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.control.protocol.CredentialChange;
-import io.quorummq.control.protocol.CredentialListing;
-import io.quorummq.control.protocol.Json;
-import io.quorummq.control.protocol.LeadershipTransferResponse;
-import io.quorummq.control.protocol.PlacementStatus;
+import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.json.Json;
 import io.quorummq.core.tenant.TenantName;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
@@ -29,11 +32,11 @@ import org.eclipse.jetty.http.HttpStatus;
  * leadership transfers and outboxes.
  */
 public final class ConsoleClusterHandler {
-    private static final long ANSWER_SECONDS_MAX = 15;
+    private static final Duration RESPONSE_MAX = Duration.ofSeconds(15);
     /** A transfer ends when the new leader has loaded its queues. */
-    private static final long TRANSFER_SECONDS_MAX = 120;
+    private static final Duration TRANSFER_MAX = Duration.ofMinutes(2);
     /** The status is shown without the placement if that takes longer. */
-    private static final long PLACEMENT_SECONDS_MAX = 3;
+    private static final Duration PLACEMENT_MAX = Duration.ofSeconds(3);
 
     private final Function<ClusterRequest, CompletableFuture<byte[]>> cluster;
     private final ToIntFunction<TenantName> shardOf;
@@ -59,22 +62,22 @@ public final class ConsoleClusterHandler {
 
     /** Returns the status of the cluster. Only the users of the default tenant see its shards. */
     CompletableFuture<byte[]> status(Credential user) {
-        var status = send(ClusterRequest.of(ClusterRequest.STATUS));
+        var status = send(Call.of(AdminCommands.STATUS, new StatusRequest(false)));
         return user.tenant().isDefault()
-                ? status.thenApply(ClusterStatus::parse).thenCompose(this::withPlacement)
+                ? status.thenCompose(this::withPlacement)
                 : status.thenApply(
-                        all -> TenantClusterView.of(ClusterStatus.parse(all), shardOf.applyAsInt(user.tenant()))
-                                .bytes());
+                        all -> JsonCodec.bytes(TenantClusterView.of(all, shardOf.applyAsInt(user.tenant()))));
     }
 
     private CompletableFuture<byte[]> withPlacement(ClusterStatus status) {
         if (!ClusterOverview.hasPlacement(status)) {
-            return CompletableFuture.completedFuture(status.bytes());
+            return CompletableFuture.completedFuture(JsonCodec.bytes(status));
         }
-        return cluster.apply(ClusterRequest.of(ClusterRequest.PLAN))
-                .orTimeout(PLACEMENT_SECONDS_MAX, TimeUnit.SECONDS)
-                .thenApply(plan -> Json.bytes(new ClusterOverview(status, PlacementStatus.parse(plan)).members()))
-                .exceptionally(unavailable -> status.bytes());
+        return Call.of(AdminCommands.PLAN)
+                .withTimeout(PLACEMENT_MAX)
+                .executeWith(cluster)
+                .thenApply(plan -> Json.bytes(new ClusterOverview(status, plan).members()))
+                .exceptionally(unavailable -> JsonCodec.bytes(status));
     }
 
     /** Returns the properties of a credential that the console may display. Keys are never included. */
@@ -97,29 +100,23 @@ public final class ConsoleClusterHandler {
     }
 
     CompletableFuture<byte[]> listUsers(Credential by) {
-        return sendAsAdministrator(by, ClusterRequest.of(ClusterRequest.CREDENTIAL_LIST))
-                .thenApply(answer -> {
-                    var users = CredentialListing.parse(answer).credentials().stream()
-                            .map(this::describe)
-                            .toList();
-                    return Json.bytes(Map.of("userList", users, "hasPermissions", hasPermissions.getAsBoolean()));
-                });
+        return sendAsAdministrator(by, Call.of(AdminCommands.CREDENTIAL_LIST)).thenApply(answer -> {
+            var users = answer.credentials().stream().map(this::describe).toList();
+            return Json.bytes(Map.of("userList", users, "hasPermissions", hasPermissions.getAsBoolean()));
+        });
     }
 
     /** Creates a user. The response contains the generated key; the console never returns it again. */
     CompletableFuture<byte[]> addUser(Credential by, String user, String roles, String tenant) {
         var made = Credential.generate(random);
         var id = user.isEmpty() ? made.secretId() : user;
-        var request = roles.isEmpty()
-                ? ClusterRequest.of(ClusterRequest.CREDENTIAL_ADD)
-                : ClusterRequest.of(ClusterRequest.CREDENTIAL_ADD_WITH_ROLES).with(ClusterRequest.ROLES, roles);
-        if (!tenant.isEmpty()) {
-            request = new ClusterRequest(ClusterRequest.CREDENTIAL_ADD_TO_TENANT, request.arguments())
-                    .with(ClusterRequest.TENANT, tenant);
-        }
-        return sendAsAdministrator(
-                        by,
-                        request.with(ClusterRequest.SECRET_ID, id).with(ClusterRequest.SECRET_KEY, made.secretKey()))
+        var assigned = roles.isEmpty() ? null : roles;
+        var call = tenant.isEmpty()
+                ? AdminCommands.addCredential(id, made.secretKey(), assigned)
+                : Call.of(
+                        AdminCommands.CREDENTIAL_ADD_TO_TENANT,
+                        new AddTenantCredentialRequest(id, made.secretKey(), assigned, tenant, null));
+        return sendAsAdministrator(by, call)
                 .thenApply(added -> Json.bytes(Map.of("user", id, "key", made.secretKey())));
     }
 
@@ -127,22 +124,20 @@ public final class ConsoleClusterHandler {
         if (!List.of(roles.split(",", -1)).contains(Credential.ADMINISTRATOR)) {
             requireOtherUser(by, user);
         }
-        return sendAsAdministrator(
-                by,
-                ClusterRequest.of(ClusterRequest.CREDENTIAL_SET)
-                        .with(ClusterRequest.SECRET_ID, user)
-                        .with(ClusterRequest.ROLES, roles));
+        return sendAsAdministrator(by, new CredentialChange(CredentialChange.splitRoles(roles), false, null).call(user))
+                .thenApply(JsonCodec::bytes);
     }
 
     CompletableFuture<byte[]> removeUser(Credential by, String user) {
         requireOtherUser(by, user);
-        return sendAsAdministrator(
-                by, ClusterRequest.of(ClusterRequest.CREDENTIAL_REMOVE).with(ClusterRequest.SECRET_ID, user));
+        return sendAsAdministrator(by, Call.of(AdminCommands.CREDENTIAL_REMOVE, new CredentialRequest(user)))
+                .thenApply(JsonCodec::bytes);
     }
 
     /** Sets the name whose shard serves a user's connections. An empty name selects the tenant's home shard. */
     CompletableFuture<byte[]> setNear(Credential by, String user, String near) {
-        return sendAsAdministrator(by, new CredentialChange(null, false, null, near).request(user));
+        return sendAsAdministrator(by, new CredentialChange(null, false, null, near).call(user))
+                .thenApply(JsonCodec::bytes);
     }
 
     /** Transfers the leadership of a shard, and completes when the node is serving it. */
@@ -153,26 +148,23 @@ public final class ConsoleClusterHandler {
                     HttpStatus.BAD_REQUEST_400,
                     "The shard is '" + LineSanitizer.of(shard, 40) + "'; allowed: the number of a shard.");
         }
-        var request = shard.equals("0")
-                ? ClusterRequest.transfer(node)
-                : ClusterRequest.of(ClusterRequest.SHARD_TRANSFER)
-                        .with(ClusterRequest.NODE, node)
-                        .with(ClusterRequest.SHARD, shard);
-        return cluster.apply(request.with(ClusterRequest.BY, by.secretId() + " (console)"))
-                .orTimeout(TRANSFER_SECONDS_MAX, TimeUnit.SECONDS)
+        return AdminCommands.transfer(Integer.parseInt(shard), node)
+                .by(by.secretId() + " (console)")
+                .withTimeout(TRANSFER_MAX)
+                .executeWith(cluster)
                 .thenApply(response -> {
-                    var trouble = LeadershipTransferResponse.parse(response).trouble();
+                    var trouble = response.trouble();
                     if (!trouble.isEmpty()) {
                         throw new ConsoleException(HttpStatus.CONFLICT_409, trouble);
                     }
-                    return response;
+                    return JsonCodec.bytes(response);
                 });
     }
 
     /** Lists the outboxes, which name the queues of all tenants. */
     CompletableFuture<byte[]> listOutboxes(Credential by) {
         requireAdministrator(by, "Listing outboxes");
-        return send(ClusterRequest.of(ClusterRequest.SHARD_OUTBOXES));
+        return send(Call.of(AdminCommands.SHARD_OUTBOXES)).thenApply(JsonCodec::bytes);
     }
 
     private static void requireOtherUser(Credential by, String user) {
@@ -182,9 +174,9 @@ public final class ConsoleClusterHandler {
         }
     }
 
-    private CompletableFuture<byte[]> sendAsAdministrator(Credential by, ClusterRequest request) {
+    private <R> CompletableFuture<R> sendAsAdministrator(Credential by, Call<R> call) {
         requireAdministrator(by, "Managing users");
-        return send(request.with(ClusterRequest.BY, by.secretId() + " (console)"));
+        return send(call.by(by.secretId() + " (console)"));
     }
 
     private static void requireAdministrator(Credential by, String operation) {
@@ -194,7 +186,7 @@ public final class ConsoleClusterHandler {
         }
     }
 
-    private CompletableFuture<byte[]> send(ClusterRequest request) {
-        return cluster.apply(request).orTimeout(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
+    private <R> CompletableFuture<R> send(Call<R> call) {
+        return call.withTimeout(RESPONSE_MAX).executeWith(cluster);
     }
 }

@@ -4,15 +4,20 @@ package io.quorummq.admin.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.control.metadata.ClusterFiles;
+import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.CommandType;
+import io.quorummq.control.protocol.Target;
+import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.replication.leadership.LeaderFiles;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -25,18 +30,25 @@ import org.slf4j.LoggerFactory;
  * its quorum.
  */
 public final class ReplicatedSessionStore implements SessionStore {
-    public static final String BEGIN = "session-begin";
-    public static final String FIND = "session-find";
-    public static final String END = "session-end";
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicatedSessionStore.class);
-    private static final String SESSION = "session";
-    private static final long ANSWER_SECONDS_MAX = 10;
+
+    private static final CommandType<SessionRequest, String> BEGIN = CommandType.writing(
+            "session-begin", Target.METADATA_LEADER, SessionRequest.class, String.class, Duration.ofSeconds(10));
+
+    private static final CommandType<SessionRequest, String> FIND = CommandType.reading(
+            "session-find", Target.METADATA_LEADER, SessionRequest.class, String.class, Duration.ofSeconds(10));
+
+    private static final CommandType<SessionRequest, String> END = CommandType.writing(
+            "session-end", Target.METADATA_LEADER, SessionRequest.class, String.class, Duration.ofSeconds(10));
 
     private final ClusterFiles files;
     private final Function<ClusterRequest, CompletableFuture<byte[]>> cluster;
     private final InstantSource clock;
     private final AtomicReference<SessionTable> local = new AtomicReference<>(SessionTable.EMPTY);
+
+    /** Holds the line of a new session, or the ID of an existing one. */
+    record SessionRequest(String session) {}
 
     public ReplicatedSessionStore(
             ClusterFiles files, Function<ClusterRequest, CompletableFuture<byte[]>> cluster, InstantSource clock) {
@@ -65,8 +77,7 @@ public final class ReplicatedSessionStore implements SessionStore {
         }
         // Ask the leader, because this replica may not have applied the login yet.
         return send(FIND, id)
-                .thenApply(
-                        answer -> SessionTable.parse(new String(answer, UTF_8)).find(id))
+                .thenApply(answer -> SessionTable.parse(answer).find(id))
                 .exceptionallyCompose(noLeader -> findWithoutLeader(id));
     }
 
@@ -90,28 +101,31 @@ public final class ReplicatedSessionStore implements SessionStore {
         return wasLocal ? ended.exceptionally(noLeader -> null) : ended;
     }
 
-    /** Executes a session request (begin, find or end) on the leader. */
-    public CompletableFuture<byte[]> perform(ClusterRequest request, LeaderFiles leading) throws IOException {
-        var argument = request.argument(SESSION);
-        return switch (request.command()) {
-            case BEGIN -> change(leading, table -> table.with(ConsoleSession.parse(argument), clock.instant()));
-            case END -> change(leading, table -> table.without(argument));
-            default ->
-                CompletableFuture.completedFuture(findReplicated(argument)
-                        .map(ConsoleSession::line)
-                        .orElse("")
-                        .getBytes(UTF_8));
-        };
+    /** Returns the handlers with which the leader stores and finds sessions. */
+    public List<CommandHandler<?, ?>> commands() {
+        return List.of(
+                CommandHandler.of(
+                        BEGIN,
+                        (request, context) -> change(
+                                context.files(),
+                                table -> table.with(ConsoleSession.parse(request.session()), clock.instant()))),
+                CommandHandler.of(
+                        END, (request, context) -> change(context.files(), table -> table.without(request.session()))),
+                CommandHandler.immediate(
+                        FIND,
+                        (request, context) -> findReplicated(request.session())
+                                .map(ConsoleSession::line)
+                                .orElse("")));
     }
 
-    private synchronized CompletableFuture<byte[]> change(LeaderFiles leading, UnaryOperator<SessionTable> change)
+    private synchronized CompletableFuture<String> change(LeaderFiles leading, UnaryOperator<SessionTable> change)
             throws IOException {
         var table = leading.readAll(ClusterFiles.SESSIONS)
                 .map(bytes -> SessionTable.parse(UTF_8.decode(bytes).toString()))
                 .orElse(SessionTable.EMPTY);
         return leading.replace(
                         ClusterFiles.SESSIONS, UTF_8.encode(change.apply(table).text()))
-                .thenApply(written -> new byte[0]);
+                .thenApply(written -> "");
     }
 
     private Optional<ConsoleSession> findLocal(String id) {
@@ -123,8 +137,7 @@ public final class ReplicatedSessionStore implements SessionStore {
                 .flatMap(text -> SessionTable.parse(text).find(id));
     }
 
-    private CompletableFuture<byte[]> send(String command, String argument) {
-        return cluster.apply(ClusterRequest.of(command).with(SESSION, argument))
-                .orTimeout(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
+    private CompletableFuture<String> send(CommandType<SessionRequest, String> type, String session) {
+        return Call.of(type, new SessionRequest(session)).executeWith(cluster);
     }
 }

@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node.backup;
 
-import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.Call;
+import io.quorummq.control.protocol.CommandType;
+import io.quorummq.control.protocol.Empty;
 import io.quorummq.control.protocol.ScheduledBackupStatus;
+import io.quorummq.control.protocol.Target;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.peer.PeerClient;
@@ -16,7 +19,8 @@ import java.util.stream.Collectors;
 
 /** Asks the other nodes about their scheduled backups. Only one thread at a time may use an instance. */
 public final class BackupPeers {
-    private static final Duration RESPONSE_MAX = Duration.ofSeconds(5);
+    public static final CommandType<Empty, ScheduledBackupStatus> STATUS = CommandType.reading(
+            "scheduled-backup-status", Target.NODE, Empty.class, ScheduledBackupStatus.class, Duration.ofSeconds(5));
 
     private final String self;
     private final Supplier<List<Member>> members;
@@ -59,9 +63,8 @@ public final class BackupPeers {
 
     private CompletableFuture<ScheduledBackupStatus> ask(Member node) {
         var last = known.getOrDefault(node.label(), ScheduledBackupStatus.NONE);
-        var request = ClusterRequest.of(ScheduledBackupStatus.COMMAND);
-        return peers.call(node.peerAddress(), ClusterRequest.SERVICE, request.bytes(), RESPONSE_MAX)
-                .thenApply(ScheduledBackupStatus::parse)
+        return Call.of(STATUS)
+                .sendTo(peers, node.peerAddress())
                 .exceptionally(
                         failure -> new ScheduledBackupStatus(ScheduledBackupStatus.State.UNAVAILABLE, last.newest()));
     }

@@ -4,6 +4,8 @@ package io.quorummq.node.monitoring;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.service.PeriodicTask;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration.Acceptor;
 import io.quorummq.core.artemis.gateway.Gateway;
@@ -17,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Monitors whether this node can listen on the ports of its acceptors. Another program can take a port while the gateway
  * is closed, and a key store may be unusable when the node starts.
  */
-public final class AcceptorMonitor {
+public final class AcceptorMonitor implements NodeService {
     private static final Logger LOG = LoggerFactory.getLogger(AcceptorMonitor.class);
 
     private final List<Acceptor> acceptors;
@@ -29,13 +31,19 @@ public final class AcceptorMonitor {
         this.gateway = gateway;
     }
 
+    @Override
     public void bindTo(MeterRegistry registry) {
         Gauge.builder("quorummq.acceptors.blocked", () -> blocked.size())
                 .description("Acceptors that this node cannot open")
                 .register(registry);
     }
 
-    /** Checks the acceptors and logs any change. Must be called periodically. */
+    @Override
+    public List<PeriodicTask> periodicTasks() {
+        return List.of(new PeriodicTask("check acceptors", this::check));
+    }
+
+    /** Checks the acceptors and logs any change. */
     public synchronized void check() {
         var unloaded = gateway.tls().stream().flatMap(tls -> tls.reloader().loadFailure().stream());
         var now = Stream.concat(unloaded, takenPorts().stream()).toList();

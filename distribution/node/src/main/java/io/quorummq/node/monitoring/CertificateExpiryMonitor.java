@@ -3,18 +3,20 @@ package io.quorummq.node.monitoring;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.service.PeriodicTask;
 import io.quorummq.replication.peer.TlsFiles;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Optional;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Monitors the expiration of this node's peer certificate. It logs a warning well in advance and repeats it daily. */
-public final class CertificateExpiryMonitor {
+public final class CertificateExpiryMonitor implements NodeService {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateExpiryMonitor.class);
     private static final Duration WARNED_BEFORE = Duration.ofDays(60);
     private static final Duration LOOK_PERIOD = Duration.ofMinutes(1);
@@ -40,6 +42,7 @@ public final class CertificateExpiryMonitor {
                 clock);
     }
 
+    @Override
     public void bindTo(MeterRegistry registry) {
         if (tls != null) {
             Gauge.builder("quorummq.certificate.days", expiry::daysLeft)
@@ -48,7 +51,12 @@ public final class CertificateExpiryMonitor {
         }
     }
 
-    /** Checks the certificate's expiration time. Must be called periodically. */
+    @Override
+    public List<PeriodicTask> periodicTasks() {
+        return List.of(new PeriodicTask("check certificate expiration", this::check));
+    }
+
+    /** Checks the certificate's expiration time. */
     public synchronized void check() {
         var now = clock.instant();
         if (tls == null || now.isBefore(nextLook)) {
@@ -64,7 +72,8 @@ public final class CertificateExpiryMonitor {
     }
 
     /** Returns a warning if, as of the last check, the certificate is about to expire or has expired. */
-    public Optional<String> warning() {
-        return expiry.text();
+    @Override
+    public List<String> warnings() {
+        return expiry.text().stream().toList();
     }
 }

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node.monitoring;
 
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.service.PeriodicTask;
+import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * Monitors the skew between this machine's clock and the cluster time. It logs once when the skew becomes too large and
  * once when it is back to normal.
  */
-public final class ClockSkewMonitor {
+public final class ClockSkewMonitor implements NodeService {
     private static final Logger LOG = LoggerFactory.getLogger(ClockSkewMonitor.class);
     private static final long DEPARTURE_MILLIS_MAX = 2_000;
     /**
@@ -44,12 +46,18 @@ public final class ClockSkewMonitor {
     }
 
     /** Returns a warning if the skew was too large at the last check. */
-    public synchronized Optional<String> warning() {
+    @Override
+    public synchronized List<String> warnings() {
         var ahead = aheadMillis.get();
-        return departed && ahead.isPresent() ? Optional.of(describeSkew(ahead.getAsLong())) : Optional.empty();
+        return departed && ahead.isPresent() ? List.of(describeSkew(ahead.getAsLong())) : List.of();
     }
 
-    /** Checks the clock skew. Must be called periodically. */
+    @Override
+    public List<PeriodicTask> periodicTasks() {
+        return List.of(new PeriodicTask("check clock skew", this::check));
+    }
+
+    /** Checks the clock skew. */
     public synchronized void check() {
         var known = aheadMillis.get();
         if (known.isEmpty()) {

@@ -3,6 +3,7 @@ package io.quorummq.node.monitoring;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorummq.control.service.NodeService;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
@@ -39,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * quickly. A write that fails because the disk is full suspends the node's participation in the cluster, just as a
  * nearly full disk does; any other write failure terminates the process.
  */
-public final class DiskSpaceMonitor implements DiskGuard.Actions, AutoCloseable {
+public final class DiskSpaceMonitor implements DiskGuard.Actions, NodeService {
     private static final Logger LOG = LoggerFactory.getLogger(DiskSpaceMonitor.class);
     private static final long PAUSE_MILLIS_MIN = 100;
     private static final long PAUSE_MILLIS_MAX = 1000;
@@ -87,10 +88,12 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, AutoCloseable 
     }
 
     /** Starts monitoring. Must be called after shard 0 has been opened. */
+    @Override
     public void start() {
         timer.execute(this::check);
     }
 
+    @Override
     public void bindTo(MeterRegistry registry) {
         Gauge.builder("quorummq.disk.free.bytes", freeBytes::getAsLong)
                 .description("Free space on the file system that contains data/")

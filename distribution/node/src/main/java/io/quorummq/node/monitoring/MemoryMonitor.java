@@ -3,6 +3,7 @@ package io.quorummq.node.monitoring;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorummq.control.service.NodeService;
 import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.DaemonThreadFactory;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * generation, so a high value is confirmed by an explicit collection before it raises the alarm. Explicit collections continue while
  * the alarm is raised, so that it also clears on an idle node.
  */
-public final class MemoryMonitor implements AutoCloseable {
+public final class MemoryMonitor implements NodeService {
     private static final Duration PERIOD = Duration.ofMillis(250);
 
     /** The time that the collector is given to reduce high heap usage on its own, per gigabyte of heap. */
@@ -45,10 +46,12 @@ public final class MemoryMonitor implements AutoCloseable {
         nextCollectionNanos = lowAtNanos;
     }
 
+    @Override
     public void start() {
         BackgroundTasks.every(timer, PERIOD, this::check);
     }
 
+    @Override
     public void bindTo(MeterRegistry registry) {
         Gauge.builder("quorummq.memory.alarm", () -> switch (alarm.state()) {
                     case CLEAR -> 0;

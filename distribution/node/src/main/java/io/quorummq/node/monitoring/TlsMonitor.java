@@ -3,6 +3,8 @@ package io.quorummq.node.monitoring;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.service.PeriodicTask;
 import io.quorummq.core.tls.TlsReloader;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -17,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Reloads the TLS files of the ports that clients connect to. It reports rejected files and expiring certificates in
  * the log, the cluster status and the metrics.
  */
-public final class TlsMonitor {
+public final class TlsMonitor implements NodeService {
     private static final Logger LOG = LoggerFactory.getLogger(TlsMonitor.class);
 
     /** Shorter than for node certificates, because public authorities issue certificates for 90 days. */
@@ -46,7 +48,12 @@ public final class TlsMonitor {
                 .register(registry);
     }
 
-    /** Reloads changed files and logs each new failure once. Must be called about once per second. */
+    @Override
+    public List<PeriodicTask> periodicTasks() {
+        return List.of(new PeriodicTask("reload TLS files", this::check));
+    }
+
+    /** Reloads changed files and logs each new failure once. */
     public synchronized void check() {
         for (var listener : listeners) {
             try {
@@ -58,6 +65,7 @@ public final class TlsMonitor {
     }
 
     /** Returns the warnings about files that cannot be used and certificates that expire soon. */
+    @Override
     public List<String> warnings() {
         return listeners.stream()
                 .flatMap(listener ->

@@ -4,14 +4,14 @@ package io.quorummq.admin.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorummq.control.protocol.ClusterRequest;
 import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
 import io.quorummq.control.protocol.ClusterStatus.ShardStatus;
-import io.quorummq.control.protocol.Json;
+import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.control.protocol.LeadershipTransferResponse;
 import io.quorummq.control.protocol.PlacementStatus;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.json.Json;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.replication.peer.PeerRejectedException;
 import java.security.SecureRandom;
@@ -35,16 +35,17 @@ final class ConsoleClusterHandlerTest {
 
     private final CompletableFuture<byte[]> plan = new CompletableFuture<>();
     private final ConsoleClusterHandler handler = new ConsoleClusterHandler(
-            request -> request.command().equals(ClusterRequest.PLAN)
+            request -> request.command().equals("plan")
                     ? plan
-                    : CompletableFuture.completedFuture(STATUS.bytes()),
+                    : CompletableFuture.completedFuture(JsonCodec.bytes(STATUS)),
             tenant -> 1,
             () -> false,
             new SecureRandom());
 
     @Test
     void operatorSeesThePlacement() {
-        plan.complete(new PlacementStatus(3, 0, List.of(), List.of(), List.of(), List.of(), List.of(1)).bytes());
+        plan.complete(
+                JsonCodec.bytes(new PlacementStatus(3, 0, List.of(), List.of(), List.of(), List.of(), List.of(1))));
 
         assertThat(Json.parse(handler.status(OPERATOR).join())).containsKeys("shards", "placement");
     }
@@ -53,7 +54,7 @@ final class ConsoleClusterHandlerTest {
     void statusIsShownIfThePlacementIsUnavailable() {
         plan.completeExceptionally(new PeerRejectedException("there is no leader"));
 
-        assertThat(handler.status(OPERATOR).join()).isEqualTo(STATUS.bytes());
+        assertThat(handler.status(OPERATOR).join()).isEqualTo(JsonCodec.bytes(STATUS));
     }
 
     @Test
@@ -62,7 +63,10 @@ final class ConsoleClusterHandlerTest {
                 .join();
 
         assertThat(Json.parse(response)).doesNotContainKey("placement");
-        assertThat(ClusterStatus.parse(response).shards().get(0).replicas())
+        assertThat(JsonCodec.parse(response, ClusterStatus.class)
+                        .shards()
+                        .get(0)
+                        .replicas())
                 .extracting(ReplicaStatus::id)
                 .containsExactly("n2");
     }
@@ -79,7 +83,8 @@ final class ConsoleClusterHandlerTest {
     @Test
     void transferFailsForAnInvalidShardAndIfTheNewLeaderDoesNotServe() {
         var troubled = new ConsoleClusterHandler(
-                request -> CompletableFuture.completedFuture(new LeadershipTransferResponse("n2 is broken").bytes()),
+                request -> CompletableFuture.completedFuture(
+                        JsonCodec.bytes(new LeadershipTransferResponse("n2 is broken"))),
                 tenant -> 0,
                 () -> false,
                 new SecureRandom());

@@ -3,6 +3,7 @@ package io.quorummq.node.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.control.protocol.ScheduledBackupStatus;
 import io.quorummq.control.protocol.ScheduledBackupStatus.State;
 import io.quorummq.control.protocol.ScheduledBackupStatus.TimeSpan;
@@ -24,7 +25,7 @@ final class BackupPeersTest {
     private static final ScheduledBackupStatus READY = new ScheduledBackupStatus(
             State.READY, Optional.of(new TimeSpan(Instant.ofEpochSecond(10), Instant.ofEpochSecond(20))));
 
-    private CompletableFuture<byte[]> response = CompletableFuture.completedFuture(READY.bytes());
+    private CompletableFuture<byte[]> response = CompletableFuture.completedFuture(JsonCodec.bytes(READY));
 
     @Test
     void backupOfASilentNodeStillCounts() {

@@ -44,14 +44,15 @@ final class CertificateExpiryMonitorTest {
         now = MADE.plus(Duration.ofDays(669));
         watch.check();
 
-        assertThat(watch.warning()).isEmpty();
+        assertThat(watch.warnings()).isEmpty();
         assertThat(registry.get("quorummq.certificate.days").gauge().value()).isEqualTo(61);
 
         now = MADE.plus(Duration.ofDays(671));
         watch.check();
 
-        assertThat(watch.warning())
-                .hasValueSatisfying(words -> assertThat(words)
-                        .contains("certificate of n1 expires on 2028-01-01", "quorummq cluster renew-certificates"));
+        assertThat(watch.warnings())
+                .singleElement()
+                .asString()
+                .contains("certificate of n1 expires on 2028-01-01", "quorummq cluster renew-certificates");
     }
 }

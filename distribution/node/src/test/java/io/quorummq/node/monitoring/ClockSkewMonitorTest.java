@@ -13,16 +13,16 @@ final class ClockSkewMonitorTest {
     @Test
     void warnsAboveTwoSecondsOfSkewUntilBackWithinOneSecond() {
         checkWithSkew(2_000);
-        assertThat(watch.warning()).isEmpty();
+        assertThat(watch.warnings()).isEmpty();
 
         checkWithSkew(-2_001);
-        assertThat(watch.warning()).contains("the clock of n1 is 2.0 s behind the cluster time");
+        assertThat(watch.warnings()).contains("the clock of n1 is 2.0 s behind the cluster time");
 
         checkWithSkew(1_001);
-        assertThat(watch.warning()).contains("the clock of n1 is 1.0 s ahead of the cluster time");
+        assertThat(watch.warnings()).contains("the clock of n1 is 1.0 s ahead of the cluster time");
 
         checkWithSkew(1_000);
-        assertThat(watch.warning()).isEmpty();
+        assertThat(watch.warnings()).isEmpty();
         assertThat(watch.aheadSeconds()).isEqualTo(1.0);
     }
 
@@ -30,7 +30,7 @@ final class ClockSkewMonitorTest {
     void doesNotWarnWhileClusterTimeIsUnknown() {
         watch.check();
 
-        assertThat(watch.warning()).isEmpty();
+        assertThat(watch.warnings()).isEmpty();
         assertThat(watch.aheadSeconds()).isNull();
     }
 

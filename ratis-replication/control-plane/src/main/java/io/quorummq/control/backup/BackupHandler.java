@@ -2,8 +2,10 @@
 package io.quorummq.control.backup;
 
 import io.quorummq.control.layout.ReplicatedLayout;
+import io.quorummq.control.protocol.AdminCommands;
 import io.quorummq.control.protocol.BackupResponse;
-import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.file.FileFailure;
 import io.quorummq.replication.backup.Backup;
@@ -14,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -23,7 +26,7 @@ import java.util.concurrent.Executor;
  * Writes online backups of all shards, and fetches those of which this node has no replica from other nodes. A backup
  * includes all writes that were acknowledged before it was requested.
  */
-public final class BackupHandler {
+public final class BackupHandler implements NodeService {
     private static final Duration APPLIED_MAX = Duration.ofMinutes(1);
     private static final String BUSY = "a backup is already in progress on this node";
 
@@ -46,12 +49,18 @@ public final class BackupHandler {
         this.progress = progress;
     }
 
-    /** Registers the backup command on shard 0, and the commands that a backup needs on every shard. */
-    public void register() {
-        shards.metadata().commands().onReplica(ClusterRequest.BACKUP, this::write);
-        shards.forEachCurrentAndFuture(shard -> shard.commands()
-                .onLeader(ClusterRequest.BARRIER, (request, serving) -> LocalBackupSource.appendBarrier(shard)));
-        ClusterForwardingPause.register(shards);
+    @Override
+    public List<CommandHandler<?, ?>> commands() {
+        return List.of(
+                CommandHandler.of(AdminCommands.BACKUP, (request, context) -> begin(Path.of(request.directory()))),
+                CommandHandler.of(
+                        LocalBackupSource.BARRIER,
+                        (request, context) -> LocalBackupSource.appendBarrier(context.shard())),
+                CommandHandler.immediate(
+                        ClusterForwardingPause.BEGIN,
+                        (request, context) ->
+                                context.broker().outboxes().pause().begin()),
+                CommandHandler.of(ClusterForwardingPause.END, ClusterForwardingPause::end));
     }
 
     /** Writes a backup on the calling thread. */
@@ -66,8 +75,7 @@ public final class BackupHandler {
         }
     }
 
-    private CompletableFuture<byte[]> write(ClusterRequest request) throws PeerRejectedException {
-        var directory = Path.of(request.argument(ClusterRequest.DIRECTORY));
+    private CompletableFuture<BackupResponse> begin(Path directory) throws PeerRejectedException {
         if (!directory.isAbsolute()) {
             throw new PeerRejectedException("the backup directory must be an absolute path: " + directory);
         }
@@ -79,15 +87,14 @@ public final class BackupHandler {
                 .whenComplete((made, failure) -> progress.end());
     }
 
-    private byte[] write(Path directory) {
+    private BackupResponse write(Path directory) {
         try {
             var written = backup.write(directory, progress.tracking(WriteGuard.NONE));
             return new BackupResponse(
-                            shards.metadata().name(),
-                            written.shards().get(0).position().index(),
-                            written.hash(),
-                            written.shards().size())
-                    .bytes();
+                    shards.metadata().name(),
+                    written.shards().get(0).position().index(),
+                    written.hash(),
+                    written.shards().size());
         } catch (IOException e) {
             throw new CompletionException(
                     new PeerRejectedException("failed to write a backup to " + directory + ": " + FileFailure.text(e)));

@@ -5,7 +5,10 @@ import io.quorummq.control.layout.ReplicaMove;
 import io.quorummq.control.layout.ReplicatedLayout;
 import io.quorummq.control.layout.ShardSplit;
 import io.quorummq.control.protocol.BackupResponse;
-import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.Call;
+import io.quorummq.control.protocol.CommandType;
+import io.quorummq.control.protocol.Empty;
+import io.quorummq.control.protocol.Target;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.thread.FutureFailure;
@@ -19,6 +22,7 @@ import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.state.StoreState;
 import io.quorummq.replication.store.LogPosition;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -33,12 +37,15 @@ record LocalBackupSource(Shards shards, ReplicatedLayout layout, PeerClient peer
      */
     private static final int BARRIER_ATTEMPTS_MAX = 30;
 
-    /** Responds to a {@link ClusterRequest#BARRIER} request. Must be called on the shard's leader. */
-    static CompletableFuture<byte[]> appendBarrier(Shard shard) {
+    /** Responds with the index of a log entry that follows all acknowledged writes, and with its term as the hash. */
+    static final CommandType<Empty, BackupResponse> BARRIER = CommandType.writing(
+            "barrier", Target.SHARD_LEADER, Empty.class, BackupResponse.class, Duration.ofMinutes(5));
+
+    static CompletableFuture<BackupResponse> appendBarrier(Shard shard) {
         return shard.raft()
                 .verify()
-                .thenApply(position ->
-                        new BackupResponse(shard.name(), position.index(), Long.toString(position.term())).bytes());
+                .thenApply(
+                        position -> new BackupResponse(shard.name(), position.index(), Long.toString(position.term())));
     }
 
     @Override
@@ -71,9 +78,7 @@ record LocalBackupSource(Shards shards, ReplicatedLayout layout, PeerClient peer
         for (var attempt = 1; ; attempt++) {
             var change = shard.nextChange().copy();
             try {
-                var barrier = BackupResponse.parse(shard.commands()
-                        .execute(ClusterRequest.of(ClusterRequest.BARRIER))
-                        .get());
+                var barrier = shard.commands().execute(Call.of(BARRIER)).get();
                 return new LogPosition(Long.parseLong(barrier.hash()), barrier.index());
             } catch (ExecutionException e) {
                 var cause = FutureFailure.cause(e);

@@ -2,7 +2,8 @@
 package io.quorummq.control.configuration;
 
 import io.quorummq.control.layout.ReplicatedLayout;
-import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.AdminRequests.ConfigDiffRequest;
+import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ConfigReport;
 import io.quorummq.control.protocol.ConfigRevision;
 import io.quorummq.control.shard.Shards;
@@ -18,15 +19,13 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** Sends the requests of a configuration change from shard 0's leader to all nodes and to the leaders of all shards. */
 record ConfigBroadcast(String self, Shards shards, ReplicatedLayout layout, PeerClient peers, Executor threads) {
-    private static final Duration CHECK_MAX = Duration.ofSeconds(10);
-    private static final Duration PREVIEW_MAX = Duration.ofSeconds(20);
-    private static final Duration DEPLOY_MAX = Duration.ofMinutes(2);
 
     /** A request to a shard is repeated for about as long as a failover takes. */
     private static final int SHARD_ATTEMPTS_MAX = 20;
@@ -44,14 +43,10 @@ record ConfigBroadcast(String self, Shards shards, ReplicatedLayout layout, Peer
      * @param origin the node on which the command runs
      */
     CompletableFuture<List<ConfigReport>> checkOnNodes(String text, String origin) {
-        var request = ClusterRequest.of(NodeValidator.CHECK)
-                .with(ClusterRequest.SETTINGS, text)
-                .with(ClusterRequest.NODE, origin);
+        var request = Call.of(NodeValidator.CHECK, new ConfigDiffRequest(text, origin));
         var nodes = shards.metadata().members();
         var responses = nodes.stream()
-                .map(node -> call(node, request, CHECK_MAX)
-                        .thenApply(ConfigReport::parse)
-                        .exceptionally(failure -> unchecked(node, failure)))
+                .map(node -> call(node, request).exceptionally(failure -> unchecked(node, failure)))
                 .toList();
         return Futures.allOf(responses).thenApply(reports -> {
             var byNode = new LinkedHashMap<String, ConfigReport>();
@@ -85,8 +80,8 @@ record ConfigBroadcast(String self, Shards shards, ReplicatedLayout layout, Peer
 
     /** Asks every shard what the live settings would do to its queues. */
     CompletableFuture<List<ConfigReport>> previewOnShards(String xml) {
-        var request = ClusterRequest.of(ShardDeployer.PREVIEW).with(ClusterRequest.SETTINGS, xml);
-        return onShards(request, PREVIEW_MAX, (shard, reason) -> {
+        var request = Call.of(ShardDeployer.PREVIEW, new ShardDeployer.SettingsRequest(xml));
+        return onShards(request, (shard, reason) -> {
             var unknown = "shard " + shard + " did not check its queues (" + reason + ")";
             return DESTRUCTIVE.matcher(xml).find()
                     ? new ConfigReport(
@@ -97,44 +92,43 @@ record ConfigBroadcast(String self, Shards shards, ReplicatedLayout layout, Peer
 
     /** Deploys a committed revision on every shard, and waits until the nodes know it. The future never fails. */
     CompletableFuture<List<ConfigReport>> deploy(ConfigRevision revision) {
-        var await =
-                ClusterRequest.of(NodeValidator.AWAIT).with(ClusterRequest.REVISION, Long.toString(revision.number()));
+        var await = Call.of(NodeValidator.AWAIT, new NodeValidator.AwaitRequest(revision.number()));
         var known = CompletableFuture.allOf(shards.metadata().members().stream()
-                        .map(node -> call(node, await, NodeValidator.AWAIT_MAX.multipliedBy(2)))
+                        .map(node -> call(node, await))
                         .toArray(CompletableFuture[]::new))
                 .exceptionally(unreachable -> null);
-        var request = ClusterRequest.of(ShardDeployer.DEPLOY).with(ClusterRequest.SETTINGS, revision.text());
+        var request = Call.of(ShardDeployer.DEPLOY, new ShardDeployer.SettingsRequest(revision.text()));
         var deployed = onShards(
                 request,
-                DEPLOY_MAX,
                 (shard, reason) -> ConfigReport.ofFaults(List.of("shard " + shard + " has not confirmed the change ("
                         + reason + "); it uses the revision as soon as it has a leader")));
         return known.thenCompose(done -> deployed);
     }
 
-    private CompletableFuture<byte[]> call(Member node, ClusterRequest request, Duration limit) {
-        return node.label().equals(self)
-                ? shards.execute(0, request).orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
-                : peers.call(node.peerAddress(), ClusterRequest.SERVICE, request.bytes(), limit);
+    private CompletableFuture<ConfigReport> call(Member node, Call<ConfigReport> request) {
+        return node.label().equals(self) ? shards.execute(0, request) : request.sendTo(peers, node.peerAddress());
     }
 
     private CompletableFuture<List<ConfigReport>> onShards(
-            ClusterRequest request, Duration limit, BiFunction<Integer, String, ConfigReport> unavailable) {
+            Call<ConfigReport> request, BiFunction<Integer, String, ConfigReport> unavailable) {
         return Futures.allOf(IntStream.range(0, layout.current().shardCount())
                 .mapToObj(shard -> onShard(shard, request, SHARD_ATTEMPTS_MAX)
-                        .thenApply(ConfigReport::parse)
-                        .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
+                        .orTimeout(request.timeout().toMillis(), TimeUnit.MILLISECONDS)
                         .exceptionally(failure -> unavailable.apply(shard, reason(failure))))
                 .toList());
     }
 
-    private CompletableFuture<byte[]> onShard(int shard, ClusterRequest request, int attempts) {
+    private CompletableFuture<ConfigReport> onShard(int shard, Call<ConfigReport> request, int attempts) {
         var response = shards.execute(shard, request);
         if (attempts == 1) {
             return response;
         }
         var later = CompletableFuture.delayedExecutor(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS, threads);
-        return response.exceptionallyComposeAsync(failure -> onShard(shard, request, attempts - 1), later);
+        return response.exceptionallyComposeAsync(
+                failure -> FutureFailure.cause(failure) instanceof TimeoutException
+                        ? response
+                        : onShard(shard, request, attempts - 1),
+                later);
     }
 
     private static String reason(Throwable failure) {

@@ -3,12 +3,14 @@ package io.quorummq.control.configuration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.AdminCommands;
+import io.quorummq.control.protocol.AdminRequests.ConfigApplyRequest;
 import io.quorummq.control.protocol.ConfigHistory;
 import io.quorummq.control.protocol.ConfigReport;
 import io.quorummq.control.protocol.ConfigRevision;
+import io.quorummq.control.shard.CommandContext;
+import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
-import io.quorummq.control.shard.ShardCommands;
 import io.quorummq.core.Audit;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.FeatureLevel;
@@ -17,6 +19,7 @@ import io.quorummq.core.artemis.configuration.BrokerDocument;
 import io.quorummq.core.artemis.configuration.SettingsDiff;
 import io.quorummq.core.artemis.configuration.SettingsWarnings;
 import io.quorummq.core.thread.FutureExecutor;
+import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.peer.PeerRejectedException;
 import java.io.IOException;
 import java.time.InstantSource;
@@ -24,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Executes the {@code config} commands on shard 0's leader. A {@link PeerRejectedException} means that nothing changed. */
 final class ConfigCommandHandler {
@@ -52,20 +56,25 @@ final class ConfigCommandHandler {
         this.worker = worker;
     }
 
-    void register(ShardCommands commands) {
-        commands.onLeader(
-                ClusterRequest.CONFIG_DIFF,
-                (request, leader) -> propose(request, leader)
-                        .thenApply(proposal -> proposal.report().bytes()));
-        commands.onLeader(ClusterRequest.CONFIG_APPLY, this::apply);
-        commands.onLeader(
-                ClusterRequest.CONFIG_HISTORY,
-                (request, leader) ->
-                        worker.call(() -> new ConfigHistory(new RevisionFiles(leader.files()).history()).bytes()));
-        commands.onLeader(
-                ClusterRequest.CONFIG_SHOW,
-                (request, leader) ->
-                        worker.call(() -> find(request, leader).text().getBytes(UTF_8)));
+    List<CommandHandler<?, ?>> commands() {
+        return List.of(
+                CommandHandler.of(
+                        AdminCommands.CONFIG_DIFF,
+                        (request, context) -> propose(request.settings(), request.node(), context.leader())
+                                .thenApply(Proposal::report)),
+                CommandHandler.of(AdminCommands.CONFIG_APPLY, this::apply),
+                CommandHandler.of(
+                        AdminCommands.CONFIG_HISTORY,
+                        (request, context) -> worker.call(() -> history(context.files()))),
+                CommandHandler.of(
+                        AdminCommands.CONFIG_SHOW,
+                        (request, context) -> worker.call(
+                                () -> find(request.revision(), context.leader()).text())));
+    }
+
+    private static ConfigHistory history(LeaderFiles files) throws IOException {
+        return new ConfigHistory(new RevisionFiles(files)
+                .history().stream().map(ConfigRevision::header).toList());
     }
 
     /** Returns the revision that is in effect. Before the first change, it is made of this node's own settings. */
@@ -80,28 +89,27 @@ final class ConfigCommandHandler {
                         applied.ownDocument().liveSettings().text()));
     }
 
-    private ConfigRevision find(ClusterRequest request, LeaderContext leader)
-            throws IOException, PeerRejectedException {
+    private ConfigRevision find(@Nullable Long wanted, LeaderContext leader) throws IOException, PeerRejectedException {
         var current = current(leader);
-        var wanted = request.arguments().get(ClusterRequest.REVISION);
+
         if (wanted == null) {
             return current;
         }
         var kept = current.number() == 0 ? List.of(current) : new RevisionFiles(leader.files()).history();
         return kept.stream()
-                .filter(revision -> Long.toString(revision.number()).equals(wanted))
+                .filter(revision -> revision.number() == wanted)
                 .findFirst()
                 .orElseThrow(() -> new PeerRejectedException("there is no revision " + wanted + "; allowed: "
                         + kept.get(kept.size() - 1).number() + " to " + current.number()));
     }
 
-    private CompletableFuture<Proposal> propose(ClusterRequest request, LeaderContext leader)
+    private CompletableFuture<Proposal> propose(String text, String origin, LeaderContext leader)
             throws PeerRejectedException, IOException {
         if (!level.allows(FeatureLevel.LIVE_CONFIGURATION)) {
             throw new PeerRejectedException("live configuration requires support on every node of the cluster: upgrade"
                     + " all nodes to this version first; 'quorummq cluster status' lists the older nodes");
         }
-        var text = request.argument(ClusterRequest.SETTINGS);
+
         var document = parse(text);
         var xml = document.liveSettings().text();
         var bytes = xml.getBytes(UTF_8).length;
@@ -115,7 +123,7 @@ final class ConfigCommandHandler {
         var ofChange = SettingsWarnings.between(before, document).stream()
                 .map(ConfigReport::ofWarning)
                 .toList();
-        return cluster.checkOnNodes(text, request.argument(ClusterRequest.NODE))
+        return cluster.checkOnNodes(text, origin)
                 .thenCompose(ofNodes -> withShards(ofNodes, xml))
                 .thenApply(reports ->
                         Stream.concat(ofChange.stream(), reports.stream()).toList())
@@ -143,15 +151,13 @@ final class ConfigCommandHandler {
         });
     }
 
-    private CompletableFuture<byte[]> apply(ClusterRequest request, LeaderContext leader)
+    private CompletableFuture<ConfigReport> apply(ConfigApplyRequest request, CommandContext context)
             throws PeerRejectedException, IOException {
-        var expected = Long.parseLong(request.argument(ClusterRequest.REVISION));
-        requireCurrent(expected, leader);
-        return propose(request, leader)
-                .thenCompose(proposal -> worker.call(() -> commit(request, leader, expected, proposal)))
+        requireCurrent(request.revision(), context.leader());
+        return propose(request.settings(), request.node(), context.leader())
+                .thenCompose(proposal -> worker.call(() -> commit(request, context, proposal)))
                 .thenCompose(revision -> cluster.deploy(revision)
-                        .thenApply(reports -> ConfigReport.merge(revision.number(), List.of(), reports)
-                                .bytes()));
+                        .thenApply(reports -> ConfigReport.merge(revision.number(), List.of(), reports)));
     }
 
     private void requireCurrent(long expected, LeaderContext leader) throws IOException, PeerRejectedException {
@@ -164,10 +170,9 @@ final class ConfigCommandHandler {
     }
 
     /** Stores the proposal as the next revision, unless it changes nothing, and returns the revision to deploy. */
-    private synchronized ConfigRevision commit(
-            ClusterRequest request, LeaderContext leader, long expected, Proposal proposal)
+    private synchronized ConfigRevision commit(ConfigApplyRequest request, CommandContext context, Proposal proposal)
             throws IOException, PeerRejectedException {
-        requireCurrent(expected, leader);
+        requireCurrent(request.revision(), context.leader());
         var report = proposal.report();
         if (!report.faults().isEmpty()) {
             throw new PeerRejectedException(
@@ -177,18 +182,18 @@ final class ConfigCommandHandler {
         if (current.number() > 0 && current.xml().equals(proposal.xml())) {
             return current;
         }
-        if (!report.risks().isEmpty() && !request.arguments().containsKey(ClusterRequest.CONFIRMED)) {
+        if (!report.risks().isEmpty() && !request.isConfirmed()) {
             throw new PeerRejectedException("nothing was changed, because this needs confirmation: "
                     + report.risks().get(0));
         }
-        var author = request.arguments().getOrDefault(ClusterRequest.BY, "somebody (command line)");
+        var author = context.author();
         var next = new ConfigRevision(
                 current.number() + 1,
                 wall.instant(),
                 LineSanitizer.of(author, AUTHOR_LENGTH_MAX),
                 LineSanitizer.of(summary(request, proposal.diff()), SUMMARY_LENGTH_MAX),
                 proposal.xml());
-        new RevisionFiles(leader.files()).append(current, next);
+        new RevisionFiles(context.files()).append(current, next);
         Audit.log(
                 author,
                 "config-apply revision " + next.number() + ": " + next.summary()
@@ -196,9 +201,9 @@ final class ConfigCommandHandler {
         return next;
     }
 
-    private static String summary(ClusterRequest request, SettingsDiff diff) {
+    private static String summary(ConfigApplyRequest request, SettingsDiff diff) {
         var changes = diff.lines().isEmpty() ? "no changes" : diff.summary();
-        var restored = request.arguments().get(ClusterRequest.RESTORED);
+        var restored = request.restored();
         return restored == null ? changes : "rollback to " + restored + ": " + changes;
     }
 }

@@ -3,6 +3,9 @@ package io.quorummq.control.configuration;
 
 import io.quorummq.control.layout.ReplicatedLayout;
 import io.quorummq.control.metadata.LeaderInitializer;
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.service.PeriodicTask;
+import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.thread.DaemonThreadFactory;
@@ -13,28 +16,41 @@ import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** Assembles the components with which a node takes part in configuration changes. */
-public final class LiveConfiguration implements AutoCloseable {
+public final class LiveConfiguration implements NodeService {
     private static final int THREADS_MAX = 4;
 
     private final String self;
     private final AppliedConfiguration applied;
-    private final Shards shards;
+    private final BooleanSupplier haveFilesChanged;
     private final ThreadPoolExecutor threads;
     private final ShardDeployer deployer;
     private final PendingChanges pending;
+    private final ConfigCommandHandler operators;
+    private final NodeValidator validator;
 
+    /**
+     * Creates the service.
+     *
+     * @param haveFilesChanged tells whether the configuration files have changed since it was last called
+     */
     public LiveConfiguration(
             String self,
             ConfigurationFiles home,
             AppliedConfiguration applied,
+            LeaderInitializer initializer,
+            ReplicatedLayout layout,
+            FeatureLevel level,
             Shards shards,
-            LeaderInitializer initializer) {
+            PeerClient peers,
+            InstantSource wall,
+            BooleanSupplier haveFilesChanged) {
         this.self = self;
         this.applied = applied;
-        this.shards = shards;
+        this.haveFilesChanged = haveFilesChanged;
         // A reload waits for the log, so it must not occupy the threads that serve the peer port.
         threads = new ThreadPoolExecutor(
                 THREADS_MAX,
@@ -44,31 +60,37 @@ public final class LiveConfiguration implements AutoCloseable {
                 new LinkedBlockingQueue<>(),
                 new DaemonThreadFactory("configuration"));
         threads.allowCoreThreadTimeOut(true);
-        deployer = new ShardDeployer(applied, shards, initializer, new FutureExecutor(threads));
+        var worker = new FutureExecutor(threads);
+        operators = new ConfigCommandHandler(
+                applied, new ConfigBroadcast(self, shards, layout, peers, threads), level, wall, worker);
+        validator = new NodeValidator(self, applied, worker);
+        deployer = new ShardDeployer(applied, shards, initializer, worker);
         pending = new PendingChanges(home, applied);
     }
 
-    /** Registers the commands. Must be called after shard 0 was added and before the node starts. */
-    public void register(ReplicatedLayout layout, FeatureLevel level, PeerClient peers, InstantSource wall) {
-        var worker = new FutureExecutor(threads);
-        var commands = shards.metadata().commands();
-        var broadcast = new ConfigBroadcast(self, shards, layout, peers, threads);
-        new ConfigCommandHandler(applied, broadcast, level, wall, worker).register(commands);
-        new NodeValidator(self, applied, worker).register(commands);
-        deployer.register();
+    @Override
+    public List<CommandHandler<?, ?>> commands() {
+        return Stream.of(operators.commands(), validator.commands(), deployer.commands())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    @Override
+    public List<PeriodicTask> periodicTasks() {
+        return List.of(new PeriodicTask("check for configuration changes", this::check));
     }
 
     /**
-     * Acts on a revision that this node has not been told about, and updates the warnings. Must be called periodically,
-     * from one thread.
+     * Acts on a revision that this node has not been told about, and updates the warnings.
      */
-    public void check(boolean haveFilesChanged) {
+    private void check() {
         deployer.catchUp();
         applied.refresh();
-        pending.check(haveFilesChanged);
+        pending.check(haveFilesChanged.getAsBoolean());
     }
 
     /** Returns the warnings about settings that are not in effect on this node. */
+    @Override
     public List<String> warnings() {
         return Stream.concat(pending.warnings().stream(), deployer.warnings().stream())
                 .map(warning -> self + ": " + warning)

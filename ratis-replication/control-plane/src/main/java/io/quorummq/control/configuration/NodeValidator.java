@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.configuration;
 
-import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.AdminRequests.ConfigDiffRequest;
+import io.quorummq.control.protocol.CommandType;
 import io.quorummq.control.protocol.ConfigReport;
-import io.quorummq.control.shard.ShardCommands;
+import io.quorummq.control.protocol.Target;
+import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.core.artemis.configuration.BrokerDocument;
 import io.quorummq.core.artemis.configuration.LiveSettingsCheck;
 import io.quorummq.core.thread.FutureExecutor;
@@ -15,31 +17,34 @@ import java.util.concurrent.CompletableFuture;
 
 /** Responds to the requests that shard 0's leader sends to every node before and after a configuration change. */
 record NodeValidator(String self, AppliedConfiguration applied, FutureExecutor worker) {
-    /**
-     * Takes a whole document in {@link ClusterRequest#SETTINGS}, and the node on which the command runs in {@link
-     * ClusterRequest#NODE}. The response is a {@link ConfigReport}.
-     */
-    static final String CHECK = "config-check";
 
-    /** Responds when the node knows {@link ClusterRequest#REVISION}, or after a timeout. */
-    static final String AWAIT = "config-await";
-
-    static final Duration AWAIT_MAX = Duration.ofSeconds(2);
+    private static final Duration AWAIT_MAX = Duration.ofSeconds(2);
 
     private static final Duration POLL_PERIOD = Duration.ofMillis(10);
 
-    void register(ShardCommands commands) {
-        commands.onReplica(CHECK, request -> worker.call(() -> check(request).bytes()));
-        commands.onReplica(AWAIT, this::await);
+    /** Validates a whole document. */
+    static final CommandType<ConfigDiffRequest, ConfigReport> CHECK = CommandType.reading(
+            "config-check", Target.NODE, ConfigDiffRequest.class, ConfigReport.class, Duration.ofSeconds(10));
+
+    /** Responds when the node knows a revision, or after a timeout. */
+    static final CommandType<AwaitRequest, ConfigReport> AWAIT = CommandType.reading(
+            "config-await", Target.NODE, AwaitRequest.class, ConfigReport.class, AWAIT_MAX.multipliedBy(2));
+
+    record AwaitRequest(long revision) {}
+
+    List<CommandHandler<?, ?>> commands() {
+        return List.of(
+                CommandHandler.of(CHECK, (request, context) -> worker.call(() -> check(request))),
+                CommandHandler.of(AWAIT, (request, context) -> await(request.revision())));
     }
 
-    private ConfigReport check(ClusterRequest request) {
-        var text = request.argument(ClusterRequest.SETTINGS);
+    private ConfigReport check(ConfigDiffRequest request) {
+        var text = request.settings();
         var faults = LiveSettingsCheck.faults(applied.own(), text);
         var warnings = new ArrayList<String>();
         LiveSettingsCheck.overrideWarning(applied.own()).ifPresent(warnings::add);
         // The other nodes are not compared with the file, because their names and ports differ from it.
-        if (faults.isEmpty() && self.equals(request.argument(ClusterRequest.NODE))) {
+        if (faults.isEmpty() && self.equals(request.node())) {
             var submitted = BrokerDocument.parse(text);
             var present = submitted.restartSections().keySet();
             var changed = applied.ownDocument().restartSectionsChangedIn(submitted).stream()
@@ -53,12 +58,11 @@ record NodeValidator(String self, AppliedConfiguration applied, FutureExecutor w
         return new ConfigReport(applied.revision(), List.of(), faults, List.of(), warnings);
     }
 
-    private CompletableFuture<byte[]> await(ClusterRequest request) {
-        var wanted = Long.parseLong(request.argument(ClusterRequest.REVISION));
+    private CompletableFuture<ConfigReport> await(long wanted) {
         return Futures.poll(() -> applied.revision() >= wanted, POLL_PERIOD, AWAIT_MAX, worker.executor())
                 .thenCompose(isKnown -> worker.call(() -> {
                     applied.refresh();
-                    return ConfigReport.ofFaults(List.of()).bytes();
+                    return ConfigReport.ofFaults(List.of());
                 }));
     }
 }

@@ -2,15 +2,18 @@
 package io.quorummq.control.configuration;
 
 import io.quorummq.control.metadata.LeaderInitializer;
-import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.CommandType;
 import io.quorummq.control.protocol.ConfigReport;
 import io.quorummq.control.protocol.ConfigRevision;
+import io.quorummq.control.protocol.Target;
+import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.artemis.configuration.AppliedSettings;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureExecutor;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -20,11 +23,14 @@ import org.slf4j.LoggerFactory;
 
 /** Previews and deploys configuration revisions on the shards that this node is the leader of. */
 final class ShardDeployer {
-    /** Takes {@link ClusterRequest#SETTINGS}. The response is a {@link ConfigReport}. */
-    static final String PREVIEW = "config-preview";
 
-    /** Takes a committed revision in {@link ClusterRequest#SETTINGS}. The response is a {@link ConfigReport}. */
-    static final String DEPLOY = "config-deploy";
+    /** Takes the XML of live settings. */
+    static final CommandType<SettingsRequest, ConfigReport> PREVIEW = CommandType.reading(
+            "config-preview", Target.SHARD_LEADER, SettingsRequest.class, ConfigReport.class, Duration.ofSeconds(20));
+
+    /** Takes the text of a committed revision. */
+    static final CommandType<SettingsRequest, ConfigReport> DEPLOY = CommandType.writing(
+            "config-deploy", Target.SHARD_LEADER, SettingsRequest.class, ConfigReport.class, Duration.ofMinutes(2));
 
     private static final Logger LOG = LoggerFactory.getLogger(ShardDeployer.class);
 
@@ -34,6 +40,8 @@ final class ShardDeployer {
     private final FutureExecutor worker;
     private final Set<Integer> catchingUp = ConcurrentHashMap.newKeySet();
 
+    record SettingsRequest(String settings) {}
+
     ShardDeployer(AppliedConfiguration applied, Shards shards, LeaderInitializer initializer, FutureExecutor worker) {
         this.applied = applied;
         this.shards = shards;
@@ -41,25 +49,22 @@ final class ShardDeployer {
         this.worker = worker;
     }
 
-    /** Registers the commands on every shard. Must be called before the node starts. */
-    void register() {
-        shards.forEachCurrentAndFuture(shard -> {
-            shard.commands().onLeader(PREVIEW, this::preview);
-            shard.commands().onLeader(DEPLOY, (request, leader) -> {
-                var revision = ConfigRevision.parse(request.argument(ClusterRequest.SETTINGS));
-                return worker.call(() -> deploy(shard, leader, revision).bytes());
-            });
-        });
+    /** Returns the handlers of {@link #PREVIEW} and {@link #DEPLOY}. */
+    List<CommandHandler<?, ?>> commands() {
+        return List.of(
+                CommandHandler.of(PREVIEW, (request, context) -> preview(request.settings(), context.leader())),
+                CommandHandler.of(DEPLOY, (request, context) -> {
+                    var revision = ConfigRevision.parse(request.settings());
+                    return worker.call(() -> deploy(context.shard(), context.leader(), revision));
+                }));
     }
 
-    private CompletableFuture<byte[]> preview(ClusterRequest request, LeaderContext leader) {
-        var xml = request.argument(ClusterRequest.SETTINGS);
+    private CompletableFuture<ConfigReport> preview(String xml, LeaderContext leader) {
         return worker.call(() -> {
             var reloader = leader.broker().reloader();
             var preview = reloader.preview(applied.own().forReload(new AppliedSettings(reloader.revision() + 1, xml)));
             return new ConfigReport(
-                            reloader.revision(), List.of(), preview.faults(), preview.risks(), preview.warnings())
-                    .bytes();
+                    reloader.revision(), List.of(), preview.faults(), preview.risks(), preview.warnings());
         });
     }
 

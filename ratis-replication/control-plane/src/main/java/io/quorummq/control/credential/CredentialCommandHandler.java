@@ -3,14 +3,21 @@ package io.quorummq.control.credential;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorummq.control.layout.MetadataPropagation;
 import io.quorummq.control.metadata.ClusterCredentials;
 import io.quorummq.control.metadata.ClusterFiles;
 import io.quorummq.control.metadata.ReplicatedFeatureLevel;
-import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.AdminCommands;
+import io.quorummq.control.protocol.AdminRequests.AddCredentialRequest;
+import io.quorummq.control.protocol.AdminRequests.AddTenantCredentialRequest;
+import io.quorummq.control.protocol.AdminRequests.CredentialRequest;
+import io.quorummq.control.protocol.AdminRequests.SetCredentialRequest;
 import io.quorummq.control.protocol.CredentialChange;
 import io.quorummq.control.protocol.CredentialListing;
-import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
-import io.quorummq.control.shard.ShardCommands;
+import io.quorummq.control.protocol.Empty;
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.shard.CommandContext;
+import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.core.Audit;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.credential.Credential;
@@ -19,23 +26,27 @@ import io.quorummq.core.tenant.TenantName;
 import io.quorummq.replication.peer.PeerRejectedException;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Executes the commands that manage the cluster's credentials and their roles. A {@link PeerRejectedException} means that the
  * command was rejected and had no effect.
  */
-public final class CredentialCommandHandler {
-
-    private static final byte[] DONE = "{}".getBytes(UTF_8);
+public final class CredentialCommandHandler implements NodeService {
 
     private final ClusterCredentials credentials;
     private final ReplicatedFeatureLevel level;
     private final BooleanSupplier hasPermissions;
     private final LoginMoveCheck moves;
+    private final MetadataPropagation propagation;
+
+    /** Computes the new text of the credential file. */
+    private interface Edit {
+        String text() throws PeerRejectedException;
+    }
 
     /**
      * Creates the handler.
@@ -46,92 +57,105 @@ public final class CredentialCommandHandler {
             ClusterCredentials credentials,
             ReplicatedFeatureLevel level,
             BooleanSupplier hasPermissions,
-            LoginMoveCheck moves) {
+            LoginMoveCheck moves,
+            MetadataPropagation propagation) {
+        this.propagation = propagation;
         this.moves = moves;
         this.credentials = credentials;
         this.level = level;
         this.hasPermissions = hasPermissions;
     }
 
-    /**
-     * Registers the commands on shard 0.
-     *
-     * @param propagation returns a future that completes when the other nodes know a committed change
-     */
-    public void register(ShardCommands commands, Supplier<CompletableFuture<Void>> propagation) {
-        commands.onLeader(ClusterRequest.CREDENTIAL_LIST, this::perform);
-        for (var change : List.of(
-                ClusterRequest.CREDENTIAL_ADD,
-                ClusterRequest.CREDENTIAL_ADD_WITH_ROLES,
-                ClusterRequest.CREDENTIAL_ADD_TO_TENANT,
-                ClusterRequest.CREDENTIAL_ADD_NEAR,
-                ClusterRequest.CREDENTIAL_SET,
-                ClusterRequest.CREDENTIAL_SET_NEAR,
-                ClusterRequest.CREDENTIAL_REMOVE)) {
-            commands.onLeader(
-                    change,
-                    (request, serving) -> performAfterMoveCheck(request, serving)
-                            .thenCompose(response -> propagation.get().thenApply(known -> response)));
-        }
+    @Override
+    public List<CommandHandler<?, ?>> commands() {
+        return List.of(
+                CommandHandler.immediate(
+                        AdminCommands.CREDENTIAL_LIST, (request, context) -> CredentialListing.of(credentials.list())),
+                CommandHandler.of(AdminCommands.CREDENTIAL_ADD, this::add),
+                CommandHandler.of(AdminCommands.CREDENTIAL_ADD_WITH_ROLES, this::add),
+                CommandHandler.of(AdminCommands.CREDENTIAL_ADD_TO_TENANT, this::addToTenant),
+                CommandHandler.of(AdminCommands.CREDENTIAL_ADD_NEAR, this::addToTenant),
+                CommandHandler.of(AdminCommands.CREDENTIAL_SET, this::set),
+                CommandHandler.of(AdminCommands.CREDENTIAL_SET_NEAR, this::setNear),
+                CommandHandler.of(AdminCommands.CREDENTIAL_REMOVE, this::remove));
     }
 
-    private CompletableFuture<byte[]> performAfterMoveCheck(ClusterRequest request, LeaderContext serving)
+    private CompletableFuture<Empty> add(AddCredentialRequest request, CommandContext context)
+            throws PeerRejectedException, IOException {
+        var roles = CredentialChange.splitRoles(request.roles());
+        var entry = request.secretId() + describe(new CredentialChange(roles, false, request.secretKey()));
+        return write(
+                context,
+                entry,
+                () -> credentials.with(credentialToAdd(request.secretId(), request.secretKey(), roles)));
+    }
+
+    private CompletableFuture<Empty> addToTenant(AddTenantCredentialRequest request, CommandContext context)
+            throws PeerRejectedException, IOException {
+        var roles = CredentialChange.splitRoles(request.roles());
+        var near = request.near();
+        var entry = request.secretId() + ", tenant " + request.tenant()
+                + describe(new CredentialChange(roles, false, request.secretKey(), near));
+        return write(context, entry, () -> {
+            var added = credentialToAdd(request.secretId(), request.secretKey(), roles)
+                    .withTenant(request.tenant());
+            if (!exists(added.tenant(), context)) {
+                throw CredentialException.noTenant(added.tenant());
+            }
+            requireLevelFor(near);
+            return credentials.with(
+                    added.withNear(Objects.requireNonNullElse(near, ""), named -> exists(named, context)));
+        });
+    }
+
+    private CompletableFuture<Empty> set(SetCredentialRequest request, CommandContext context)
             throws PeerRejectedException, IOException {
         var change = CredentialChange.of(request);
-        var before = credentials.find(request.argument(ClusterRequest.SECRET_ID));
-        if (!request.command().equals(ClusterRequest.CREDENTIAL_SET_NEAR) || change.isConfirmed() || before.isEmpty()) {
-            return perform(request, serving);
+        return write(context, request.secretId() + describe(change), () -> {
+            requireLevel();
+            requireLevelFor(change.near());
+            requirePermissions(change.roles());
+            return credentials.changed(
+                    request.secretId(), before -> change.applyTo(before, named -> exists(named, context)));
+        });
+    }
+
+    private CompletableFuture<Empty> setNear(SetCredentialRequest request, CommandContext context)
+            throws PeerRejectedException, IOException {
+        var change = CredentialChange.of(request);
+        var before = credentials.find(request.secretId());
+        if (change.isConfirmed() || before.isEmpty()) {
+            return set(request, context);
         }
         try {
-            var after = change.applyTo(before.get(), named -> exists(named, serving));
+            var after = change.applyTo(before.get(), named -> exists(named, context));
+            var confirmed = change.confirmed().call(request.secretId()).by(context.user());
             // The change waits for the disk, so it must not run on the thread that received the response.
             return moves.verify(before.get(), after)
-                    .thenCompose(verified -> moves.shards().execute(0, request.with(ClusterRequest.CONFIRMED, "true")));
+                    .thenCompose(verified -> context.shard().commands().execute(confirmed));
         } catch (CredentialException e) {
             throw new PeerRejectedException(String.valueOf(e.getMessage()));
         }
     }
 
-    private synchronized CompletableFuture<byte[]> perform(ClusterRequest request, LeaderContext serving)
+    private CompletableFuture<Empty> remove(CredentialRequest request, CommandContext context)
+            throws PeerRejectedException, IOException {
+        return write(context, request.secretId(), () -> credentials.without(request.secretId()));
+    }
+
+    /** Replaces the credential file, writes the audit entry, and completes when the other nodes know the change. */
+    private synchronized CompletableFuture<Empty> write(CommandContext context, String entry, Edit edit)
             throws PeerRejectedException, IOException {
         // Each change rewrites the whole file, so wait for the previous change, which may still be in flight.
-        if (!request.command().equals(ClusterRequest.CREDENTIAL_LIST)) {
-            serving.files().sync();
-        }
+        context.files().sync();
         try {
-            return switch (request.command()) {
-                case ClusterRequest.CREDENTIAL_LIST ->
-                    CompletableFuture.completedFuture(new CredentialListing(credentials.list()).bytes());
-                case ClusterRequest.CREDENTIAL_ADD, ClusterRequest.CREDENTIAL_ADD_WITH_ROLES ->
-                    write(request, serving, credentials.with(credentialToAdd(request)));
-                case ClusterRequest.CREDENTIAL_ADD_TO_TENANT, ClusterRequest.CREDENTIAL_ADD_NEAR -> {
-                    var added = credentialToAdd(request).withTenant(request.argument(ClusterRequest.TENANT));
-                    if (!exists(added.tenant(), serving)) {
-                        throw CredentialException.noTenant(added.tenant());
-                    }
-                    var near = request.arguments().getOrDefault(ClusterRequest.NEAR, "");
-                    requireLevelFor(near);
-                    yield write(
-                            request, serving, credentials.with(added.withNear(near, named -> exists(named, serving))));
-                }
-                case ClusterRequest.CREDENTIAL_SET, ClusterRequest.CREDENTIAL_SET_NEAR -> {
-                    var change = CredentialChange.of(request);
-                    requireLevel();
-                    requireLevelFor(change.near());
-                    requirePermissions(change.roles());
-                    yield write(
-                            request,
-                            serving,
-                            credentials.changed(
-                                    request.argument(ClusterRequest.SECRET_ID),
-                                    before -> change.applyTo(before, named -> exists(named, serving))));
-                }
-                case ClusterRequest.CREDENTIAL_REMOVE ->
-                    write(request, serving, credentials.without(request.argument(ClusterRequest.SECRET_ID)));
-                default ->
-                    throw new PeerRejectedException(
-                            "cannot manage credentials: unknown command '" + request.command() + "'");
-            };
+            return context.files()
+                    .replace(ClusterFiles.CREDENTIALS, UTF_8.encode(edit.text()))
+                    .thenCompose(written -> {
+                        Audit.log(context.author(), context.request().command() + " " + entry);
+                        return propagation.awaitAllNodes();
+                    })
+                    .thenApply(known -> Empty.INSTANCE);
         } catch (CredentialException e) {
             throw new PeerRejectedException(String.valueOf(e.getMessage()));
         }
@@ -141,10 +165,9 @@ public final class CredentialCommandHandler {
      * Builds the credential to add. A credential that is added while roles are not enforced has unrestricted access
      * until it is given a role, because roles cannot be assigned before then.
      */
-    private Credential credentialToAdd(ClusterRequest request) throws PeerRejectedException {
-        var added =
-                new Credential(request.argument(ClusterRequest.SECRET_ID), request.argument(ClusterRequest.SECRET_KEY));
-        var roles = CredentialChange.roles(request);
+    private Credential credentialToAdd(String secretId, String secretKey, @Nullable List<String> roles)
+            throws PeerRejectedException {
+        var added = new Credential(secretId, secretKey);
         if (roles != null) {
             requireLevel();
             requirePermissions(roles);
@@ -168,8 +191,8 @@ public final class CredentialCommandHandler {
         }
     }
 
-    private static boolean exists(TenantName tenant, LeaderContext serving) {
-        return serving.broker().broker().tenants().orElseThrow().exists(tenant);
+    private static boolean exists(TenantName tenant, CommandContext context) {
+        return context.broker().broker().tenants().orElseThrow().exists(tenant);
     }
 
     private void requirePermissions(@Nullable List<String> roles) {
@@ -178,26 +201,9 @@ public final class CredentialCommandHandler {
         }
     }
 
-    private static CompletableFuture<byte[]> write(ClusterRequest request, LeaderContext serving, String text)
-            throws IOException {
-        return serving.files()
-                .replace(ClusterFiles.CREDENTIALS, UTF_8.encode(text))
-                .thenApply(written -> {
-                    Audit.log(
-                            request.arguments().getOrDefault(ClusterRequest.BY, "somebody (command line)"),
-                            auditText(request));
-                    return DONE;
-                });
-    }
-
     /** Describes the change for the audit log. Keys are never included. */
-    private static String auditText(ClusterRequest request) {
-        var change = CredentialChange.of(request);
-        var tenant = request.arguments().get(ClusterRequest.TENANT);
-        return request.command()
-                + " " + request.argument(ClusterRequest.SECRET_ID)
-                + (tenant == null ? "" : ", tenant " + tenant)
-                + (change.roles() == null ? "" : ", roles " + change.roles())
+    private static String describe(CredentialChange change) {
+        return (change.roles() == null ? "" : ", roles " + change.roles())
                 + (change.near() == null ? "" : ", near=" + change.near())
                 + (change.isOlderKeyDropped() ? ", older key dropped" : "")
                 + (change.newKey() == null ? "" : ", new key");

@@ -1,33 +1,44 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.credential;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.quorummq.control.layout.ReplicatedLayout;
-import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.AdminRequests.CredentialRequest;
+import io.quorummq.control.protocol.Call;
+import io.quorummq.control.protocol.CommandType;
+import io.quorummq.control.protocol.Target;
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.shard.ActiveBroker;
+import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.replication.peer.PeerRejectedException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /** Rejects moving a login to another shard while its old shard has state that only this login can use. */
-public record LoginMoveCheck(Shards shards, ReplicatedLayout layout, FeatureLevel level) {
-    private static final String COMMAND = "login-departure";
-    private static final Duration RESPONSE_MAX = Duration.ofSeconds(5);
+public record LoginMoveCheck(Shards shards, ReplicatedLayout layout, FeatureLevel level) implements NodeService {
 
-    /** Registers the command on every shard. Must be called before the node starts. */
-    public void register() {
-        shards.forEachCurrentAndFuture(shard -> shard.commands().onLeader(COMMAND, (request, leader) -> {
-            var login = request.argument(ClusterRequest.SECRET_ID);
-            var tenants = leader.broker().broker().tenants().orElseThrow();
-            var obstacle = tenants.consumerLogins().sessionOwners().contains(login)
-                    ? "it has persistent MQTT sessions there, which a clean session ends"
-                    : leader.broker().splitCheck().beginDeparture(login).orElse("");
-            return CompletableFuture.completedFuture(obstacle.getBytes(UTF_8));
-        }));
+    /** Responds with what the login would leave behind, or with an empty text. */
+    private static final CommandType<CredentialRequest, String> DEPARTURE = CommandType.writing(
+            "login-departure", Target.SHARD_LEADER, CredentialRequest.class, String.class, Duration.ofSeconds(5));
+
+    @Override
+    public List<CommandHandler<?, ?>> commands() {
+        return List.of(CommandHandler.immediate(
+                DEPARTURE, (request, context) -> obstacle(request.secretId(), context.broker())));
+    }
+
+    private static String obstacle(String login, ActiveBroker broker) {
+        return broker.broker()
+                        .tenants()
+                        .orElseThrow()
+                        .consumerLogins()
+                        .sessionOwners()
+                        .contains(login)
+                ? "it has persistent MQTT sessions there, which a clean session ends"
+                : broker.splitCheck().beginDeparture(login).orElse("");
     }
 
     /** Returns a future that fails with a {@link PeerRejectedException} if the change would leave state behind. */
@@ -36,9 +47,7 @@ public record LoginMoveCheck(Shards shards, ReplicatedLayout layout, FeatureLeve
         if (old == layout.current().shardServing(after) || !level.allows(FeatureLevel.LOGIN_MOVE_CHECK)) {
             return CompletableFuture.completedFuture(null);
         }
-        return shards.execute(old, ClusterRequest.of(COMMAND).with(ClusterRequest.SECRET_ID, before.secretId()))
-                .orTimeout(RESPONSE_MAX.toMillis(), TimeUnit.MILLISECONDS)
-                .thenApply(response -> new String(response, UTF_8))
+        return shards.execute(old, Call.of(DEPARTURE, new CredentialRequest(before.secretId())))
                 .exceptionally(failure -> "the shard is unavailable, and may have its transactions or MQTT sessions")
                 .thenCompose(obstacle -> obstacle.isEmpty()
                         ? CompletableFuture.completedFuture(null)

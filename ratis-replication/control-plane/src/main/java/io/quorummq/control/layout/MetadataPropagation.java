@@ -1,13 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.layout;
 
-import io.quorummq.control.protocol.ClusterRequest;
-import io.quorummq.control.protocol.Json;
+import io.quorummq.control.protocol.Call;
+import io.quorummq.control.protocol.CommandType;
+import io.quorummq.control.protocol.Empty;
+import io.quorummq.control.protocol.Target;
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.core.thread.Futures;
 import io.quorummq.replication.peer.PeerClient;
 import java.time.Duration;
-import java.util.Map;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -16,24 +20,26 @@ import java.util.concurrent.TimeUnit;
  * Waits until the other nodes have applied the latest changes to shard 0's metadata. Their gateways and the engines of
  * their data shards read it from their own replicas, so a login that follows a change could otherwise miss it.
  */
-public final class MetadataPropagation {
-    private static final String COMMAND = "metadata-await";
-    private static final String INDEX = "index";
+public final class MetadataPropagation implements NodeService {
 
     /** A node that takes longer is not waited for. It applies the change when it catches up. */
     private static final Duration WAIT_MAX = Duration.ofSeconds(2);
 
     private static final Duration POLL_PERIOD = Duration.ofMillis(5);
-    private static final byte[] DONE = Json.bytes(Map.of());
+    private static final CommandType<AwaitRequest, Empty> AWAIT =
+            CommandType.reading("metadata-await", Target.NODE, AwaitRequest.class, Empty.class, WAIT_MAX);
 
     private final Shard metadata;
     private final ReplicatedLayout layout;
     private final PeerClient peers;
+    private final Executor threads;
     private final Executor later;
     private final Runnable onApplied;
 
+    record AwaitRequest(long index) {}
+
     /**
-     * Creates the component and registers its command on shard 0.
+     * Creates the component.
      *
      * @param onApplied makes this node act on the metadata now, instead of at its next periodic check
      */
@@ -44,8 +50,12 @@ public final class MetadataPropagation {
         this.peers = peers;
         this.onApplied = onApplied;
         later = CompletableFuture.delayedExecutor(POLL_PERIOD.toMillis(), TimeUnit.MILLISECONDS, threads);
-        metadata.commands()
-                .onReplica(COMMAND, request -> awaitApplied(Long.parseLong(request.argument(INDEX)), threads));
+        this.threads = threads;
+    }
+
+    @Override
+    public List<CommandHandler<?, ?>> commands() {
+        return List.of(CommandHandler.of(AWAIT, (request, context) -> awaitApplied(request.index())));
     }
 
     /**
@@ -61,21 +71,19 @@ public final class MetadataPropagation {
         return CompletableFuture.supplyAsync(this::appliedIndex, later)
                 .thenCompose(index -> {
                     onApplied.run();
-                    var request = ClusterRequest.of(COMMAND)
-                            .with(INDEX, Long.toString(index))
-                            .bytes();
+                    var call = Call.of(AWAIT, new AwaitRequest(index));
                     return CompletableFuture.allOf(metadata.otherAddresses().stream()
-                            .map(node -> peers.call(node, ClusterRequest.SERVICE, request, WAIT_MAX))
+                            .map(node -> call.sendTo(peers, node))
                             .toArray(CompletableFuture[]::new));
                 })
                 .exceptionally(unreachable -> null);
     }
 
-    private CompletableFuture<byte[]> awaitApplied(long index, Executor threads) {
+    private CompletableFuture<Empty> awaitApplied(long index) {
         return Futures.poll(() -> appliedIndex() >= index, POLL_PERIOD, WAIT_MAX, threads)
                 .thenApply(isApplied -> {
                     onApplied.run();
-                    return DONE;
+                    return Empty.INSTANCE;
                 });
     }
 

@@ -4,11 +4,14 @@ package io.quorummq.control.layout;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.control.metadata.ClusterFiles;
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.service.PeriodicTask;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.file.DurableFile;
 import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.store.FileId;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * The cluster's layout, which is a replicated file of shard 0. The node keeps a copy outside that shard, so that it can
  * open and route to the other shards after a restart even while shard 0 has no leader.
  */
-public final class ReplicatedLayout {
+public final class ReplicatedLayout implements NodeService {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicatedLayout.class);
 
     private final ClusterFiles files;
@@ -106,8 +109,13 @@ public final class ReplicatedLayout {
                 .orElse(Layout.SINGLE_SHARD);
     }
 
-    /** Brings the node's copy up to date. Must be called periodically, from one thread. */
-    public void saveCopy() {
+    @Override
+    public List<PeriodicTask> periodicTasks() {
+        return List.of(new PeriodicTask("save the layout", this::saveCopy));
+    }
+
+    /** Brings the node's copy up to date. */
+    private void saveCopy() {
         var now = current();
         if (now.revision() > savedRevision) {
             savedRevision = now.revision();

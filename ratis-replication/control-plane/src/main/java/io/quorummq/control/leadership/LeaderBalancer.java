@@ -2,9 +2,9 @@
 package io.quorummq.control.leadership;
 
 import io.quorummq.control.layout.ReplicatedLayout;
-import io.quorummq.control.protocol.ClusterRequest;
 import io.quorummq.control.protocol.ClusterStatus;
-import io.quorummq.control.protocol.LeadershipTransferResponse;
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.service.PeriodicTask;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.replication.identity.Member;
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * Spreads the leaders of the shards over the nodes while this node is the leader of shard 0. A transfer is a failover for
  * the shard's clients, so a shard with tenants moves only to a node that has been responsive for some time.
  */
-public final class LeaderBalancer {
+public final class LeaderBalancer implements NodeService {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderBalancer.class);
 
     private static final Duration SILENCE_MAX = Duration.ofSeconds(2);
@@ -65,8 +65,13 @@ public final class LeaderBalancer {
         pausedUntil = nanoTicker.getAsLong();
     }
 
-    /** Starts a transfer if one is useful. Must be called about once per second on every node, from one thread. */
-    public void check() {
+    @Override
+    public List<PeriodicTask> periodicTasks() {
+        return List.of(new PeriodicTask("balance leaders", this::check));
+    }
+
+    /** Starts a transfer if one is useful. */
+    private void check() {
         if (stableTime.isZero()
                 || shards.all().size() == 1
                 || shards.metadata().serving().isEmpty()) {
@@ -155,16 +160,12 @@ public final class LeaderBalancer {
                 "Transferring the leadership of shard {} to {} to balance the leaders",
                 transfer.shard(),
                 transfer.node());
-        return shards.execute(transfer.shard(), ClusterRequest.transfer(transfer.node()))
-                .thenApply(LeadershipTransferResponse::parse)
-                .thenAccept(response -> {
-                    if (!response.trouble().isEmpty()) {
-                        throw new IllegalStateException(response.trouble());
-                    }
-                    if (hasTenants) {
-                        pause();
-                    }
-                });
+        return shards.transferLeadership(transfer.shard(), transfer.node()).thenAccept(response -> {
+            response.requireServing();
+            if (hasTenants) {
+                pause();
+            }
+        });
     }
 
     /** Keeps the balancer from undoing an operator's transfer at once. */

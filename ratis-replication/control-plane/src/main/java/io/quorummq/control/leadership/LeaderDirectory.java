@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.leadership;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.quorummq.control.layout.MemberListFormat;
-import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.Call;
+import io.quorummq.control.protocol.CommandType;
+import io.quorummq.control.protocol.Target;
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.service.PeriodicTask;
+import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.ReportedLeader;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.control.shard.Shards;
@@ -32,15 +35,15 @@ import org.jspecify.annotations.Nullable;
  * Finds the leaders of the data shards for a node that has no replica of them. Each node keeps a call open to every other
  * node, which responds as soon as one of its replicas knows another leader. The highest term wins.
  */
-public final class LeaderDirectory {
-    private static final String COMMAND = "shard-leaders";
-    private static final String KNOWN = "known";
+public final class LeaderDirectory implements NodeService {
+
     private static final String NO_LEADER = "-";
 
     /** Raft does not announce the loss of a leader, so a response is also sent after this time. */
     private static final Duration WAIT_MAX = Duration.ofSeconds(2);
 
-    private static final Duration RESPONSE_MAX = Duration.ofSeconds(5);
+    private static final CommandType<LeadersRequest, String> LEADERS = CommandType.reading(
+            "shard-leaders", Target.NODE, LeadersRequest.class, String.class, Duration.ofSeconds(5));
 
     private final String self;
     private final Shards shards;
@@ -49,6 +52,10 @@ public final class LeaderDirectory {
     private final LongSupplier nanoTicker;
     private final Set<Runnable> waiting = ConcurrentHashMap.newKeySet();
     private final Map<Member, Source> sources = new HashMap<>();
+    private volatile boolean isClosed;
+
+    /** Holds the node's last response, which it does not repeat until the wait is over. */
+    record LeadersRequest(String known) {}
 
     /** Another node and its last response. */
     private static final class Source {
@@ -60,7 +67,7 @@ public final class LeaderDirectory {
     }
 
     /**
-     * Creates the directory and registers its command on shard 0.
+     * Creates the directory.
      *
      * @param isActive tells whether this node takes part in its cluster
      */
@@ -71,13 +78,19 @@ public final class LeaderDirectory {
         this.isActive = isActive;
         this.peers = peers;
         this.nanoTicker = nanoTicker;
-        shards.metadata().commands().onReplica(COMMAND, request -> respond(request.argument(KNOWN)));
-        shards.forEachCurrentAndFuture(shard -> {
-            if (shard.number() > 0) {
-                wakeAtNextChange(shard);
-                publish(shard);
-            }
-        });
+    }
+
+    @Override
+    public List<CommandHandler<?, ?>> commands() {
+        return List.of(CommandHandler.of(LEADERS, (request, context) -> respond(request.known())));
+    }
+
+    @Override
+    public void attach(Shard shard) {
+        if (shard.number() > 0) {
+            wakeAtNextChange(shard);
+            publish(shard);
+        }
     }
 
     private void wakeAtNextChange(Shard shard) {
@@ -87,7 +100,7 @@ public final class LeaderDirectory {
         });
     }
 
-    private CompletableFuture<byte[]> respond(String known) {
+    private CompletableFuture<String> respond(String known) {
         var changed = new CompletableFuture<Boolean>();
         Runnable wake = () -> changed.complete(true);
         waiting.add(wake);
@@ -96,7 +109,7 @@ public final class LeaderDirectory {
             changed.complete(true);
         }
         return changed.completeOnTimeout(false, WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS)
-                .thenApply(isChanged -> ownLeaders().getBytes(UTF_8));
+                .thenApply(isChanged -> ownLeaders());
     }
 
     /** Returns a line with the shard, the term and the leader for each voting replica on this node. */
@@ -130,10 +143,15 @@ public final class LeaderDirectory {
                                                 MemberListFormat.parse(word).get(0)))));
     }
 
-    /** Calls the nodes that are new or did not respond. Must be called periodically. */
+    @Override
+    public List<PeriodicTask> periodicTasks() {
+        return List.of(new PeriodicTask("find the leaders of data shards", this::check));
+    }
+
+    /** Calls the nodes that are new or did not respond. */
     public synchronized void check() {
         var nodes = shards.metadata().members();
-        if (!isActive.getAsBoolean() || shards.dataShards().isEmpty()) {
+        if (isClosed || !isActive.getAsBoolean() || shards.dataShards().isEmpty()) {
             sources.clear();
         } else if (!nodes.isEmpty()) {
             // The nodes stay as they are while the replica of shard 0 is closed for a snapshot transfer.
@@ -151,19 +169,19 @@ public final class LeaderDirectory {
     }
 
     private void ask(Member node, Source source) {
-        if (!source.isAsked && isActive.getAsBoolean()) {
+        if (!source.isAsked && !isClosed && isActive.getAsBoolean()) {
             source.isAsked = true;
-            var request = ClusterRequest.of(COMMAND).with(KNOWN, source.text);
+
             BackgroundTasks.whenDone(
-                    peers.call(node.peerAddress(), ClusterRequest.SERVICE, request.bytes(), RESPONSE_MAX),
+                    Call.of(LEADERS, new LeadersRequest(source.text)).sendTo(peers, node.peerAddress()),
                     (response, failure) -> onResponse(node, source, failure == null ? response : null));
         }
     }
 
-    private synchronized void onResponse(Member node, Source source, byte @Nullable [] response) {
+    private synchronized void onResponse(Member node, Source source, @Nullable String response) {
         source.isAsked = false;
         source.hasFailed = response == null;
-        source.text = response == null ? "" : new String(response, UTF_8);
+        source.text = response == null ? "" : response;
         source.leaders = parse(source.text);
         shards.dataShards().forEach(this::publish);
         if (response != null && sources.get(node) == source) {
@@ -195,5 +213,10 @@ public final class LeaderDirectory {
                         0,
                         TimeUnit.NANOSECONDS.toMillis(now - entry.getValue().respondedAt)))
                 .toList();
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
     }
 }

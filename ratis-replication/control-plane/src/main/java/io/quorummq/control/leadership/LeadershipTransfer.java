@@ -2,12 +2,12 @@
 package io.quorummq.control.leadership;
 
 import io.quorummq.control.metadata.LastLeaderRecord;
-import io.quorummq.control.protocol.ClusterRequest;
-import io.quorummq.control.protocol.ClusterStatus;
+import io.quorummq.control.protocol.AdminCommands;
+import io.quorummq.control.protocol.AdminRequests.StatusRequest;
+import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
 import io.quorummq.control.protocol.ClusterStatus.ShardStatus;
 import io.quorummq.control.protocol.LeadershipTransferResponse;
-import io.quorummq.control.status.ClusterStatusCollector;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerRejectedException;
@@ -87,12 +87,10 @@ final class LeadershipTransfer {
     }
 
     private CompletableFuture<ShardStatus> queryStatus(Member member) {
-        return peers.call(
-                        member.peerAddress(),
-                        ClusterRequest.SERVICE,
-                        ClusterStatusCollector.localStatusRequest().bytes(),
-                        QUESTION_MAX)
-                .thenApply(answer -> ClusterStatus.parse(answer).shards().get(0));
+        return Call.of(AdminCommands.STATUS, new StatusRequest(true))
+                .withTimeout(QUESTION_MAX)
+                .sendTo(peers, member.peerAddress())
+                .thenApply(answer -> answer.shards().get(0));
     }
 
     private static String state(ShardStatus shard, Member member) {

@@ -1,39 +1,48 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.leadership;
 
-import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.AdminCommands;
 import io.quorummq.control.protocol.LeadershipTransferResponse;
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerRejectedException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/** Executes the command that transfers the leadership of one shard. Must be called on that shard's leader. */
-public final class TransferHandler {
+/** Executes the command that transfers the leadership of one shard.  */
+public final class TransferHandler implements NodeService {
     private static final Duration TRANSFER_MAX = Duration.ofSeconds(10);
     private static final Executor LATER = CompletableFuture.delayedExecutor(300, TimeUnit.MILLISECONDS);
 
-    private final Shard shard;
     private final PeerClient peers;
 
-    public TransferHandler(Shard shard, PeerClient peers) {
-        this.shard = shard;
+    public TransferHandler(PeerClient peers) {
+
         this.peers = peers;
     }
 
-    /** Transfers leadership to the node that the request names, and responds once that node is serving. */
-    public CompletableFuture<byte[]> transfer(ClusterRequest request) throws PeerRejectedException {
-        var successor = shard.requireMember(request.argument(ClusterRequest.NODE));
+    @Override
+    public List<CommandHandler<?, ?>> commands() {
+        return List.of(CommandHandler.of(
+                AdminCommands.TRANSFER, (request, context) -> transfer(context.shard(), request.node())));
+    }
+
+    /** Transfers leadership to a node, and responds once that node is serving. */
+    private CompletableFuture<LeadershipTransferResponse> transfer(Shard shard, String node)
+            throws PeerRejectedException {
+        var successor = shard.requireMember(node);
         if (successor.id().equals(shard.raft().id())) {
-            return CompletableFuture.completedFuture(new LeadershipTransferResponse("").bytes());
+            return CompletableFuture.completedFuture(new LeadershipTransferResponse(""));
         }
         var transfer = new LeadershipTransfer(
                 peers,
                 member -> shard.raft().leaderRole().transferLeadership(member.id(), TRANSFER_MAX),
                 () -> CompletableFuture.runAsync(() -> {}, LATER));
-        return transfer.transferTo(successor).thenApply(LeadershipTransferResponse::bytes);
+        return transfer.transferTo(successor);
     }
 }

@@ -3,8 +3,12 @@ package io.quorummq.control.membership;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.quorummq.control.protocol.AdminCommands;
+import io.quorummq.control.protocol.AdminRequests.RenewalRequest;
+import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.CertificateRenewalResponse;
-import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.core.file.DurableFile;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.PeerClient;
@@ -33,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * whose private key never leaves it, and then receives the certificate that the CA issued for it. New connections use
  * the new certificate.
  */
-public final class CertificateRenewalHandler {
+public final class CertificateRenewalHandler implements NodeService {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
     /** The staging directory that holds the new files until they have been validated. */
     private static final String RENEWED = "renewed";
@@ -64,26 +68,40 @@ public final class CertificateRenewalHandler {
         this.random = random;
     }
 
-    /** Executes one step of a renewal. The response is a {@link CertificateRenewalResponse}. */
-    public CompletableFuture<byte[]> renew(ClusterRequest request) throws PeerRejectedException, IOException {
-        var label = request.argument(ClusterRequest.NODE);
+    @Override
+    public List<CommandHandler<?, ?>> commands() {
+        return List.of(CommandHandler.of(AdminCommands.RENEW, (request, context) -> renew(request, context.user())));
+    }
+
+    /** Executes one step of a renewal for the given user. */
+    CompletableFuture<CertificateRenewalResponse> renew(RenewalRequest request, @Nullable String user)
+            throws PeerRejectedException, IOException {
+        var label = request.node();
         if (!label.equals(self)) {
             var address = others.get().get(label);
             if (address == null) {
                 throw new PeerRejectedException("node " + self + " does not know a node named " + label
                         + ", so it cannot renew that node's certificate");
             }
-            return peers.call(address, ClusterRequest.SERVICE, request.bytes(), ANSWER_MAX);
+            return Call.of(AdminCommands.RENEW, request)
+                    .by(user)
+                    .withTimeout(ANSWER_MAX)
+                    .sendTo(peers, address);
         }
         if (!Files.exists(directory.resolve(TlsFiles.CERTIFICATE))) {
             throw new PeerRejectedException(
                     "node " + self + " has no certificate: this cluster was created without TLS");
         }
-        var certificate = request.arguments().get(ClusterRequest.CERTIFICATE);
-        var answer = certificate == null
-                ? CertificateRenewalResponse.key(newKey())
-                : CertificateRenewalResponse.until(install(certificate, request.argument(ClusterRequest.AUTHORITY)));
-        return CompletableFuture.completedFuture(answer.bytes());
+        var certificate = request.certificate();
+        if (certificate == null) {
+            return CompletableFuture.completedFuture(CertificateRenewalResponse.key(newKey()));
+        }
+        var authority = request.authority();
+        if (authority == null) {
+            throw new PeerRejectedException(
+                    "the request has a certificate for node " + self + ", but not that of its authority");
+        }
+        return CompletableFuture.completedFuture(CertificateRenewalResponse.until(install(certificate, authority)));
     }
 
     private synchronized byte[] newKey() {

@@ -3,28 +3,34 @@ package io.quorummq.control.membership;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorummq.control.protocol.AdminCommands;
+import io.quorummq.control.protocol.AdminRequests.AddNodeRequest;
+import io.quorummq.control.protocol.AdminRequests.ReplaceNodeRequest;
 import io.quorummq.control.protocol.AdmissionResponse;
-import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.Empty;
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
 import io.quorummq.control.shard.Shard;
-import io.quorummq.control.shard.ShardCommands;
 import io.quorummq.replication.identity.AdmissionRecord;
 import io.quorummq.replication.identity.NodeLabel;
 import io.quorummq.replication.leadership.LeaderFiles;
-import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerRejectedException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Executes the commands that add, replace and remove nodes. A {@link PeerRejectedException} means that the command
  * was rejected and had no effect.
  */
-public final class ClusterCommandHandler {
-    private static final byte[] DONE = "{}".getBytes(UTF_8);
+public final class ClusterCommandHandler implements NodeService {
+
     private static final Duration QUESTION_MAX = Duration.ofSeconds(2);
 
     private final String self;
@@ -38,8 +44,8 @@ public final class ClusterCommandHandler {
         /** Returns the largest number of nodes that the cluster can have at its feature level. */
         int nodesMax();
 
-        /** Records the zone that the request names for a new node. */
-        CompletableFuture<?> prepareToAdd(String node, ClusterRequest request, LeaderFiles files)
+        /** Records the zone of a new node, which is null for none. */
+        CompletableFuture<?> prepareToAdd(String node, @Nullable String zone, LeaderFiles files)
                 throws PeerRejectedException;
 
         /** Runs the removal of a node from shard 0 unless a data shard needs it, and waits until it has left those too. */
@@ -55,17 +61,19 @@ public final class ClusterCommandHandler {
         this.peers = peers;
     }
 
-    /** Registers the commands on shard 0. */
-    public void register(ShardCommands commands) {
-        commands.onLeader(ClusterRequest.ADD, this::add);
-        commands.onLeader(ClusterRequest.REPLACE, this::replace);
-        commands.onLeader(ClusterRequest.REMOVE, this::remove);
+    @Override
+    public List<CommandHandler<?, ?>> commands() {
+        return List.of(
+                CommandHandler.of(AdminCommands.ADD, (request, context) -> add(request, context.leader())),
+                CommandHandler.of(AdminCommands.REPLACE, (request, context) -> replace(request, context.leader())),
+                CommandHandler.of(
+                        AdminCommands.REMOVE, (request, context) -> remove(request.node(), context.leader())));
     }
 
-    private CompletableFuture<byte[]> add(ClusterRequest request, LeaderContext serving)
+    private CompletableFuture<AdmissionResponse> add(AddNodeRequest request, LeaderContext serving)
             throws PeerRejectedException, IOException {
-        var label = NodeLabel.checked(request.argument(ClusterRequest.NODE));
-        var address = NodeAddress.of(request.argument(ClusterRequest.ADDRESS));
+        var label = NodeLabel.checked(request.node());
+        var address = request.address();
         var members = shard.raft().membership().members();
         for (var member : members) {
             if (member.label().equals(label)) {
@@ -80,21 +88,20 @@ public final class ClusterCommandHandler {
             throw new PeerRejectedException(
                     "the cluster has " + members.size() + " nodes; allowed: at most " + dataShards.nodesMax());
         }
-        var prepared = dataShards.prepareToAdd(label, request, serving.files());
+        var prepared = dataShards.prepareToAdd(label, request.zone(), serving.files());
         return joinCoordinator
                 .admit(serving.files(), label, address, null)
                 .thenCombine(prepared, (record, recorded) -> admitted(record));
     }
 
-    private CompletableFuture<byte[]> replace(ClusterRequest request, LeaderContext serving)
+    private CompletableFuture<AdmissionResponse> replace(ReplaceNodeRequest request, LeaderContext serving)
             throws PeerRejectedException {
-        var old = shard.requireMember(request.argument(ClusterRequest.NODE));
+        var old = shard.requireMember(request.node());
         if (old.label().equals(self)) {
             throw new PeerRejectedException(
                     "node " + old.label() + " is the leader, so it is running, has its data and needs no replacement");
         }
-        var given = request.arguments().get(ClusterRequest.ADDRESS);
-        var address = given == null ? old.peerAddress() : NodeAddress.of(given);
+        var address = Objects.requireNonNullElse(request.address(), old.peerAddress());
         return peers.call(old.peerAddress(), IdentityService.NAME, new byte[0], QUESTION_MAX)
                 .handle((answer, failure) -> failure == null
                         && new String(answer, UTF_8).equals(old.id().toString()))
@@ -115,16 +122,16 @@ public final class ClusterCommandHandler {
                 });
     }
 
-    private CompletableFuture<byte[]> remove(ClusterRequest request, LeaderContext serving)
+    private CompletableFuture<Empty> remove(String label, LeaderContext serving)
             throws PeerRejectedException, IOException {
-        var label = request.argument(ClusterRequest.NODE);
+
         var group = shard.raft().membership();
         var now = group.members();
         var gone = now.stream().filter(member -> member.label().equals(label)).findFirst();
         if (gone.isEmpty() && joinCoordinator.of(serving.files(), label).isPresent()) {
             return dataShards
                     .remove(label, serving.files(), () -> removeAdmission(serving, label))
-                    .thenApply(forgotten -> DONE);
+                    .thenApply(forgotten -> Empty.INSTANCE);
         }
         var member = shard.requireMember(label);
         if (member.label().equals(self)) {
@@ -137,7 +144,7 @@ public final class ClusterCommandHandler {
                         label,
                         serving.files(),
                         () -> group.change(now, next).thenCompose(changed -> removeAdmission(serving, label)))
-                .thenApply(removed -> DONE);
+                .thenApply(removed -> Empty.INSTANCE);
     }
 
     private CompletableFuture<Void> removeAdmission(LeaderContext serving, String label) {
@@ -148,7 +155,7 @@ public final class ClusterCommandHandler {
         }
     }
 
-    private static byte[] admitted(AdmissionRecord record) {
-        return new AdmissionResponse(record.label(), record.member(), record.address()).bytes();
+    private static AdmissionResponse admitted(AdmissionRecord record) {
+        return new AdmissionResponse(record.label(), record.member(), record.address());
     }
 }

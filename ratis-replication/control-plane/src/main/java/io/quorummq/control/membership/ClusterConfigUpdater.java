@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.membership;
 
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.service.PeriodicTask;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.replication.consensus.RaftMember;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.peer.NodeAddress;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * Keeps the node list in this node's cluster configuration file in sync with the Raft membership, so that CLI commands
  * and restarts use the current endpoints.
  */
-public final class ClusterConfigUpdater {
+public final class ClusterConfigUpdater implements NodeService {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterConfigUpdater.class);
 
     private final Path file;
@@ -34,8 +37,13 @@ public final class ClusterConfigUpdater {
         this.shard = shard;
     }
 
-    /** Rewrites the file if the membership has changed. Must be called periodically. */
-    public void check() {
+    @Override
+    public List<PeriodicTask> periodicTasks() {
+        return List.of(new PeriodicTask("update cluster member list", this::check));
+    }
+
+    /** Rewrites the file if the membership has changed. */
+    private void check() {
         var member = shard.running().filter(running -> running.part() == RaftMember.Participation.MEMBER);
         if (member.isEmpty()) {
             return;

@@ -4,6 +4,8 @@ package io.quorummq.control.membership;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.control.metadata.ClusterFiles;
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.service.PeriodicTask;
 import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.core.thread.BackgroundTasks;
@@ -12,6 +14,7 @@ import io.quorummq.replication.identity.AdmissionLookup;
 import io.quorummq.replication.identity.AdmissionLookup.AdmissionResult;
 import io.quorummq.replication.identity.AdmissionRecord;
 import io.quorummq.replication.identity.AdmissionRecord.State;
+import io.quorummq.replication.identity.AdmissionService;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.peer.NodeAddress;
@@ -34,17 +37,19 @@ import org.slf4j.LoggerFactory;
  * is the leader, drives each admission to completion. A recorded step survives a leader change, and the next leader
  * repeats any step that was not recorded.
  */
-public final class JoinCoordinator implements AdmissionLookup {
+public final class JoinCoordinator implements AdmissionLookup, NodeService {
     private static final Logger LOG = LoggerFactory.getLogger(JoinCoordinator.class);
     private static final Duration QUESTION_MAX = Duration.ofSeconds(5);
 
+    private final UUID cluster;
     private final Shard shard;
     private final PeerClient peers;
     private final Object updates = new Object();
     private boolean busy;
     private @Nullable String lastTrouble;
 
-    public JoinCoordinator(Shard shard, PeerClient peers) {
+    public JoinCoordinator(UUID cluster, Shard shard, PeerClient peers) {
+        this.cluster = cluster;
         this.shard = shard;
         this.peers = peers;
     }
@@ -83,8 +88,20 @@ public final class JoinCoordinator implements AdmissionLookup {
         return update(files, latest -> latest.with(admitted)).thenApply(written -> admitted);
     }
 
-    /** Advances the next unfinished admission if this node is the leader. Must be called periodically on every node. */
-    public void advanceAdmissions() {
+    @Override
+    public void attach(Shard added) {
+        if (added.number() == 0) {
+            added.services().add(new AdmissionService(cluster, this));
+        }
+    }
+
+    @Override
+    public List<PeriodicTask> periodicTasks() {
+        return List.of(new PeriodicTask("process pending admissions", this::advanceAdmissions));
+    }
+
+    /** Advances the next unfinished admission if this node is the leader. */
+    private void advanceAdmissions() {
         var serving = shard.serving();
         if (serving.isEmpty()) {
             return;

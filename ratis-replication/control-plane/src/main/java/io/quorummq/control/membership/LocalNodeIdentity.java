@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.membership;
 
+import io.quorummq.control.service.NodeService;
 import io.quorummq.replication.consensus.RaftMember.StartupMode;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.identity.FormationService;
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * This node's identity in its cluster. The label (a name such as {@code n1}) and the endpoint are configured, whereas
  * the member UUID is determined early during startup.
  */
-public final class LocalNodeIdentity {
+public final class LocalNodeIdentity implements NodeService {
     private static final Logger LOG = LoggerFactory.getLogger(LocalNodeIdentity.class);
 
     private final ClusterConfiguration cluster;
@@ -38,7 +39,7 @@ public final class LocalNodeIdentity {
     private volatile @Nullable MemberIdentity found;
 
     /**
-     * Creates the identity and registers the service that responds to other nodes while they determine their own.
+     * Creates the identity and registers the services that respond to other nodes while they determine their own.
      *
      * @param address the endpoint of this node's peer port
      */
@@ -54,12 +55,13 @@ public final class LocalNodeIdentity {
         this.address = address;
         this.files = files;
         this.port = port;
-        port.services().add(new FormationService(cluster, files, threads));
+        port.services().add(new FormationService(cluster, files, threads)).add(new IdentityService(this::uuid));
         identification = new IdentityResolver(cluster, files, peers, RetrySleeper.real(), random);
     }
 
     /** Determines this node's identity, waiting indefinitely for other nodes if necessary. */
-    public void determine() throws IOException, InterruptedException {
+    @Override
+    public void start() throws IOException, InterruptedException {
         if (files.identity().isPresent() || cluster.others().isEmpty()) {
             found = identification.identify();
             return;
@@ -70,7 +72,7 @@ public final class LocalNodeIdentity {
         }
     }
 
-    /** Returns a description of what {@link #determine} is waiting for. */
+    /** Returns a description of what {@link #start} is waiting for. */
     public Optional<String> waitingFor() {
         return identification.waitingFor();
     }

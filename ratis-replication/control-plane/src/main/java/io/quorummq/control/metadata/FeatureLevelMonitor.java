@@ -2,6 +2,9 @@
 package io.quorummq.control.metadata;
 
 import io.quorummq.control.protocol.ClusterStatus;
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.service.PeriodicTask;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
@@ -14,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * leader. It raises the level as soon as every node supports a higher one, and warns about nodes that are too old for
  * the current level.
  */
-public final class FeatureLevelMonitor {
+public final class FeatureLevelMonitor implements NodeService {
     private static final Logger LOG = LoggerFactory.getLogger(FeatureLevelMonitor.class);
     /** The number of checks between two polls of the other nodes when the level cannot be raised any further. */
     private static final int LOOKS_BETWEEN_QUESTIONS = 10;
@@ -41,7 +44,12 @@ public final class FeatureLevelMonitor {
         this.status = status;
     }
 
-    /** Checks whether the level can be raised. Must be called periodically on every node. */
+    @Override
+    public List<PeriodicTask> periodicTasks() {
+        return List.of(new PeriodicTask("check feature level", this::check));
+    }
+
+    /** Checks whether the level can be raised. */
     public void check() {
         var raise = leading.get();
         if (raise.isEmpty() || !asked.isDone()) {

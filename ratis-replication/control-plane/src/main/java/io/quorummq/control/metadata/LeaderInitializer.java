@@ -3,6 +3,7 @@ package io.quorummq.control.metadata;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorummq.control.service.NodeService;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.thread.BackgroundTasks;
@@ -19,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * Performs the steps that a new leader must complete before its broker starts. It verifies that its configuration is
  * compatible with the replicated files and ensures that the cluster has credentials.
  */
-public final class LeaderInitializer {
+public final class LeaderInitializer implements NodeService {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderInitializer.class);
 
     private final String self;
@@ -146,9 +147,11 @@ public final class LeaderInitializer {
         }
     }
 
-    /** Returns a warning if this node's configuration differs from that of the most recent leader. */
-    public Optional<String> difference() {
-        return difference(files.text(ClusterFiles.CONFIGURATION).map(LastLeaderRecord::of));
+    /** Warns if this node's configuration differs from that of the most recent leader. */
+    @Override
+    public List<String> warnings() {
+        return difference(files.text(ClusterFiles.CONFIGURATION).map(LastLeaderRecord::of)).stream()
+                .toList();
     }
 
     private Optional<String> difference(Optional<LastLeaderRecord> last) {

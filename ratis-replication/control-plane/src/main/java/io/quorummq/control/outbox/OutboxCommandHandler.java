@@ -2,11 +2,17 @@
 package io.quorummq.control.outbox;
 
 import io.quorummq.control.layout.ReplicatedLayout;
-import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.AdminCommands;
+import io.quorummq.control.protocol.Call;
+import io.quorummq.control.protocol.CommandType;
+import io.quorummq.control.protocol.Empty;
 import io.quorummq.control.protocol.OutboxContents;
 import io.quorummq.control.protocol.OutboxDiscardResponse;
 import io.quorummq.control.protocol.OutboxListing;
-import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
+import io.quorummq.control.protocol.Target;
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.shard.CommandContext;
+import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.queue.Broker;
@@ -15,40 +21,54 @@ import io.quorummq.replication.peer.PeerRejectedException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /** Executes the commands that list the outboxes of all shards, and list and discard the messages of one. */
-public record OutboxCommandHandler(Shards shards, ReplicatedLayout layout, FeatureLevel level) {
-    private static final String LIST_MESSAGES = "outbox-list";
-    private static final String DISCARD_MESSAGES = "outbox-discard";
-    private static final Duration DISCARD_RESPONSE_MAX = Duration.ofSeconds(20);
-    private static final String OF_ONE_SHARD = "outboxes";
-    private static final Duration RESPONSE_MAX = Duration.ofSeconds(5);
+public record OutboxCommandHandler(Shards shards, ReplicatedLayout layout, FeatureLevel level) implements NodeService {
 
-    /** Registers the commands. Must be called before the node starts. */
-    public void register() {
-        shards.metadata().commands().onReplica(ClusterRequest.SHARD_OUTBOXES, request -> listAll());
-        shards.forEachCurrentAndFuture(shard -> shard.commands()
-                .onLeader(
+    private static final CommandType<Empty, OutboxListing> OF_ONE_SHARD = CommandType.reading(
+            "outboxes", Target.SHARD_LEADER, Empty.class, OutboxListing.class, Duration.ofSeconds(5));
+
+    private static final CommandType<ListRequest, OutboxContents> LIST_MESSAGES = CommandType.reading(
+            "outbox-list", Target.SHARD_LEADER, ListRequest.class, OutboxContents.class, Duration.ofSeconds(20));
+
+    private static final CommandType<CountRequest, OutboxDiscardResponse> DISCARD_MESSAGES = CommandType.writing(
+            "outbox-discard",
+            Target.SHARD_LEADER,
+            CountRequest.class,
+            OutboxDiscardResponse.class,
+            Duration.ofSeconds(20));
+
+    record ListRequest(String name) {}
+
+    record CountRequest(String name, long count) {}
+
+    @Override
+    public List<CommandHandler<?, ?>> commands() {
+        return List.of(
+                CommandHandler.of(AdminCommands.SHARD_OUTBOXES, (request, context) -> listAll()),
+                CommandHandler.of(
+                        AdminCommands.SHARD_OUTBOX,
+                        (request, context) ->
+                                relay(request.shard(), Call.of(LIST_MESSAGES, new ListRequest(request.name())))),
+                CommandHandler.of(
+                        AdminCommands.SHARD_DISCARD,
+                        (request, context) -> relay(
+                                request.shard(),
+                                Call.of(DISCARD_MESSAGES, new CountRequest(request.name(), request.count())))),
+                CommandHandler.immediate(
                         OF_ONE_SHARD,
-                        (request, leader) -> CompletableFuture.completedFuture(
-                                list(shard.number(), leader.broker().broker()).bytes())));
-        shards.metadata().commands().onReplica(ClusterRequest.SHARD_OUTBOX, request -> relay(request, LIST_MESSAGES));
-        shards.metadata()
-                .commands()
-                .onReplica(ClusterRequest.SHARD_DISCARD, request -> relay(request, DISCARD_MESSAGES));
-        shards.forEachCurrentAndFuture(shard -> {
-            shard.commands().onLeader(LIST_MESSAGES, OutboxCommandHandler::listMessages);
-            shard.commands().onLeader(DISCARD_MESSAGES, OutboxCommandHandler::discardMessages);
-        });
+                        (request, context) ->
+                                list(context.shard().number(), context.broker().broker())),
+                CommandHandler.immediate(LIST_MESSAGES, OutboxCommandHandler::listMessages),
+                CommandHandler.of(DISCARD_MESSAGES, OutboxCommandHandler::discardMessages));
     }
 
-    private CompletableFuture<byte[]> relay(ClusterRequest request, String command) throws PeerRejectedException {
+    private <R> CompletableFuture<R> relay(int number, Call<R> call) throws PeerRejectedException {
         if (!level.allows(FeatureLevel.OUTBOX_CONTROL)) {
             throw new PeerRejectedException("this command requires support on every node of the cluster: upgrade all"
                     + " nodes to this version first; 'quorummq cluster status' lists the older nodes");
         }
-        var number = Integer.parseInt(request.argument(ClusterRequest.SHARD));
+
         var count = layout.current().shardCount();
         if (number < 0 || number >= count) {
             throw new PeerRejectedException("there is no shard " + number + "; allowed: 0 to " + (count - 1));
@@ -60,36 +80,31 @@ public record OutboxCommandHandler(Shards shards, ReplicatedLayout layout, Featu
                 .isEmpty()) {
             throw new PeerRejectedException("shard " + number + " has no leader");
         }
-        var relayed = ClusterRequest.of(command)
-                .with(ClusterRequest.NAME, request.argument(ClusterRequest.NAME))
-                .with(ClusterRequest.COUNT, request.arguments().getOrDefault(ClusterRequest.COUNT, "0"));
-        return shards.execute(number, relayed).orTimeout(DISCARD_RESPONSE_MAX.toMillis(), TimeUnit.MILLISECONDS);
+        return shards.execute(number, call);
     }
 
-    private static CompletableFuture<byte[]> listMessages(ClusterRequest request, LeaderContext leader) {
-        var messages = leader.broker().outboxes().control().list(request.argument(ClusterRequest.NAME));
-        return CompletableFuture.completedFuture(new OutboxContents(messages).bytes());
+    private static OutboxContents listMessages(ListRequest request, CommandContext context) {
+        return OutboxContents.of(context.broker().outboxes().control().list(request.name()));
     }
 
-    private static CompletableFuture<byte[]> discardMessages(ClusterRequest request, LeaderContext leader) {
-        return leader.broker()
+    private static CompletableFuture<OutboxDiscardResponse> discardMessages(
+            CountRequest request, CommandContext context) {
+        return context.broker()
                 .outboxes()
                 .control()
-                .discard(request.argument(ClusterRequest.NAME), Long.parseLong(request.argument(ClusterRequest.COUNT)))
-                .thenApply(result -> new OutboxDiscardResponse(result).bytes());
+                .discard(request.name(), request.count())
+                .thenApply(result -> new OutboxDiscardResponse(result.discarded(), result.isComplete()));
     }
 
-    private CompletableFuture<byte[]> listAll() {
+    private CompletableFuture<OutboxListing> listAll() {
         var parts = layout.current().ranges().keySet().stream()
                 .flatMap(tenant -> layout.current().shardsOf(tenant).stream())
                 .distinct()
                 .sorted()
-                .map(shard -> shards.execute(shard, ClusterRequest.of(OF_ONE_SHARD))
-                        .orTimeout(RESPONSE_MAX.toMillis(), TimeUnit.MILLISECONDS)
-                        .thenApply(OutboxListing::parse)
+                .map(shard -> shards.execute(shard, Call.of(OF_ONE_SHARD))
                         .exceptionally(failure -> new OutboxListing(List.of(), 0, List.of(shard))))
                 .toList();
-        return Futures.allOf(parts).thenApply(all -> OutboxListing.merge(all).bytes());
+        return Futures.allOf(parts).thenApply(OutboxListing::merge);
     }
 
     private static OutboxListing list(int shard, Broker broker) {

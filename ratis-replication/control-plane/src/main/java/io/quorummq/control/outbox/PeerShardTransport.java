@@ -2,6 +2,7 @@
 package io.quorummq.control.outbox;
 
 import io.quorummq.control.layout.ReplicatedLayout;
+import io.quorummq.control.service.NodeService;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.artemis.feature.outbox.ShardTransport;
@@ -18,7 +19,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /** Carries the batches of outboxes to the leader of another shard, which may be this node. */
-public record PeerShardTransport(Shards shards, ReplicatedLayout layout, PeerClient peers) implements ShardTransport {
+public record PeerShardTransport(Shards shards, ReplicatedLayout layout, PeerClient peers)
+        implements ShardTransport, NodeService {
     private static final String SERVICE = "outbox";
 
     /** A batch can always be sent again, so the limit is short enough to leave a frozen leader soon. */
@@ -26,9 +28,10 @@ public record PeerShardTransport(Shards shards, ReplicatedLayout layout, PeerCli
 
     private static final int BYTES_PER_EXTRA_SECOND = 1 << 20;
 
-    /** Makes every shard's leader accept batches from other nodes. Must be called before the node starts. */
-    public void register() {
-        shards.forEachCurrentAndFuture(shard -> shard.services().add(new BatchService(shard)));
+    /** Makes the shard's leader accept batches from other nodes. */
+    @Override
+    public void attach(Shard shard) {
+        shard.services().add(new BatchService(shard));
     }
 
     @Override

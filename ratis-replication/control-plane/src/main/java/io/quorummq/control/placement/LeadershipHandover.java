@@ -2,7 +2,6 @@
 package io.quorummq.control.placement;
 
 import io.quorummq.control.layout.PlacementPolicy;
-import io.quorummq.control.protocol.ClusterRequest;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.replication.leadership.ReplicaLag;
 import io.quorummq.replication.peer.PeerRejectedException;
@@ -24,9 +23,7 @@ final class LeadershipHandover {
                 .min(Comparator.comparing((ReplicaLag lag) -> policy.draining().contains(lag.label()))
                         .thenComparingLong(ReplicaLag::entries));
         return successor
-                .map(lag -> shard.commands()
-                        .execute(ClusterRequest.transfer(lag.label()))
-                        .thenAccept(response -> {}))
+                .map(lag -> shard.transferLeadership(lag.label()).thenAccept(response -> {}))
                 .orElseGet(() -> CompletableFuture.failedFuture(
                         new PeerRejectedException("no other node can become the leader of shard " + shard.name())));
     }

@@ -1,27 +1,31 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.placement;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.quorummq.control.layout.ReplicaMove;
 import io.quorummq.control.layout.ReplicatedLayout;
-import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.Call;
+import io.quorummq.control.protocol.CommandType;
+import io.quorummq.control.protocol.Target;
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.service.PeriodicTask;
+import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.replication.identity.Member;
+import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerRejectedException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,12 +38,15 @@ import org.slf4j.LoggerFactory;
  * may be behind. It reads its members first, then asks shard 0's leader for the committed move, and changes the members
  * only if they are still the same and it is still in the same term.
  */
-public final class MoveExecutor {
+public final class MoveExecutor implements NodeService {
     private static final Logger LOG = LoggerFactory.getLogger(MoveExecutor.class);
-    private static final String COMMITTED_MOVE = "move-committed";
-    private static final String HAS_LEFT = "replica-has-left";
-    private static final String REPLICA = "replica";
-    private static final Duration RESPONSE_MAX = Duration.ofSeconds(10);
+
+    /** Responds with the text of the shard's move, which is empty if it has none. */
+    private static final CommandType<ShardRequest, String> COMMITTED_MOVE = CommandType.reading(
+            "move-committed", Target.METADATA_LEADER, ShardRequest.class, String.class, Duration.ofSeconds(10));
+
+    private static final CommandType<ReplicaRequest, Boolean> HAS_LEFT = CommandType.reading(
+            "replica-has-left", Target.SHARD_LEADER, ReplicaRequest.class, Boolean.class, Duration.ofSeconds(10));
 
     private final String self;
     private final Shards shards;
@@ -48,40 +55,45 @@ public final class MoveExecutor {
     private final Map<Integer, ReplicaMove> attempts = new ConcurrentHashMap<>();
     private final Map<Integer, String> loggedFailures = new ConcurrentHashMap<>();
 
-    /** Creates the executor and registers its commands. Must be called before the node starts. */
+    record ShardRequest(int shard) {}
+
+    record ReplicaRequest(UUID replica) {}
+
     public MoveExecutor(String self, Shards shards, ReplicatedLayout layout, PeerClient peers) {
         this.self = self;
         this.shards = shards;
         this.layout = layout;
         this.peers = peers;
-        shards.metadata().commands().onLeader(COMMITTED_MOVE, this::committedMove);
-        shards.forEachCurrentAndFuture(shard -> shard.commands()
-                .onLeader(
-                        HAS_LEFT,
-                        (request, serving) -> hasLeft(shard, serving, UUID.fromString(request.argument(REPLICA)))));
+    }
+
+    @Override
+    public List<CommandHandler<?, ?>> commands() {
+        return List.of(
+                CommandHandler.of(COMMITTED_MOVE, (request, context) -> readMove(request.shard(), context.files())),
+                CommandHandler.of(
+                        HAS_LEFT, (request, context) -> hasLeft(context.shard(), context.leader(), request.replica())));
     }
 
     /** An update without a change commits the earlier ones, and proves that this node is still the leader. */
-    private CompletableFuture<byte[]> committedMove(ClusterRequest request, LeaderContext serving) {
-        var shard = Integer.parseInt(request.argument(ClusterRequest.SHARD));
-        return layout.update(serving.files(), same -> same)
-                .thenApply(now -> now.dataShard(shard)
-                        .move()
-                        .map(ReplicaMove::text)
-                        .orElse("")
-                        .getBytes(UTF_8));
+    private CompletableFuture<String> readMove(int shard, LeaderFiles files) {
+        return layout.update(files, same -> same)
+                .thenApply(now ->
+                        now.dataShard(shard).move().map(ReplicaMove::text).orElse(""));
     }
 
     private CompletableFuture<Optional<ReplicaMove>> committedMove(Shard shard) {
-        return shards.execute(0, ClusterRequest.of(COMMITTED_MOVE).with(ClusterRequest.SHARD, shard.name()))
-                .orTimeout(RESPONSE_MAX.toMillis(), TimeUnit.MILLISECONDS)
-                .thenApply(response -> Optional.of(new String(response, UTF_8))
-                        .filter(text -> !text.isEmpty())
-                        .map(ReplicaMove::parse));
+        return shards.execute(0, Call.of(COMMITTED_MOVE, new ShardRequest(shard.number())))
+                .thenApply(response ->
+                        Optional.of(response).filter(text -> !text.isEmpty()).map(ReplicaMove::parse));
     }
 
-    /** Starts the move of each data shard that this node leads. Must be called periodically on every node. */
-    public void check() {
+    @Override
+    public List<PeriodicTask> periodicTasks() {
+        return List.of(new PeriodicTask("move replicas", this::check));
+    }
+
+    /** Starts the move of each data shard that this node leads. */
+    private void check() {
         var isRemoved = shards.metadata().isRemoved();
         for (var shard : shards.dataShards()) {
             var serving = shard.serving();
@@ -143,16 +155,14 @@ public final class MoveExecutor {
 
     /** Asks a shard's leader whether a replica is no longer a member and can never become one. */
     public static CompletableFuture<Boolean> askWhetherLeft(PeerClient peers, Member leader, UUID replica) {
-        var request = ClusterRequest.of(HAS_LEFT).with(REPLICA, replica.toString());
-        return peers.call(leader.peerAddress(), ClusterRequest.SERVICE, request.bytes(), RESPONSE_MAX)
-                .thenApply(response -> Boolean.parseBoolean(new String(response, UTF_8)));
+        return Call.of(HAS_LEFT, new ReplicaRequest(replica)).sendTo(peers, leader.peerAddress());
     }
 
     /**
      * Only an attempt that has seen the committed move can add the replica. The order of the checks rules that out: no
      * such attempt is running here, and after the barrier any other leader is a later one, which sees a later layout.
      */
-    private CompletableFuture<byte[]> hasLeft(Shard shard, LeaderContext serving, UUID replica) {
+    private CompletableFuture<Boolean> hasLeft(Shard shard, LeaderContext serving, UUID replica) {
         return committedMove(shard)
                 .thenCompose(committed -> {
                     var isArriving = Stream.concat(committed.stream(), Stream.ofNullable(attempts.get(shard.number())))
@@ -174,7 +184,7 @@ public final class MoveExecutor {
                         throw new CompletionException(new PeerRejectedException("cannot determine the members of shard "
                                 + shard.name() + ": " + FutureFailure.cause(failure)));
                     }
-                    return hasLeft.toString().getBytes(UTF_8);
+                    return hasLeft;
                 });
     }
 }

@@ -3,8 +3,12 @@ package io.quorummq.control.placement;
 
 import io.quorummq.control.layout.MemberListFormat;
 import io.quorummq.control.membership.IdentityService;
-import io.quorummq.control.protocol.ClusterRequest;
-import io.quorummq.control.protocol.Json;
+import io.quorummq.control.protocol.Call;
+import io.quorummq.control.protocol.CommandType;
+import io.quorummq.control.protocol.Empty;
+import io.quorummq.control.protocol.Target;
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.memory.MemoryBudget;
@@ -19,7 +23,6 @@ import io.quorummq.replication.peer.StandalonePort;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -33,12 +36,9 @@ import org.slf4j.LoggerFactory;
  * Checks, before a shard is added, that each of its nodes has the heap for it, can listen on its port, and can reach that
  * port on the others. A shard cannot be removed, so one that is blocked by a firewall would stay without a leader.
  */
-public final class NewShardCheck implements AutoCloseable {
+public final class NewShardCheck implements NodeService {
     private static final Logger LOG = LoggerFactory.getLogger(NewShardCheck.class);
 
-    private static final String LISTEN = "shard-port-listen";
-    private static final String CONNECT = "shard-port-connect";
-    private static final String NODES = "nodes";
     private static final Duration CONNECT_MAX = Duration.ofSeconds(3);
     private static final Duration RESPONSE_MAX = Duration.ofSeconds(10);
     private static final Duration LISTEN_TIME = RESPONSE_MAX.multipliedBy(3);
@@ -46,7 +46,11 @@ public final class NewShardCheck implements AutoCloseable {
     /** The smallest part of the heap with which a replica and its engine work. */
     private static final long SHARD_HEAP_BYTES_MIN = 64 << 20;
 
-    private static final byte[] DONE = Json.bytes(Map.of());
+    private static final CommandType<PortRequest, Empty> LISTEN =
+            CommandType.writing("shard-port-listen", Target.NODE, PortRequest.class, Empty.class, RESPONSE_MAX);
+
+    private static final CommandType<PortRequest, Empty> CONNECT =
+            CommandType.reading("shard-port-connect", Target.NODE, PortRequest.class, Empty.class, RESPONSE_MAX);
 
     private final Shards shards;
     private final Shard metadata;
@@ -55,10 +59,13 @@ public final class NewShardCheck implements AutoCloseable {
     private final MemoryBudget budget;
     private @Nullable Listener listener;
 
+    /** Names the new shard, and its nodes as {@link MemberListFormat} writes them. */
+    record PortRequest(int shard, String nodes) {}
+
     private record Listener(int shard, StandalonePort port) {}
 
     /**
-     * Creates the check and registers its commands on shard 0.
+     * Creates the check.
      *
      * @param port a port without services, on which this node listens during a check
      */
@@ -69,10 +76,15 @@ public final class NewShardCheck implements AutoCloseable {
         this.port = port;
         this.peers = peers;
         port.services().add(new IdentityService(() -> metadata.member().map(RaftMember::id)));
-        metadata.commands().onReplica(LISTEN, request -> listen(shardIn(request)));
-        metadata.commands()
-                .onReplica(
-                        CONNECT, request -> connect(shardIn(request), MemberListFormat.parse(request.argument(NODES))));
+    }
+
+    @Override
+    public List<CommandHandler<?, ?>> commands() {
+        return List.of(
+                CommandHandler.immediate(LISTEN, (request, context) -> listen(request.shard())),
+                CommandHandler.of(
+                        CONNECT,
+                        (request, context) -> connect(request.shard(), MemberListFormat.parse(request.nodes()))));
     }
 
     /** Returns the number of replicas, including that of shard 0, for which a node has the heap. */
@@ -89,26 +101,20 @@ public final class NewShardCheck implements AutoCloseable {
                         + " shards: at least " + (needed >> 20) + " MB. Increase -Xmx in QUORUMMQ_JAVA_OPTS");
     }
 
-    private static int shardIn(ClusterRequest request) {
-        return Integer.parseInt(request.argument(ClusterRequest.SHARD));
-    }
-
     /** Runs the check on all given nodes. The future fails with a {@link PeerRejectedException} that names the node. */
     public CompletableFuture<Void> check(int shard, List<Member> nodes) {
         return callAll(nodes, LISTEN, shard).thenCompose(listening -> callAll(nodes, CONNECT, shard));
     }
 
-    private CompletableFuture<Void> callAll(List<Member> nodes, String command, int shard) {
-        var request = ClusterRequest.of(command)
-                .with(ClusterRequest.SHARD, Integer.toString(shard))
-                .with(NODES, MemberListFormat.text(nodes));
+    private CompletableFuture<Void> callAll(List<Member> nodes, CommandType<PortRequest, Empty> type, int shard) {
+        var call = Call.of(type, new PortRequest(shard, MemberListFormat.text(nodes)));
         return forAll(
                 nodes,
-                node -> peers.call(node.peerAddress(), ClusterRequest.SERVICE, request.bytes(), RESPONSE_MAX),
+                node -> call.sendTo(peers, node.peerAddress()),
                 node -> "cannot add shard " + shard + ", because the check failed on node " + node.label());
     }
 
-    private synchronized CompletableFuture<byte[]> listen(int shard) throws PeerRejectedException {
+    private synchronized Empty listen(int shard) throws PeerRejectedException {
         var shortage = heapShortage(budget, shards.replicaCount() + 1);
         if (shortage.isPresent()) {
             throw new PeerRejectedException(shortage.get());
@@ -119,19 +125,19 @@ public final class NewShardCheck implements AutoCloseable {
             listener = opened;
             CompletableFuture.delayedExecutor(LISTEN_TIME.toSeconds(), TimeUnit.SECONDS)
                     .execute(() -> expire(opened));
-            return CompletableFuture.completedFuture(DONE);
+            return Empty.INSTANCE;
         } catch (IOException e) {
             throw new PeerRejectedException(String.valueOf(e.getMessage()));
         }
     }
 
-    private CompletableFuture<byte[]> connect(int shard, List<Member> nodes) {
+    private CompletableFuture<Empty> connect(int shard, List<Member> nodes) {
         return forAll(
                         nodes,
                         node -> connect(Shard.replicaAddress(shard, node.peerAddress())),
                         node -> "check that the firewall allows " + Shard.replicaAddress(shard, node.peerAddress())
                                 + " of node " + node.label())
-                .thenApply(reached -> DONE);
+                .thenApply(reached -> Empty.INSTANCE);
     }
 
     /** Tries twice, because the connection may still be waiting to reconnect after an earlier check. */
@@ -143,8 +149,8 @@ public final class NewShardCheck implements AutoCloseable {
                         failure -> call.get(), CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
     }
 
-    private static CompletableFuture<Void> forAll(
-            List<Member> nodes, Function<Member, CompletableFuture<byte[]>> call, Function<Member, String> onFailure) {
+    private static <R> CompletableFuture<Void> forAll(
+            List<Member> nodes, Function<Member, CompletableFuture<R>> call, Function<Member, String> onFailure) {
         return CompletableFuture.allOf(nodes.stream()
                 .map(node -> call.apply(node)
                         .exceptionallyCompose(failure ->

@@ -5,7 +5,6 @@ import io.quorummq.control.layout.Layout;
 import io.quorummq.control.layout.ReplicatedLayout;
 import io.quorummq.control.membership.ClusterCommandHandler;
 import io.quorummq.control.placement.planner.ClusterState;
-import io.quorummq.control.protocol.ClusterRequest;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.thread.Futures;
 import io.quorummq.replication.identity.ClusterConfiguration;
@@ -16,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinPool;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Keeps the placement of replicas consistent with the nodes that join and leave the cluster. */
 public record NodeChanges(ReplicatedLayout layout, FeatureLevel level, PlacementCoordinator coordinator)
@@ -32,9 +32,9 @@ public record NodeChanges(ReplicatedLayout layout, FeatureLevel level, Placement
     }
 
     @Override
-    public CompletableFuture<?> prepareToAdd(String node, ClusterRequest request, LeaderFiles files)
+    public CompletableFuture<?> prepareToAdd(String node, @Nullable String zoneName, LeaderFiles files)
             throws PeerRejectedException {
-        var zone = PlacementCommandHandler.zoneIn(request, ClusterRequest.ZONE);
+        var zone = PlacementCommandHandler.checkedZone(zoneName);
         if (zone.isPresent()) {
             PlacementCommandHandler.requireLevel(level);
         }

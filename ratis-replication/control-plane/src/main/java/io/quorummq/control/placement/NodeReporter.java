@@ -1,8 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.placement;
 
-import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.layout.ReplicatedLayout;
+import io.quorummq.control.protocol.Call;
+import io.quorummq.control.protocol.CommandType;
+import io.quorummq.control.protocol.Empty;
 import io.quorummq.control.protocol.NodeReport;
+import io.quorummq.control.protocol.Target;
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.replication.consensus.GroupView;
@@ -22,6 +28,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
@@ -29,16 +36,19 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Responds to the planner's requests for this node's report. */
-public final class NodeReporter {
+/** Responds to the planner's requests for this node's report, and tells the planner when this node stops. */
+public final class NodeReporter implements NodeService {
     private static final Logger LOG = LoggerFactory.getLogger(NodeReporter.class);
-    private static final Duration RESPONSE_MAX = Duration.ofSeconds(3);
+    private static final CommandType<Empty, NodeReport> REPORT =
+            CommandType.reading("node-report", Target.NODE, Empty.class, NodeReport.class, Duration.ofSeconds(3));
 
     /** How long the size of a replica is reused, because measuring it visits every file. */
     private static final Duration SIZE_AGE_MAX = Duration.ofSeconds(30);
 
     private final UUID process = UUID.randomUUID();
+    private final String self;
     private final Shards shards;
+    private final ReplicatedLayout layout;
     private final Path data;
     private final int replicasMax;
     private final IntFunction<UUID> replicaIds;
@@ -49,42 +59,46 @@ public final class NodeReporter {
     private record Size(long bytes, long measuredAt) {}
 
     /**
-     * Creates the reporter and registers its command on shard 0.
+     * Creates the reporter.
      *
      * @param replicasMax the number of replicas of data shards for which this node has the heap
      * @param replicaIds returns the UUID of this node's current or last replica of a shard
      */
     public NodeReporter(
+            String self,
             Shards shards,
+            ReplicatedLayout layout,
             Path data,
             int replicasMax,
             IntFunction<UUID> replicaIds,
             BooleanSupplier isBackingUp,
             LongSupplier nanoTicker) {
+        this.self = self;
         this.shards = shards;
+        this.layout = layout;
         this.data = data;
         this.replicasMax = replicasMax;
         this.replicaIds = replicaIds;
         this.isBackingUp = isBackingUp;
         this.nanoTicker = nanoTicker;
-        shards.metadata().commands().onReplica(NodeReport.COMMAND, request -> {
-            var node = shards.metadata().member().orElseThrow(() -> new PeerRejectedException("this node is starting"));
-            return CompletableFuture.completedFuture(report(node.id()).bytes());
-        });
+    }
+
+    @Override
+    public List<CommandHandler<?, ?>> commands() {
+        return List.of(CommandHandler.immediate(
+                REPORT,
+                (request, context) -> report(context.shard()
+                        .member()
+                        .orElseThrow(() -> new PeerRejectedException("this node is starting"))
+                        .id())));
     }
 
     /** Asks a node for its report. The result is empty if it does not respond, or is no longer that member. */
     static CompletableFuture<Optional<NodeReport>> ask(PeerClient peers, Member node) {
-        var request = ClusterRequest.of(NodeReport.COMMAND);
-        return peers.call(node.peerAddress(), ClusterRequest.SERVICE, request.bytes(), RESPONSE_MAX)
-                .thenApply(NodeReport::parse)
+        return Call.of(REPORT)
+                .sendTo(peers, node.peerAddress())
                 .handle((report, failure) ->
                         Optional.ofNullable(report).filter(found -> found.node().equals(node.id())));
-    }
-
-    /** Returns the ID of this run of the node. */
-    UUID process() {
-        return process;
     }
 
     private NodeReport report(UUID node) {
@@ -150,6 +164,28 @@ public final class NodeReporter {
         } catch (IOException | UncheckedIOException e) {
             LOG.debug("Failed to measure shard {}, probably because a file was just deleted", shard.name(), e);
             return known == null ? 0 : known.bytes();
+        }
+    }
+
+    /** Tells the planner that this node is stopping, if its replicas could otherwise be rebuilt. Blocks for a moment. */
+    @Override
+    public void close() {
+        var now = layout.current();
+        var nodes = shards.metadata().members().size();
+        if (now.replicaCountOn(self) == 0 || now.policy().copiesOn(nodes) == nodes) {
+            return;
+        }
+        try {
+            shards.execute(
+                            0,
+                            Call.of(
+                                    PlacementCommandHandler.STOPPING,
+                                    new PlacementCommandHandler.StopRequest(self, process)))
+                    .get();
+        } catch (ExecutionException e) {
+            LOG.info("Failed to announce this node's shutdown, so it will count as failed: {}", e.toString());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 }

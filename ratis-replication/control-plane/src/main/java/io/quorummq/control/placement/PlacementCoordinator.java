@@ -8,6 +8,8 @@ import io.quorummq.control.layout.ReplicatedLayout;
 import io.quorummq.control.placement.planner.ClusterState;
 import io.quorummq.control.placement.planner.Planner;
 import io.quorummq.control.placement.planner.Step;
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.service.PeriodicTask;
 import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.core.thread.BackgroundTasks;
@@ -32,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * Runs the planner while this node is the leader of shard 0. Each round surveys the nodes and then makes at most one
  * change to the layout: it records what the shards have done, or else the planner's next step.
  */
-public final class PlacementCoordinator implements FounderProvider {
+public final class PlacementCoordinator implements FounderProvider, NodeService {
     private static final Logger LOG = LoggerFactory.getLogger(PlacementCoordinator.class);
     private static final Duration HANDOVER_PAUSE = Duration.ofSeconds(10);
 
@@ -68,8 +70,13 @@ public final class PlacementCoordinator implements FounderProvider {
         handoverDue = nanoTicker.getAsLong();
     }
 
-    /** Starts a round unless one is running. Must be called about once per second on every node, from one thread. */
-    public void check() {
+    @Override
+    public List<PeriodicTask> periodicTasks() {
+        return List.of(new PeriodicTask("plan the placement of replicas", this::check));
+    }
+
+    /** Starts a round unless one is running. */
+    private void check() {
         var current = currentTerm();
         if (current.isEmpty()) {
             last = null;

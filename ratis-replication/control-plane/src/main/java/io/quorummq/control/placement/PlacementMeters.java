@@ -5,17 +5,22 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import io.quorummq.control.protocol.PlacementStatus;
+import io.quorummq.control.service.NodeService;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.ToIntFunction;
 
 /** Publishes the planner's state as metrics. Only the leader of shard 0 has them, so that they can be summed. */
-public final class PlacementMeters {
+public final class PlacementMeters implements NodeService {
     private final PlacementCoordinator coordinator;
     private final Map<MultiGauge, ToIntFunction<PlacementStatus>> gauges = new LinkedHashMap<>();
 
-    public PlacementMeters(PlacementCoordinator coordinator, MeterRegistry registry) {
+    public PlacementMeters(PlacementCoordinator coordinator) {
         this.coordinator = coordinator;
+    }
+
+    @Override
+    public void bindTo(MeterRegistry registry) {
         add(
                 registry,
                 "quorummq.placement.under.replicated.shards",
@@ -47,8 +52,8 @@ public final class PlacementMeters {
         gauges.put(MultiGauge.builder(name).description(description).register(registry), value);
     }
 
-    /** Must be called before each scrape. */
-    public void refresh() {
+    @Override
+    public void beforeScrape() {
         var status = coordinator.lastAssessment().map(Assessment::status);
         gauges.forEach((gauge, value) -> gauge.register(
                 status.stream()

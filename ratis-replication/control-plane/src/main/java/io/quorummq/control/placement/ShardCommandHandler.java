@@ -4,19 +4,22 @@ package io.quorummq.control.placement;
 import io.quorummq.control.layout.MetadataPropagation;
 import io.quorummq.control.layout.ReplicatedLayout;
 import io.quorummq.control.leadership.LeaderBalancer;
-import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.AdminCommands;
+import io.quorummq.control.protocol.LeadershipTransferResponse;
 import io.quorummq.control.protocol.ShardAddedResponse;
-import io.quorummq.control.shard.ShardCommands;
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.peer.PeerRejectedException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Executes the commands that add a shard and that transfer the leadership of a given shard. */
-public final class ShardCommandHandler {
+public final class ShardCommandHandler implements NodeService {
     private static final Logger LOG = LoggerFactory.getLogger(ShardCommandHandler.class);
 
     private final Shards shards;
@@ -44,13 +47,15 @@ public final class ShardCommandHandler {
         this.propagation = propagation;
     }
 
-    /** Registers the commands on shard 0. */
-    public void register(ShardCommands commands) {
-        commands.onLeader(ClusterRequest.SHARD_ADD, (request, serving) -> add(serving.files()));
-        commands.onLeader(ClusterRequest.SHARD_TRANSFER, (request, serving) -> transfer(request));
+    @Override
+    public List<CommandHandler<?, ?>> commands() {
+        return List.of(
+                CommandHandler.of(AdminCommands.SHARD_ADD, (request, context) -> add(context.files())),
+                CommandHandler.of(
+                        AdminCommands.SHARD_TRANSFER, (request, context) -> transfer(request.shard(), request.node())));
     }
 
-    private CompletableFuture<byte[]> add(LeaderFiles files) throws PeerRejectedException {
+    private CompletableFuture<ShardAddedResponse> add(LeaderFiles files) throws PeerRejectedException {
         var planned = layout.current();
         NewShardRules.requireAllowed(level, planned);
         var number = planned.shardCount();
@@ -65,16 +70,16 @@ public final class ShardCommandHandler {
                     LOG.info("Added shard {}", number);
                     return propagation.awaitAllNodes();
                 })
-                .thenApply(known -> new ShardAddedResponse(number).bytes());
+                .thenApply(known -> new ShardAddedResponse(number));
     }
 
-    private CompletableFuture<byte[]> transfer(ClusterRequest request) throws PeerRejectedException {
-        var shard = Integer.parseInt(request.argument(ClusterRequest.SHARD));
+    private CompletableFuture<LeadershipTransferResponse> transfer(int shard, String node)
+            throws PeerRejectedException {
         var count = layout.current().shardCount();
         if (shard < 0 || shard >= count) {
             throw new PeerRejectedException("there is no shard " + shard + "; allowed: 0 to " + (count - 1));
         }
         balancer.suspend();
-        return shards.execute(shard, ClusterRequest.transfer(request.argument(ClusterRequest.NODE)));
+        return shards.transferLeadership(shard, node);
     }
 }

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.protocol;
 
-import java.util.LinkedHashMap;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
-import java.util.Map;
 
 /**
  * The result of the last check for shards that need to be split.
@@ -11,21 +10,9 @@ import java.util.Map;
  * @param planned describes the next automatic step and its reason, if there is one
  * @param obstacles why a needed split is impossible, or does not start yet
  */
-public record AutoSplitStatus(boolean isOn, List<String> planned, List<String> obstacles) {
+public record AutoSplitStatus(@JsonProperty("enabled") boolean isOn, List<String> planned, List<String> obstacles) {
     public AutoSplitStatus {
         planned = List.copyOf(planned);
         obstacles = List.copyOf(obstacles);
-    }
-
-    static AutoSplitStatus of(Json json) {
-        return new AutoSplitStatus(json.bool("enabled"), json.texts("planned"), json.texts("obstacles"));
-    }
-
-    Map<String, Object> members() {
-        var members = new LinkedHashMap<String, Object>();
-        members.put("enabled", isOn);
-        members.put("planned", planned);
-        members.put("obstacles", obstacles);
-        return members;
     }
 }

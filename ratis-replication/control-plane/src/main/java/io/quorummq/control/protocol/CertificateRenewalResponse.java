@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.protocol;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PublicKey;
 import java.security.spec.X509EncodedKeySpec;
 import java.time.Instant;
 import java.util.Base64;
-import java.util.Map;
 
 /**
  * A node's response to either step of a certificate renewal.
@@ -15,9 +15,9 @@ import java.util.Map;
  * @param key in the first step, the node's new public key in X.509 encoding
  * @param until in the second step, the expiration time of the new certificate
  */
-public record CertificateRenewalResponse(String key, String until) {
-    private static final String KEY = "publicKey";
-    private static final String UNTIL = "validUntil";
+public record CertificateRenewalResponse(
+        @JsonProperty("publicKey") String key,
+        @JsonProperty("validUntil") String until) {
 
     /** Creates the response of a node that is waiting for a certificate for the given public key. */
     public static CertificateRenewalResponse key(byte[] encoded) {
@@ -30,31 +30,19 @@ public record CertificateRenewalResponse(String key, String until) {
     }
 
     /**
-     * Parses a serialized response.
-     *
-     * @throws IllegalArgumentException if the bytes are not a valid response
-     */
-    public static CertificateRenewalResponse parse(byte[] bytes) {
-        var members = Json.of(Json.parse(bytes));
-        return new CertificateRenewalResponse(members.text(KEY), members.text(UNTIL));
-    }
-
-    public byte[] bytes() {
-        return Json.bytes(Map.of(KEY, key, UNTIL, until));
-    }
-
-    /**
      * Returns the new public key.
      *
-     * @throws IllegalArgumentException if the response contains no valid public key
+     * @throws ClusterException if the response contains no valid public key
      */
-    public PublicKey publicKey() {
+    public PublicKey decodeKey() {
         try {
             return KeyFactory.getInstance("EC")
                     .generatePublic(new X509EncodedKeySpec(Base64.getDecoder().decode(key)));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalArgumentException(
-                    "the node's certificate renewal response contains an invalid public key: " + e.getMessage(), e);
+        } catch (GeneralSecurityException | IllegalArgumentException e) {
+            throw new ClusterException(
+                    "the node's certificate renewal response contains an invalid public key: " + e.getMessage(),
+                    false,
+                    e);
         }
     }
 }

@@ -1,18 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.protocol;
 
+import io.quorummq.core.thread.DaemonThreadFactory;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.NotSentException;
 import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerRejectedException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +40,13 @@ public final class ClusterClient {
         this.user = null;
     }
 
+    /** Loads the JSON mapper on another thread. That takes longer than connecting to a node does. */
+    public static void preload() {
+        new DaemonThreadFactory("json-loader")
+                .newThread(() -> JsonCodec.prepare(ClusterStatus.class))
+                .start();
+    }
+
     /** Returns a copy of this client that identifies the given user in its requests. */
     public ClusterClient withUser(String name) {
         return new ClusterClient(nodes, peers, name);
@@ -51,9 +57,9 @@ public final class ClusterClient {
      *
      * @throws ClusterException if the node does not respond or rejects the request
      */
-    public <T> T callLocalNode(ClusterRequest request, Duration limit, Function<byte[], T> reader) {
+    public <R> R callLocalNode(Call<R> call) {
         var own = nodes.entrySet().iterator().next();
-        return new ClusterClient(Map.ofEntries(own), peers, user).call(request, limit, reader);
+        return new ClusterClient(Map.ofEntries(own), peers, user).call(call);
     }
 
     /**
@@ -62,21 +68,22 @@ public final class ClusterClient {
      *
      * @throws ClusterException if no node responds or the request is rejected
      */
-    public <T> T call(ClusterRequest request, Duration limit, Function<byte[], T> reader) {
-        var sent = user == null ? request : request.with(ClusterRequest.BY, user);
+    public <R> R call(Call<R> call) {
+        var sent = call.by(user).request();
+
         ClusterException rejection = null;
         var absent = new ArrayList<String>();
         for (var node : nodes.entrySet()) {
             var name = node.getKey() + " (" + node.getValue() + ")";
             try {
-                var answer = peers.call(node.getValue(), ClusterRequest.SERVICE, sent.bytes(), limit)
+                var answer = peers.call(node.getValue(), ClusterRequest.SERVICE, sent.bytes(), call.timeout())
                         .get();
-                return read(name, answer, reader);
+                return read(name, answer, call.type());
             } catch (ExecutionException e) {
                 var cause = FutureFailure.cause(e);
                 if (cause instanceof PeerRejectedException) {
                     rejection = first(rejection, new ClusterException(String.valueOf(cause.getMessage()), true, cause));
-                } else if (cause instanceof NotSentException || request.isReadOnly()) {
+                } else if (cause instanceof NotSentException || call.type().effect() == CommandType.Effect.READ) {
                     absent.add(name + ": " + cause.getMessage());
                 } else {
                     throw new ClusterException(
@@ -99,9 +106,9 @@ public final class ClusterClient {
                 new IllegalStateException("no response"));
     }
 
-    private static <T> T read(String name, byte[] answer, Function<byte[], T> reader) {
+    private static <R> R read(String name, byte[] answer, CommandType<?, R> type) {
         try {
-            return reader.apply(answer);
+            return type.decodeResponse(answer);
         } catch (IllegalArgumentException e) {
             throw new ClusterException(
                     name + " sent a response that this version cannot parse: " + e.getMessage(), false, e);

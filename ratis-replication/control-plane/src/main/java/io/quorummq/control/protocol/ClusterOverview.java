@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.protocol;
 
-import java.util.LinkedHashMap;
+import io.quorummq.core.json.Json;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -19,9 +19,9 @@ public record ClusterOverview(
 
     /** Returns the members of the JSON form: those of the status, and {@code placement} if it is known. */
     public Map<String, Object> members() {
-        var members = new LinkedHashMap<>(Json.parse(status.bytes()));
+        var members = Json.parse(JsonCodec.bytes(status));
         if (placement != null) {
-            members.put("placement", placement.members());
+            members.put("placement", Json.parse(JsonCodec.bytes(placement)));
         }
         return members;
     }

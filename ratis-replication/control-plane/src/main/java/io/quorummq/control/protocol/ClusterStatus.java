@@ -1,9 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.protocol;
 
-import java.util.LinkedHashMap;
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonPropertyOrder;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +20,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param level the cluster's current feature level; see {@link ClusterFeatureLevels}
  */
-public record ClusterStatus(String cluster, List<ShardStatus> shards, List<String> warnings, int level) {
+public record ClusterStatus(
+        String cluster,
+        List<ShardStatus> shards,
+        List<String> warnings,
+        @JsonSetter(nulls = Nulls.SET) int level) {
     /** The value of an index or a lag that is not known. */
     public static final long UNKNOWN = -1;
 
@@ -22,11 +32,18 @@ public record ClusterStatus(String cluster, List<ShardStatus> shards, List<Strin
      * The status of one shard.
      *
      * @param leader null if the shard has no leader
-     * @param tenants the number of tenants that the layout assigns to the shard; {@value #UNKNOWN} for shard 0, which
+     * @param tenants the number of tenants that the layout assigns to the shard; null for shard 0, which
      *     has all others
      */
+    @JsonPropertyOrder({"shard", "leader", "term", "tenants", "replicas"})
     public record ShardStatus(
-            String shard, @Nullable String leader, long term, List<ReplicaStatus> replicas, long tenants) {
+            String shard,
+            @Nullable String leader,
+            long term,
+            List<ReplicaStatus> replicas,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            Long tenants) {
         /** Makes a defensive copy of the list. */
         public ShardStatus {
             replicas = List.copyOf(replicas);
@@ -34,7 +51,7 @@ public record ClusterStatus(String cluster, List<ShardStatus> shards, List<Strin
 
         /** Creates a status without a number of tenants. */
         public ShardStatus(String shard, @Nullable String leader, long term, List<ReplicaStatus> replicas) {
-            this(shard, leader, term, replicas, UNKNOWN);
+            this(shard, leader, term, replicas, null);
         }
 
         public ShardStatus withTenants(long count) {
@@ -43,28 +60,6 @@ public record ClusterStatus(String cluster, List<ShardStatus> shards, List<Strin
 
         public Optional<ReplicaStatus> replica(String label) {
             return replicas.stream().filter(one -> one.id().equals(label)).findFirst();
-        }
-
-        private Map<String, Object> members() {
-            var members = new LinkedHashMap<String, Object>();
-            members.put("shard", shard);
-            members.put("leader", leader);
-            members.put("term", term);
-            if (tenants != UNKNOWN) {
-                members.put("tenants", tenants);
-            }
-            members.put(
-                    "replicas", replicas.stream().map(ReplicaStatus::members).toList());
-            return members;
-        }
-
-        private static ShardStatus of(Json json) {
-            return new ShardStatus(
-                    json.text("shard"),
-                    json.textOrNull("leader"),
-                    json.number("term"),
-                    json.objects("replicas").stream().map(ReplicaStatus::of).toList(),
-                    json.number("tenants", UNKNOWN));
         }
     }
 
@@ -93,7 +88,7 @@ public record ClusterStatus(String cluster, List<ShardStatus> shards, List<Strin
             @Nullable Double clockAheadSeconds,
             String state,
             int level,
-            @Nullable MachineInfo machine) {
+            @JsonUnwrapped @Nullable MachineInfo machine) {
         public static final String LEADER = "leader";
         public static final String FOLLOWER = "follower";
         /** The role of a node that has been admitted but is not yet a voting member. */
@@ -140,6 +135,26 @@ public record ClusterStatus(String cluster, List<ShardStatus> shards, List<Strin
                     null);
         }
 
+        /** The members of the machine are beside those of the replica, and earlier versions leave them out. */
+        @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+        static ReplicaStatus of(JsonNode json) {
+            return new ReplicaStatus(
+                    json.required("id").asText(),
+                    json.required("uuid").asText(),
+                    json.required("address").asText(),
+                    json.required("role").asText(),
+                    json.required("applied").asLong(),
+                    json.required("fsynced").asLong(),
+                    json.required("lagEntries").asLong(),
+                    json.required("lagBytes").asLong(),
+                    json.hasNonNull("clockAheadSeconds")
+                            ? json.get("clockAheadSeconds").asDouble()
+                            : null,
+                    json.required("state").asText(),
+                    json.path("level").asInt(ClusterFeatureLevels.FIRST_LEVEL),
+                    MachineInfo.of(json));
+        }
+
         /** Returns whether the replica is a voting member and has caught up with the leader. */
         public boolean isUpToDate() {
             return (role.equals(LEADER) || role.equals(FOLLOWER)) && lagEntries >= 0 && lagEntries <= LAG_ENTRIES_MAX;
@@ -161,45 +176,11 @@ public record ClusterStatus(String cluster, List<ShardStatus> shards, List<Strin
                     level,
                     machine);
         }
-
-        private Map<String, Object> members() {
-            var members = new LinkedHashMap<String, Object>();
-            members.put("id", id);
-            members.put("uuid", uuid);
-            members.put("address", address);
-            members.put("role", role);
-            members.put("applied", applied);
-            members.put("fsynced", fsynced);
-            members.put("lagEntries", lagEntries);
-            members.put("lagBytes", lagBytes);
-            members.put("clockAheadSeconds", clockAheadSeconds);
-            members.put("state", state);
-            members.put("level", level);
-            if (machine != null) {
-                machine.addTo(members);
-            }
-            return members;
-        }
-
-        private static ReplicaStatus of(Json json) {
-            return new ReplicaStatus(
-                    json.text("id"),
-                    json.text("uuid"),
-                    json.text("address"),
-                    json.text("role"),
-                    json.number("applied"),
-                    json.number("fsynced"),
-                    json.number("lagEntries"),
-                    json.number("lagBytes"),
-                    json.doubleOrNull("clockAheadSeconds"),
-                    json.text("state"),
-                    levelOf(json),
-                    MachineInfo.of(json));
-        }
     }
 
-    /** Makes defensive copies of the lists. */
+    /** Makes defensive copies of the lists. Nodes of the first release report no level. */
     public ClusterStatus {
+        level = level == 0 ? ClusterFeatureLevels.FIRST_LEVEL : level;
         shards = List.copyOf(shards);
         warnings = List.copyOf(warnings);
     }
@@ -211,9 +192,9 @@ public record ClusterStatus(String cluster, List<ShardStatus> shards, List<Strin
                 shards.stream().flatMap(shard -> shard.replicas().stream()).toList());
     }
 
-    /** Reads the feature level. Nodes of the first release do not report one. */
-    private static int levelOf(Json json) {
-        return Math.toIntExact(json.number("level", ClusterFeatureLevels.FIRST_LEVEL));
+    @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+    List<String> heldBackBy() {
+        return levels().heldBackBy();
     }
 
     /** Returns whether every shard has a leader. */
@@ -224,29 +205,5 @@ public record ClusterStatus(String cluster, List<ShardStatus> shards, List<Strin
     /** Returns the replicas of the given node, one for each shard. */
     public Stream<ReplicaStatus> replicas(String label) {
         return shards.stream().flatMap(shard -> shard.replica(label).stream());
-    }
-
-    /**
-     * Parses a serialized response.
-     *
-     * @throws IllegalArgumentException if the bytes are not a valid response
-     */
-    public static ClusterStatus parse(byte[] bytes) {
-        var json = Json.of(Json.parse(bytes));
-        return new ClusterStatus(
-                json.text("cluster"),
-                json.objects("shards").stream().map(ShardStatus::of).toList(),
-                json.texts("warnings"),
-                levelOf(json));
-    }
-
-    public byte[] bytes() {
-        var members = new LinkedHashMap<String, Object>();
-        members.put("cluster", cluster);
-        members.put("shards", shards.stream().map(ShardStatus::members).toList());
-        members.put("warnings", warnings);
-        members.put("level", level);
-        members.put("heldBackBy", levels().heldBackBy());
-        return Json.bytes(members);
     }
 }

@@ -2,7 +2,6 @@
 package io.quorummq.control.protocol;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.Function;
 
@@ -51,30 +50,5 @@ public record ConfigReport(
         var shown = new ArrayList<>(all.subList(0, LINES_MAX - 1));
         shown.add("and " + (all.size() - shown.size()) + " more");
         return shown;
-    }
-
-    /**
-     * Parses a serialized response.
-     *
-     * @throws IllegalArgumentException if the bytes are not a valid response
-     */
-    public static ConfigReport parse(byte[] bytes) {
-        var json = Json.of(Json.parse(bytes));
-        return new ConfigReport(
-                json.number("revision"),
-                json.texts("changes"),
-                json.texts("faults"),
-                json.texts("risks"),
-                json.texts("warnings"));
-    }
-
-    public byte[] bytes() {
-        var members = new LinkedHashMap<String, Object>();
-        members.put("revision", revision);
-        members.put("changes", changes);
-        members.put("faults", faults);
-        members.put("risks", risks);
-        members.put("warnings", warnings);
-        return Json.bytes(members);
     }
 }

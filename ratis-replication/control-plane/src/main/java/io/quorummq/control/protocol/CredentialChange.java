@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.protocol;
 
+import io.quorummq.control.protocol.AdminRequests.SetCredentialRequest;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.tenant.TenantName;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -35,19 +37,17 @@ public record CredentialChange(
     }
 
     /** Extracts the update from a request. */
-    public static CredentialChange of(ClusterRequest request) {
-        var arguments = request.arguments();
+    public static CredentialChange of(SetCredentialRequest request) {
         return new CredentialChange(
-                roles(request),
-                arguments.containsKey(ClusterRequest.DROP_OLDER_KEY),
-                arguments.get(ClusterRequest.SECRET_KEY),
-                arguments.get(ClusterRequest.NEAR),
-                arguments.containsKey(ClusterRequest.CONFIRMED));
+                splitRoles(request.roles()),
+                request.dropOlderKey(),
+                request.secretKey(),
+                request.near(),
+                request.isConfirmed());
     }
 
-    /** Returns the roles listed in a request, or null if the request has no roles argument. */
-    public static @Nullable List<String> roles(ClusterRequest request) {
-        var roles = request.arguments().get(ClusterRequest.ROLES);
+    /** Parses the roles of a request, which are separated by commas. */
+    public static @Nullable List<String> splitRoles(@Nullable String roles) {
         return roles == null
                 ? null
                 : Arrays.stream(roles.split(",", -1))
@@ -55,22 +55,20 @@ public record CredentialChange(
                         .toList();
     }
 
-    /** Creates the request that applies this update to the given credential. */
-    public ClusterRequest request(String secretId) {
-        var command = near == null
-                ? ClusterRequest.of(ClusterRequest.CREDENTIAL_SET)
-                : ClusterRequest.of(ClusterRequest.CREDENTIAL_SET_NEAR).with(ClusterRequest.NEAR, near);
-        var request = command.with(ClusterRequest.SECRET_ID, secretId);
-        if (roles != null) {
-            request = request.with(ClusterRequest.ROLES, String.join(",", roles));
-        }
-        if (isOlderKeyDropped) {
-            request = request.with(ClusterRequest.DROP_OLDER_KEY, "");
-        }
-        if (isConfirmed) {
-            request = request.with(ClusterRequest.CONFIRMED, "true");
-        }
-        return newKey == null ? request : request.with(ClusterRequest.SECRET_KEY, newKey);
+    static @Nullable String joinRoles(@Nullable Collection<String> roles) {
+        return roles == null ? null : String.join(",", roles);
+    }
+
+    /** Returns the command that applies this update to the given credential. */
+    public Call<Empty> call(String secretId) {
+        return Call.of(
+                near == null ? AdminCommands.CREDENTIAL_SET : AdminCommands.CREDENTIAL_SET_NEAR,
+                new SetCredentialRequest(secretId, joinRoles(roles), isOlderKeyDropped, newKey, near, isConfirmed));
+    }
+
+    /** Returns the same update, which moves the credential even if that leaves state behind. */
+    public CredentialChange confirmed() {
+        return new CredentialChange(roles, isOlderKeyDropped, newKey, near, true);
     }
 
     /**

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.protocol;
 
-import java.util.Map;
-import java.util.Objects;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 
 /**
  * The result of a leadership transfer. A transfer whose target cannot serve is reported here rather than as a
@@ -10,20 +11,13 @@ import java.util.Objects;
  *
  * @param trouble the reason why the elected node is not serving; empty if it is
  */
-public record LeadershipTransferResponse(String trouble) {
-    private static final String TROUBLE = "trouble";
-
-    /**
-     * Parses a serialized response.
-     *
-     * @throws IllegalArgumentException if the bytes are not a valid response
-     */
-    public static LeadershipTransferResponse parse(byte[] bytes) {
-        return new LeadershipTransferResponse(
-                Objects.requireNonNullElse(Json.of(Json.parse(bytes)).textOrNull(TROUBLE), ""));
-    }
-
-    public byte[] bytes() {
-        return Json.bytes(trouble.isEmpty() ? Map.of() : Map.of(TROUBLE, trouble));
+public record LeadershipTransferResponse(
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
+        String trouble) {
+    /** Throws {@link IllegalStateException} unless the new leader is serving. */
+    public void requireServing() {
+        if (!trouble.isEmpty()) {
+            throw new IllegalStateException(trouble);
+        }
     }
 }

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.protocol;
 
-import java.util.Map;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.databind.JsonNode;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,22 +15,15 @@ public record MachineInfo(
         long diskFreeBytes,
         long diskTotalBytes,
         String console,
-        @Nullable MemoryStatus memory) {
-    void addTo(Map<String, Object> members) {
-        members.put("diskFreeBytes", diskFreeBytes);
-        members.put("diskTotalBytes", diskTotalBytes);
-        members.put("console", console);
-        if (memory != null) {
-            memory.addTo(members);
-        }
-    }
-
+        @JsonUnwrapped @Nullable MemoryStatus memory) {
     /** Parses the information. Returns null for a node that did not respond or runs the first release. */
-    static @Nullable MachineInfo of(Json json) {
-        var console = json.textOrNull("console");
-        return console == null
-                ? null
-                : new MachineInfo(
-                        json.number("diskFreeBytes"), json.number("diskTotalBytes"), console, MemoryStatus.of(json));
+    static @Nullable MachineInfo of(JsonNode json) {
+        return json.has("console")
+                ? new MachineInfo(
+                        json.required("diskFreeBytes").asLong(),
+                        json.required("diskTotalBytes").asLong(),
+                        json.get("console").asText(),
+                        MemoryStatus.of(json))
+                : null;
     }
 }

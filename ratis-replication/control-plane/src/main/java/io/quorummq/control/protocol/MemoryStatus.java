@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.protocol;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.quorummq.core.memory.MemoryAlarm;
 import java.util.Locale;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +12,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param alarm {@code clear}, {@code throttling} or {@code rejecting}
  */
-public record MemoryStatus(long heapLiveBytes, long heapMaxBytes, String alarm) {
+public record MemoryStatus(
+        long heapLiveBytes,
+        long heapMaxBytes,
+        @JsonProperty("memoryAlarm") String alarm) {
     /** Returns the current status of this node. */
     public static MemoryStatus of(MemoryAlarm alarm) {
         return new MemoryStatus(
@@ -19,16 +23,12 @@ public record MemoryStatus(long heapLiveBytes, long heapMaxBytes, String alarm) 
     }
 
     /** Parses the status. Returns null for a node whose version does not report its memory. */
-    static @Nullable MemoryStatus of(Json json) {
-        var alarm = json.textOrNull("memoryAlarm");
-        return alarm == null
-                ? null
-                : new MemoryStatus(json.number("heapLiveBytes"), json.number("heapMaxBytes"), alarm);
-    }
-
-    void addTo(Map<String, Object> members) {
-        members.put("heapLiveBytes", heapLiveBytes);
-        members.put("heapMaxBytes", heapMaxBytes);
-        members.put("memoryAlarm", alarm);
+    static @Nullable MemoryStatus of(JsonNode json) {
+        return json.has("memoryAlarm")
+                ? new MemoryStatus(
+                        json.required("heapLiveBytes").asLong(),
+                        json.required("heapMaxBytes").asLong(),
+                        json.get("memoryAlarm").asText())
+                : null;
     }
 }

@@ -3,7 +3,6 @@ package io.quorummq.control.protocol;
 
 import io.quorummq.replication.identity.Member;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -23,8 +22,6 @@ public record NodeReport(
         int replicasMax,
         boolean isBackingUp,
         List<ShardEntry> shards) {
-    /** The command that requests the report. Only nodes send it. */
-    public static final String COMMAND = "node-report";
 
     /**
      * The node's part in one data shard.
@@ -46,53 +43,16 @@ public record NodeReport(
         public ShardEntry {
             voters = List.copyOf(voters);
         }
-
-        private Map<String, Object> members() {
-            return Map.of(
-                    "shard", shard,
-                    "replica", replica,
-                    "present", isPresent,
-                    "open", isOpen,
-                    "term", term,
-                    "receivedBytes", receivedBytes,
-                    "bytes", bytes,
-                    "voters", voters.stream().map(Voter::members).toList());
-        }
-
-        private static ShardEntry of(Json json) {
-            return new ShardEntry(
-                    Math.toIntExact(json.number("shard")),
-                    UUID.fromString(json.text("replica")),
-                    json.bool("present"),
-                    json.bool("open"),
-                    json.number("term"),
-                    json.number("receivedBytes"),
-                    json.number("bytes"),
-                    json.objects("voters").stream().map(Voter::of).toList());
-        }
     }
 
     /** A voting member as its leader sees it. */
-    public record Voter(Member member, long lagEntries, long silenceMillis) {
-        private Map<String, Object> members() {
-            return Map.of(
-                    "uuid", member.id(),
-                    "node", member.label(),
-                    "host", member.host(),
-                    "port", member.port(),
-                    "lagEntries", lagEntries,
-                    "silenceMillis", silenceMillis);
+    public record Voter(UUID uuid, String node, String host, int port, long lagEntries, long silenceMillis) {
+        public Voter(Member member, long lagEntries, long silenceMillis) {
+            this(member.id(), member.label(), member.host(), member.port(), lagEntries, silenceMillis);
         }
 
-        private static Voter of(Json json) {
-            return new Voter(
-                    new Member(
-                            UUID.fromString(json.text("uuid")),
-                            json.text("node"),
-                            json.text("host"),
-                            Math.toIntExact(json.number("port"))),
-                    json.number("lagEntries"),
-                    json.number("silenceMillis"));
+        public Member member() {
+            return new Member(uuid, node, host, port);
         }
     }
 
@@ -102,33 +62,5 @@ public record NodeReport(
 
     public Optional<ShardEntry> shard(int number) {
         return shards.stream().filter(entry -> entry.shard() == number).findAny();
-    }
-
-    /**
-     * Parses a serialized response.
-     *
-     * @throws IllegalArgumentException if the bytes are not a valid response
-     */
-    public static NodeReport parse(byte[] bytes) {
-        var json = Json.of(Json.parse(bytes));
-        return new NodeReport(
-                UUID.fromString(json.text("node")),
-                UUID.fromString(json.text("process")),
-                json.number("diskFreeBytes"),
-                json.number("diskTotalBytes"),
-                Math.toIntExact(json.number("replicasMax")),
-                json.bool("backingUp"),
-                json.objects("shards").stream().map(ShardEntry::of).toList());
-    }
-
-    public byte[] bytes() {
-        return Json.bytes(Map.of(
-                "node", node,
-                "process", process,
-                "diskFreeBytes", diskFreeBytes,
-                "diskTotalBytes", diskTotalBytes,
-                "replicasMax", replicasMax,
-                "backingUp", isBackingUp,
-                "shards", shards.stream().map(ShardEntry::members).toList()));
     }
 }

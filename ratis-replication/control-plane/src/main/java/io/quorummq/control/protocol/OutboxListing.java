@@ -2,9 +2,7 @@
 package io.quorummq.control.protocol;
 
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,30 +28,7 @@ public record OutboxListing(List<Entry> outboxes, long omitted, List<Integer> un
             int target,
             long messages,
             long oldestMillis,
-            @Nullable String error) {
-        private Map<String, Object> members() {
-            var members = new LinkedHashMap<String, Object>();
-            members.put("shard", shard);
-            members.put("tenant", tenant);
-            members.put("address", address);
-            members.put("target", target);
-            members.put("messages", messages);
-            members.put("oldestMillis", oldestMillis);
-            members.put("error", error);
-            return members;
-        }
-
-        private static Entry of(Json json) {
-            return new Entry(
-                    Math.toIntExact(json.number("shard")),
-                    json.text("tenant"),
-                    json.text("address"),
-                    Math.toIntExact(json.number("target")),
-                    json.number("messages"),
-                    json.number("oldestMillis"),
-                    json.textOrNull("error"));
-        }
-    }
+            @Nullable String error) {}
 
     /** Sorts the outboxes, and omits those beyond the limit. */
     public OutboxListing {
@@ -71,26 +46,5 @@ public record OutboxListing(List<Entry> outboxes, long omitted, List<Integer> un
                 parts.stream().flatMap(part -> part.outboxes().stream()).toList(),
                 parts.stream().mapToLong(OutboxListing::omitted).sum(),
                 parts.stream().flatMap(part -> part.unavailable().stream()).toList());
-    }
-
-    /**
-     * Parses a serialized response.
-     *
-     * @throws IllegalArgumentException if the bytes are not a valid response
-     */
-    public static OutboxListing parse(byte[] bytes) {
-        var json = Json.of(Json.parse(bytes));
-        return new OutboxListing(
-                json.objects("outboxes").stream().map(Entry::of).toList(),
-                json.number("omitted"),
-                json.texts("unavailable").stream().map(Integer::valueOf).toList());
-    }
-
-    public byte[] bytes() {
-        var members = new LinkedHashMap<String, Object>();
-        members.put("outboxes", outboxes.stream().map(Entry::members).toList());
-        members.put("omitted", omitted);
-        members.put("unavailable", unavailable);
-        return Json.bytes(members);
     }
 }

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.protocol;
 
-import java.util.LinkedHashMap;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +24,7 @@ public record PlacementStatus(
         List<MoveEntry> planned,
         List<String> obstacles,
         List<Integer> underReplicated,
-        @Nullable AutoSplitStatus autoSplit) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable AutoSplitStatus autoSplit) {
     public static final int ALL_NODES = 0;
 
     /**
@@ -47,27 +46,6 @@ public record PlacementStatus(
             shards = List.copyOf(shards);
             leads = List.copyOf(leads);
         }
-
-        private Map<String, Object> members() {
-            var members = new LinkedHashMap<String, Object>();
-            members.put("node", node);
-            members.put("zone", zone);
-            members.put("draining", isDraining);
-            members.put("silenceSeconds", silenceSeconds);
-            members.put("shards", shards);
-            members.put("leads", leads);
-            return members;
-        }
-
-        private static NodeEntry of(Json json) {
-            return new NodeEntry(
-                    json.text("node"),
-                    json.textOrNull("zone"),
-                    json.bool("draining"),
-                    json.number("silenceSeconds"),
-                    integers(json, "shards"),
-                    integers(json, "leads"));
-        }
     }
 
     /**
@@ -78,28 +56,7 @@ public record PlacementStatus(
      * @param copiedBytes how much of the shard the new replica has
      */
     public record MoveEntry(
-            int shard, @Nullable String from, @Nullable String to, String reason, long copiedBytes, long totalBytes) {
-        private Map<String, Object> members() {
-            var members = new LinkedHashMap<String, Object>();
-            members.put("shard", shard);
-            members.put("from", from);
-            members.put("to", to);
-            members.put("reason", reason);
-            members.put("copiedBytes", copiedBytes);
-            members.put("totalBytes", totalBytes);
-            return members;
-        }
-
-        private static MoveEntry of(Json json) {
-            return new MoveEntry(
-                    Math.toIntExact(json.number("shard")),
-                    json.textOrNull("from"),
-                    json.textOrNull("to"),
-                    json.text("reason"),
-                    json.number("copiedBytes"),
-                    json.number("totalBytes"));
-        }
-    }
+            int shard, @Nullable String from, @Nullable String to, String reason, long copiedBytes, long totalBytes) {}
 
     public PlacementStatus {
         nodes = List.copyOf(nodes);
@@ -129,48 +86,5 @@ public record PlacementStatus(
     /** Returns whether no replica is moving or about to. */
     public boolean isSettled() {
         return running.isEmpty() && planned.isEmpty();
-    }
-
-    /**
-     * Parses a serialized response.
-     *
-     * @throws IllegalArgumentException if the bytes are not a valid response
-     */
-    public static PlacementStatus parse(byte[] bytes) {
-        var json = Json.of(Json.parse(bytes));
-        var autoSplit = json.objectOrNull("autoSplit");
-        return new PlacementStatus(
-                Math.toIntExact(json.number("copies")),
-                json.number("maintenanceSeconds"),
-                json.objects("nodes").stream().map(NodeEntry::of).toList(),
-                json.objects("running").stream().map(MoveEntry::of).toList(),
-                json.objects("planned").stream().map(MoveEntry::of).toList(),
-                json.texts("obstacles"),
-                integers(json, "underReplicated"),
-                autoSplit == null ? null : AutoSplitStatus.of(autoSplit));
-    }
-
-    private static List<Integer> integers(Json json, String name) {
-        return json.texts(name).stream().map(Integer::valueOf).toList();
-    }
-
-    /** Returns the members of the JSON form. */
-    public Map<String, Object> members() {
-        var members = new LinkedHashMap<String, Object>();
-        members.put("copies", copies);
-        members.put("maintenanceSeconds", maintenanceSeconds);
-        members.put("nodes", nodes.stream().map(NodeEntry::members).toList());
-        members.put("running", running.stream().map(MoveEntry::members).toList());
-        members.put("planned", planned.stream().map(MoveEntry::members).toList());
-        members.put("obstacles", obstacles);
-        members.put("underReplicated", underReplicated);
-        if (autoSplit != null) {
-            members.put("autoSplit", autoSplit.members());
-        }
-        return members;
-    }
-
-    public byte[] bytes() {
-        return Json.bytes(members());
     }
 }

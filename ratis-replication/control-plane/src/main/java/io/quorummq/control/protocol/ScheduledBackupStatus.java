@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.protocol;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Instant;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -12,8 +11,6 @@ import java.util.Optional;
  * @param newest the newest verified backup in its backup directory
  */
 public record ScheduledBackupStatus(State state, Optional<TimeSpan> newest) {
-    /** The command that requests the status. Only nodes send it. */
-    public static final String COMMAND = "scheduled-backup-status";
 
     /** The status of a node that has no backup directory. */
     public static final ScheduledBackupStatus NONE = new ScheduledBackupStatus(State.UNAVAILABLE, Optional.empty());
@@ -26,31 +23,7 @@ public record ScheduledBackupStatus(State state, Optional<TimeSpan> newest) {
     }
 
     /** The time in which a backup was written. It contains everything that was acknowledged before it started. */
-    public record TimeSpan(Instant started, Instant finished) {}
-
-    /**
-     * Parses a serialized response.
-     *
-     * @throws IllegalArgumentException if the bytes are not a valid response
-     */
-    public static ScheduledBackupStatus parse(byte[] bytes) {
-        var json = Json.of(Json.parse(bytes));
-        return new ScheduledBackupStatus(
-                State.valueOf(json.text("state")),
-                Optional.ofNullable(json.objectOrNull("newest"))
-                        .map(span -> new TimeSpan(
-                                Instant.ofEpochMilli(span.number("startedMillis")),
-                                Instant.ofEpochMilli(span.number("finishedMillis")))));
-    }
-
-    public byte[] bytes() {
-        var members = new LinkedHashMap<String, Object>();
-        members.put("state", state.name());
-        newest.ifPresent(span -> members.put(
-                "newest",
-                Map.of(
-                        "startedMillis", span.started().toEpochMilli(),
-                        "finishedMillis", span.finished().toEpochMilli())));
-        return Json.bytes(members);
-    }
+    public record TimeSpan(
+            @JsonProperty("startedMillis") Instant started,
+            @JsonProperty("finishedMillis") Instant finished) {}
 }

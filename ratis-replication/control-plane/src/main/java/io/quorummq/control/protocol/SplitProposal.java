@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.protocol;
 
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.util.StdConverter;
 import io.quorummq.core.tenant.NameRange;
 import io.quorummq.core.tenant.TenantName;
-import java.util.HashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,15 +17,13 @@ import org.jspecify.annotations.Nullable;
  */
 public record SplitProposal(
         TenantName tenant,
-        @Nullable NameRange range,
+
+        @JsonSerialize(converter = RangeWriter.class) @JsonDeserialize(converter = RangeReader.class) @Nullable
+        NameRange range,
+
         long queues,
         long rate,
         @Nullable String obstacle) {
-    /** The command that requests the proposal. Only nodes send it. */
-    public static final String COMMAND = "split-proposal";
-
-    /** A flag argument that asks to divide the message rate instead of the queues. */
-    public static final String BY_RATE = "byRate";
 
     public static SplitProposal none(String obstacle) {
         return new SplitProposal(TenantName.DEFAULT, null, 0, 0, obstacle);
@@ -33,29 +33,17 @@ public record SplitProposal(
         return "tenant " + tenant + (range == null ? "" : " (" + range + ")");
     }
 
-    /**
-     * Parses a serialized response.
-     *
-     * @throws IllegalArgumentException if the bytes are not a valid response
-     */
-    public static SplitProposal parse(byte[] bytes) {
-        var json = Json.of(Json.parse(bytes));
-        var range = json.textOrNull("range");
-        return new SplitProposal(
-                new TenantName(json.text("tenant")),
-                range == null ? null : NameRange.parse(range),
-                json.number("queues"),
-                json.number("rate"),
-                json.textOrNull("obstacle"));
+    static final class RangeWriter extends StdConverter<NameRange, String> {
+        @Override
+        public String convert(NameRange names) {
+            return names.text();
+        }
     }
 
-    public byte[] bytes() {
-        var members = new HashMap<String, Object>();
-        members.put("tenant", tenant);
-        members.put("range", range == null ? null : range.text());
-        members.put("queues", queues);
-        members.put("rate", rate);
-        members.put("obstacle", obstacle);
-        return Json.bytes(members);
+    static final class RangeReader extends StdConverter<String, NameRange> {
+        @Override
+        public NameRange convert(String text) {
+            return NameRange.parse(text);
+        }
     }
 }

@@ -2,9 +2,7 @@
 package io.quorummq.control.protocol;
 
 import io.quorummq.core.tenant.NameRange;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -28,42 +26,8 @@ public record SplitStatus(
         copies = List.copyOf(copies);
     }
 
-    /** Parses a serialized response, or throws {@link IllegalArgumentException}. */
-    public static SplitStatus parse(byte[] bytes) {
-        return of(Json.of(Json.parse(bytes)));
-    }
-
-    static SplitStatus of(Json json) {
-        return new SplitStatus(
-                json.number("number"),
-                json.text("tenant"),
-                Optional.ofNullable(json.objectOrNull("range")).map(ShardListing.Range::namesIn),
-                Math.toIntExact(json.number("source")),
-                Math.toIntExact(json.number("target")),
-                SplitStep.parse(json.text("step")),
-                json.text("reason"),
-                json.objects("copies").stream().map(SplitCopyReport::of).toList());
-    }
-
     /** Describes what moves, for example {@code acme} or {@code acme (names with prefix orders)}. */
     public String subject() {
         return tenant + range.map(names -> " (" + names + ")").orElse("");
-    }
-
-    public byte[] bytes() {
-        return Json.bytes(members());
-    }
-
-    Map<String, Object> members() {
-        var members = new LinkedHashMap<String, Object>();
-        members.put("number", number);
-        members.put("tenant", tenant);
-        range.ifPresent(names -> members.put("range", ShardListing.Range.bounds(names)));
-        members.put("source", source);
-        members.put("target", target);
-        members.put("step", step);
-        members.put("reason", reason);
-        members.put("copies", copies.stream().map(SplitCopyReport::members).toList());
-        return members;
     }
 }

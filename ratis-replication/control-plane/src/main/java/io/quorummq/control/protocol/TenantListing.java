@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.protocol;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.tenant.NameRanges;
@@ -12,15 +15,19 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The tenant records that shards exchange.
  *
  * @param statistics the usage of the tenants' parts that the sender owns, if it was requested
+ * @param rejection why the sender rejects a change of a tenant, which is error 4000/10110 for the client
  */
-public record TenantListing(List<Tenant> records, List<TenantStatistics> statistics) {
+public record TenantListing(
+        List<Tenant> records,
+        List<TenantStatistics> statistics,
+        @Nullable String rejection) {
     private static final String REJECTION = "rejection";
 
     /** Makes defensive copies of the lists. */
@@ -30,57 +37,66 @@ public record TenantListing(List<Tenant> records, List<TenantStatistics> statist
     }
 
     public static TenantListing of(List<Tenant> records) {
-        return new TenantListing(records, List.of());
+        return new TenantListing(records, List.of(), null);
     }
 
-    /** Returns the response of a shard that rejects a change of a tenant with 4000/10110. */
-    public static byte[] rejection(CmqException error) {
-        return Json.bytes(Map.of(REJECTION, String.valueOf(error.getMessage())));
+    /** Returns the response of a shard that rejects a change of a tenant. */
+    public static TenantListing rejecting(CmqException error) {
+        return new TenantListing(List.of(), List.of(), String.valueOf(error.getMessage()));
     }
 
-    /**
-     * Parses a serialized listing.
-     *
-     * @throws CmqException if the bytes are a {@link #rejection}
-     * @throws IllegalArgumentException if the bytes are not valid
-     */
-    public static TenantListing parse(byte[] bytes) {
-        var json = Json.of(Json.parse(bytes));
-        var rejection = json.textOrNull(REJECTION);
+    /** Returns this listing, or throws {@link CmqException} if it is a rejection. */
+    public TenantListing orThrow() {
         if (rejection != null) {
             throw CmqError.PARAMETERS_ERROR.withText(rejection);
         }
+        return this;
+    }
+
+    /** The names of the members depend on the quotas, so they are mapped by hand. */
+    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+    static TenantListing fromJson(JsonNode json) {
         return new TenantListing(
-                json.objects("records").stream().map(TenantListing::tenant).toList(),
-                json.objects("statistics").stream()
+                json.path("records").valueStream().map(TenantListing::tenant).toList(),
+                json.path("statistics")
+                        .valueStream()
                         .map(one -> new TenantStatistics(
-                                tenant(one), quotas(one, Quota::noun), one.number("messages"), one.number("throttled")))
-                        .toList());
+                                tenant(one),
+                                quotas(one, Quota::noun),
+                                one.required("messages").asLong(),
+                                one.required("throttled").asLong()))
+                        .toList(),
+                json.path(REJECTION).textValue());
     }
 
-    private static Tenant tenant(Json one) {
+    private static Tenant tenant(JsonNode one) {
         return new Tenant(
-                new TenantName(one.text("name")),
+                new TenantName(one.required("name").asText()),
                 quotas(one, Quota::parameter),
-                one.number("created"),
-                Math.toIntExact(one.number("shard")),
-                one.number("spread", 0) == 1,
-                NameRanges.parse(Objects.requireNonNullElse(one.textOrNull("ranges"), "")));
+                one.required("created").asLong(),
+                one.required("shard").asInt(),
+                one.path("spread").asInt() == 1,
+                NameRanges.parse(one.path("ranges").asText()));
     }
 
-    static Map<Quota, Long> quotas(Json one, Function<Quota, String> member) {
+    static Map<Quota, Long> quotas(JsonNode one, Function<Quota, String> member) {
         var values = new EnumMap<Quota, Long>(Quota.class);
         for (var quota : Quota.values()) {
-            values.put(quota, one.number(member.apply(quota), Long.MIN_VALUE));
+            if (one.hasNonNull(member.apply(quota))) {
+                values.put(quota, one.get(member.apply(quota)).asLong());
+            }
         }
-        values.values().removeIf(value -> value == Long.MIN_VALUE);
         return values;
     }
 
-    public byte[] bytes() {
-        return Json.bytes(Map.of(
-                "records", records.stream().map(TenantListing::members).toList(),
-                "statistics", statistics.stream().map(TenantListing::members).toList()));
+    @JsonValue
+    Map<String, Object> toJson() {
+        return rejection != null
+                ? Map.of(REJECTION, rejection)
+                : Map.of(
+                        "records", records.stream().map(TenantListing::members).toList(),
+                        "statistics",
+                                statistics.stream().map(TenantListing::members).toList());
     }
 
     private static Map<String, Object> members(Tenant tenant) {

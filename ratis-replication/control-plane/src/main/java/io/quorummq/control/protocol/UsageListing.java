@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.protocol;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.quorummq.core.tenant.Quota;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.tenant.TrafficClass;
@@ -9,7 +12,6 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 /** The reports that one shard sends to another about the tenants that they share. */
 public record UsageListing(List<UsageReport> reports) {
@@ -18,38 +20,30 @@ public record UsageListing(List<UsageReport> reports) {
         reports = List.copyOf(reports);
     }
 
-    /**
-     * Parses a serialized listing.
-     *
-     * @throws IllegalArgumentException if the bytes are not valid
-     */
-    public static UsageListing parse(byte[] bytes) {
-        return new UsageListing(Json.of(Json.parse(bytes)).objects("reports").stream()
-                .map(UsageListing::report)
-                .toList());
+    /** The names of the members depend on the quotas, so they are mapped by hand. */
+    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+    static UsageListing fromJson(JsonNode json) {
+        return new UsageListing(
+                json.path("reports").valueStream().map(UsageListing::report).toList());
     }
 
-    private static UsageReport report(Json one) {
+    private static UsageReport report(JsonNode one) {
         var requests = new EnumMap<TrafficClass, Double>(TrafficClass.class);
         for (var traffic : TrafficClass.values()) {
-            requests.put(traffic, rate(one, traffic.name()));
+            requests.put(traffic, one.path(traffic.name()).asDouble());
         }
         return new UsageReport(
-                new TenantName(one.text("name")),
-                one.number("created"),
-                Math.toIntExact(one.number("shard")),
+                new TenantName(one.required("name").asText()),
+                one.required("created").asLong(),
+                one.required("shard").asInt(),
                 TenantListing.quotas(one, Quota::parameter),
                 TenantListing.quotas(one, Quota::noun),
-                new UsageReport.Rates(requests, rate(one, "byteRate")));
+                new UsageReport.Rates(requests, one.path("byteRate").asDouble()));
     }
 
-    private static double rate(Json one, String member) {
-        return Objects.requireNonNullElse(one.doubleOrNull(member), 0.0);
-    }
-
-    public byte[] bytes() {
-        return Json.bytes(
-                Map.of("reports", reports.stream().map(UsageListing::members).toList()));
+    @JsonValue
+    Map<String, Object> toJson() {
+        return Map.of("reports", reports.stream().map(UsageListing::members).toList());
     }
 
     private static Map<String, Object> members(UsageReport report) {

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.routing;
 
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.service.PeriodicTask;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.core.artemis.gateway.Gateway;
 import io.quorummq.core.thread.BackgroundTasks;
@@ -17,13 +19,15 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Observes the shards on a dedicated thread, and keeps the routes of the gateway and the node's readiness up to date. */
-public final class ClientRouter implements AutoCloseable {
+public final class ClientRouter implements NodeService {
     /** Raft announces a new leader, but not the loss of one. */
     private static final Duration PERIOD = Duration.ofMillis(100);
 
+    private final String self;
     private final IntSupplier shardCount;
     private final Gateway gateway;
     private final RelayPortService relayPorts;
@@ -39,7 +43,13 @@ public final class ClientRouter implements AutoCloseable {
      *
      * @param shardCount supplies the number of the cluster's shards, including those that have not been added here yet
      */
-    public ClientRouter(IntSupplier shardCount, Gateway gateway, RelayPortService relayPorts, LongSupplier nanoTicker) {
+    public ClientRouter(
+            String self,
+            IntSupplier shardCount,
+            Gateway gateway,
+            RelayPortService relayPorts,
+            LongSupplier nanoTicker) {
+        this.self = self;
         this.shardCount = shardCount;
         this.gateway = gateway;
         this.relayPorts = relayPorts;
@@ -47,13 +57,13 @@ public final class ClientRouter implements AutoCloseable {
         readiness = new NodeReadiness(nanoTicker);
     }
 
-    /** Adds a shard, which need not be open yet. */
-    public void add(Shard shard) {
+    @Override
+    public void attach(Shard shard) {
         routes.add(new ShardRoute(shard, gateway, this::check, nanoTicker));
         updateAtNextChange(shard);
     }
 
-    /** Starts observing. */
+    @Override
     public void start() {
         BackgroundTasks.every(timer, PERIOD, this::update);
     }
@@ -89,12 +99,20 @@ public final class ClientRouter implements AutoCloseable {
     }
 
     /**
-     * Closes the connections that vanished members relayed to this node. Must be called about once per second.
+     * Returns the service that closes the connections that vanished members have relayed to this node.
      *
-     * @param unreachable the nodes that do not respond to this one, which counts where a node has no replica
+     * @param unreachable supplies the nodes that do not respond to this one, which counts where a node has no replica
      */
-    public void closeConnectionsOfVanishedMembers(List<ReplicaLag> unreachable) {
-        routes.forEach(route -> route.closeConnectionsOfVanishedMembers(unreachable));
+    public NodeService vanishedNodeCheck(Supplier<List<ReplicaLag>> unreachable) {
+        return new NodeService() {
+            @Override
+            public List<PeriodicTask> periodicTasks() {
+                return List.of(new PeriodicTask("close connections of vanished nodes", () -> {
+                    var nodes = unreachable.get();
+                    routes.forEach(route -> route.closeConnectionsOfVanishedMembers(nodes));
+                }));
+            }
+        };
     }
 
     /** Returns whether this node has caught up, is in contact with a majority, and has lost none of its client ports to another program. Does not block. */
@@ -103,11 +121,13 @@ public final class ClientRouter implements AutoCloseable {
     }
 
     /** Returns why this node cannot relay connections to a leader, and why other nodes cannot relay theirs to it. */
+    @Override
     public List<String> warnings() {
         return Stream.concat(
                         routes.stream().flatMap(route -> route.warning().stream()),
                         gateway.relayProblem().stream()
                                 .map(reason -> "other nodes cannot relay client connections to this node: " + reason))
+                .map(warning -> self + ": " + warning)
                 .toList();
     }
 

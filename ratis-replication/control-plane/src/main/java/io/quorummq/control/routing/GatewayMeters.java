@@ -4,13 +4,14 @@ package io.quorummq.control.routing;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorummq.control.service.NodeService;
 import io.quorummq.core.artemis.gateway.ConnectionCounts;
 import io.quorummq.core.artemis.gateway.Gateway;
 import java.util.Map;
 import java.util.function.ToIntFunction;
 
 /** Publishes the state of a node's gateway as Prometheus metrics. */
-public final class GatewayMeters {
+public final class GatewayMeters implements NodeService {
     private static final Map<String, ToIntFunction<ConnectionCounts>> STATES = Map.of(
             "local", ConnectionCounts::local,
             "relayed_in", ConnectionCounts::relayedIn,
@@ -25,6 +26,7 @@ public final class GatewayMeters {
         this.router = router;
     }
 
+    @Override
     public void bindTo(MeterRegistry registry) {
         STATES.forEach((state, count) -> Gauge.builder(
                         "quorummq.gateway.connections", () -> count.applyAsInt(gateway.connections()))

@@ -3,6 +3,8 @@ package io.quorummq.control.routing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.shard.Shard;
 import io.quorummq.core.artemis.gateway.Gateway;
 import io.quorummq.core.artemis.gateway.RelaySettings;
 import io.quorummq.core.thread.FutureFailure;
@@ -18,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
  * Opens this node's relay port, names it to other nodes, and checks theirs. The response is the port number in decimal,
  * or a text that names the port and says why it is not open.
  */
-public final class RelayPortService implements PeerService {
+public final class RelayPortService implements PeerService, NodeService {
     private static final String NAME = "relay-port";
     private static final Duration RESPONSE_MAX = Duration.ofSeconds(3);
 
@@ -38,6 +40,11 @@ public final class RelayPortService implements PeerService {
     /** Opens the relay port unless that was already done. A single node does so only when another node has joined. */
     public void open() {
         gateway.openRelayPort(settings);
+    }
+
+    @Override
+    public void attach(Shard shard) {
+        shard.services().add(this);
     }
 
     @Override

@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.shard;
 
+import io.quorummq.control.protocol.AdminCommands;
+import io.quorummq.control.protocol.AdminRequests.NodeRequest;
+import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
+import io.quorummq.control.protocol.LeadershipTransferResponse;
 import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
 import io.quorummq.core.queue.Broker;
 import io.quorummq.core.queue.ShardLeader;
@@ -62,6 +66,7 @@ public final class Shard implements AutoCloseable {
             InstantSource wall,
             LeaderBrokerLifecycle.BrokerPreparer activation,
             BooleanSupplier isListed,
+            ShardCommands.Handlers handlers,
             PeerClient peers,
             Executor threads) {
         this.spec = spec;
@@ -69,7 +74,7 @@ public final class Shard implements AutoCloseable {
         this.threads = threads;
         this.isListed = isListed;
         id = spec.id();
-        commands = new ShardCommands(new LeaderRequestRouter(this, peers), threads);
+        commands = new ShardCommands(this, handlers, peers, threads);
         services().add(commands);
         clock = new ClusterClock(wall, System::nanoTime);
         queueClock = new OffsetClock(clock);
@@ -158,6 +163,12 @@ public final class Shard implements AutoCloseable {
 
     public ShardCommands commands() {
         return commands;
+    }
+
+    /** Transfers the leadership, and completes when the node serves the shard or has failed to. */
+    public CompletableFuture<LeadershipTransferResponse> transferLeadership(String node) {
+        return commands.execute(
+                Call.of(AdminCommands.TRANSFER, new NodeRequest(node)).withTimeout(ShardCommands.LEADER_MAX));
     }
 
     /** Returns the endpoint of this replica. */

@@ -1,62 +1,55 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.shard;
 
+import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerRejectedException;
 import io.quorummq.replication.peer.PeerService;
 import java.io.IOException;
-import java.util.Map;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The peer service for the administrative requests to one shard. A command runs either on the replica that receives it
- * or on the shard's leader.
+ * The peer service for the commands to one shard. It executes a command, or forwards it at most once if it needs the
+ * leader.
  */
 public final class ShardCommands implements PeerService {
+    /** The argument that marks a forwarded request. */
+    static final String FORWARDED = "handedOn";
+
+    /** How long a follower waits for the leader's response. */
+    static final Duration LEADER_MAX = Duration.ofMinutes(5);
+
     private static final Logger LOG = LoggerFactory.getLogger(ShardCommands.class);
 
-    private final LeaderRequestRouter leader;
+    private final Shard shard;
+    private final Handlers handlers;
+    private final PeerClient peers;
     private final Executor threads;
-    private final Map<String, ReplicaHandler> handlers = new ConcurrentHashMap<>();
 
-    /** Executes a command on any replica. A {@link PeerRejectedException} means that it had no effect. */
-    public interface ReplicaHandler {
-        CompletableFuture<byte[]> perform(ClusterRequest request) throws PeerRejectedException, IOException;
+    /** Finds the node's handler of a command by the command's name. */
+    public interface Handlers {
+        Optional<CommandHandler<?, ?>> find(String command);
     }
 
-    /** Executes a command on the serving leader. A {@link PeerRejectedException} means that it had no effect. */
-    public interface LeaderHandler {
-        CompletableFuture<byte[]> perform(ClusterRequest request, LeaderBrokerLifecycle.LeaderContext serving)
-                throws PeerRejectedException, IOException;
-    }
-
-    ShardCommands(LeaderRequestRouter leader, Executor threads) {
-        this.leader = leader;
+    ShardCommands(Shard shard, Handlers handlers, PeerClient peers, Executor threads) {
+        this.shard = shard;
+        this.handlers = handlers;
+        this.peers = peers;
         this.threads = threads;
     }
 
-    /** Registers a command that the receiving replica executes. */
-    public void onReplica(String command, ReplicaHandler handler) {
-        if (handlers.putIfAbsent(command, handler) != null) {
-            throw new IllegalStateException("command " + command + " is already registered");
-        }
+    /** Executes a command on another thread, as if it had arrived on the peer port. */
+    public <R> CompletableFuture<R> execute(Call<R> call) {
+        return call.executeWith(this::execute);
     }
 
-    /** Registers a command that a follower forwards to the leader. */
-    public void onLeader(String command, LeaderHandler handler) {
-        onReplica(command, request -> leader.call(request, serving -> handler.perform(request, serving)));
-    }
-
-    /** Returns the router that executes requests on this shard's leader. */
-    public LeaderRequestRouter leader() {
-        return leader;
-    }
-
-    /** Executes a request on another thread, as if it had arrived on the peer port. */
+    /** Works like {@link #execute(Call)}, without a timeout and without decoding the response. */
     public CompletableFuture<byte[]> execute(ClusterRequest request) {
         return CompletableFuture.completedFuture(request.bytes()).thenComposeAsync(this::call, threads);
     }
@@ -74,10 +67,12 @@ public final class ShardCommands implements PeerService {
         } catch (IllegalArgumentException e) {
             return reject("invalid cluster request: " + e.getMessage());
         }
-        ClusterAudit.log(request);
-        var handler = handlers.get(request.command());
+        var handler = handlers.find(request.command())
+                .filter(found -> found.type().target().includes(shard.number()));
         try {
-            return handler == null ? reject("unknown command '" + request.command() + "'") : handler.perform(request);
+            return handler.isEmpty()
+                    ? reject("unknown command '" + request.command() + "'")
+                    : perform(handler.get(), request);
         } catch (PeerRejectedException e) {
             return CompletableFuture.failedFuture(e);
         } catch (IllegalArgumentException e) {
@@ -86,6 +81,31 @@ public final class ShardCommands implements PeerService {
             LOG.warn("{} failed", request, e);
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    private CompletableFuture<byte[]> perform(CommandHandler<?, ?> handler, ClusterRequest request)
+            throws PeerRejectedException, IOException {
+        ClusterAudit.log(handler.type(), request);
+        if (!handler.type().target().isLeader()) {
+            return handler.perform(new CommandContext(shard, request, null));
+        }
+        var serving = shard.serving();
+        return serving.isPresent()
+                ? handler.perform(new CommandContext(shard, request, serving.get()))
+                : forward(request);
+    }
+
+    private CompletableFuture<byte[]> forward(ClusterRequest request) {
+        var leader = shard.otherLeader();
+        if (leader.isEmpty() || request.arguments().containsKey(FORWARDED)) {
+            return reject((shard.number() == 0 ? "the cluster" : "shard " + shard.name())
+                    + " currently has no leader: try again in a moment");
+        }
+        return peers.call(
+                leader.get().peerAddress(),
+                ClusterRequest.SERVICE,
+                request.with(FORWARDED, "true").bytes(),
+                LEADER_MAX);
     }
 
     private static CompletableFuture<byte[]> reject(String reason) {

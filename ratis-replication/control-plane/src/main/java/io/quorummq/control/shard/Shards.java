@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.shard;
 
-import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.Call;
+import io.quorummq.control.protocol.LeadershipTransferResponse;
 import io.quorummq.replication.peer.PeerRejectedException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -10,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** The shards that this node knows, with or without a replica. Shards are added in the order of their numbers and never removed. */
 public final class Shards {
@@ -56,10 +58,19 @@ public final class Shards {
         return (int) shards.stream().filter(Shard::hasReplica).count();
     }
 
-    /** Executes an administrative request for a shard on this node, which forwards it to the leader if necessary. */
-    public CompletableFuture<byte[]> execute(int number, ClusterRequest request) {
+    /** Executes a command for a shard on this node, which forwards it to the leader if necessary. */
+    public <R> CompletableFuture<R> execute(int number, Call<R> call) {
+        return onShard(number, shard -> shard.commands().execute(call));
+    }
+
+    /** Works like {@link Shard#transferLeadership}. */
+    public CompletableFuture<LeadershipTransferResponse> transferLeadership(int number, String node) {
+        return onShard(number, shard -> shard.transferLeadership(node));
+    }
+
+    private <R> CompletableFuture<R> onShard(int number, Function<Shard, CompletableFuture<R>> action) {
         return find(number)
-                .map(shard -> shard.commands().execute(request))
+                .map(action)
                 .orElseGet(() -> CompletableFuture.failedFuture(new PeerRejectedException(
                         "this node does not know shard " + number + " yet: try again in a moment")));
     }

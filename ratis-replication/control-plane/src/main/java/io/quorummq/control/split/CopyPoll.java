@@ -2,12 +2,11 @@
 package io.quorummq.control.split;
 
 import io.quorummq.control.layout.ShardSplit;
-import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.SplitCopyReport;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.peer.PeerClient;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +18,6 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Collects the reports on the copies for one split, without ever waiting for a node that does not respond. */
 final class CopyPoll {
-    private static final Duration RESPONSE_MAX = Duration.ofSeconds(2);
 
     private final ShardSplit split;
     private final PeerClient peers;
@@ -34,9 +32,8 @@ final class CopyPoll {
 
     /** Asks one node for its report. */
     static CompletableFuture<SplitCopyReport> ask(PeerClient peers, Member node, ShardSplit split) {
-        var request = ClusterRequest.of(NodeCopies.REPORT).with(NodeCopies.NUMBER, Long.toString(split.number()));
-        return peers.call(node.peerAddress(), ClusterRequest.SERVICE, request.bytes(), RESPONSE_MAX)
-                .thenApply(SplitCopyReport::parse);
+        return Call.of(NodeCopies.REPORT, new NodeCopies.CopyRequest(split.number()))
+                .sendTo(peers, node.peerAddress());
     }
 
     /** Asks every node again, except those whose response is still outstanding. */

@@ -4,9 +4,10 @@ package io.quorummq.control.split;
 import io.quorummq.control.layout.Layout;
 import io.quorummq.control.layout.ReplicatedLayout;
 import io.quorummq.control.layout.ShardSplit;
-import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.CommandType;
 import io.quorummq.control.protocol.SplitCopyReport;
 import io.quorummq.control.protocol.SplitStep;
+import io.quorummq.control.protocol.Target;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.replication.consensus.RaftMember;
@@ -14,8 +15,8 @@ import io.quorummq.replication.installation.DiskSpace;
 import io.quorummq.replication.peer.PeerRejectedException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
@@ -23,14 +24,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates this node's copy for the split that the layout names, hands it to the new replica, and deletes leftovers. */
 final class NodeCopies implements AutoCloseable {
-    /** Requests the report on a node's copy. Takes {@value #NUMBER}. */
-    static final String REPORT = "split-copy";
 
-    /** Requests the size of the copy for the split in {@value #PLAN}, and is rejected if the disk has no room for it. */
-    static final String ESTIMATE = "split-estimate";
+    /** Requests the report on a node's copy. */
+    static final CommandType<CopyRequest, SplitCopyReport> REPORT = CommandType.reading(
+            "split-copy", Target.NODE, CopyRequest.class, SplitCopyReport.class, Duration.ofSeconds(2));
 
-    static final String NUMBER = "number";
-    static final String PLAN = "plan";
+    /** Requests the size of the copy, and is rejected if the disk has no room for it. */
+    static final CommandType<PlanRequest, SplitCopyReport> ESTIMATE = CommandType.reading(
+            "split-estimate", Target.NODE, PlanRequest.class, SplitCopyReport.class, Duration.ofSeconds(10));
 
     /** The room for the new shard's Raft log and first journal files. */
     private static final long NEW_SHARD_BYTES = 64 << 20;
@@ -51,6 +52,12 @@ final class NodeCopies implements AutoCloseable {
     private volatile @Nullable LocalCopy current;
     private volatile boolean isClosed;
     private long restUntil;
+
+    /** Gives the number of a split. */
+    record CopyRequest(long number) {}
+
+    /** Holds the text of a split that has not begun. */
+    record PlanRequest(String plan) {}
 
     NodeCopies(
             String node, Shards shards, ReplicatedLayout layout, Path data, DiskSpace space, LongSupplier nanoTicker) {
@@ -146,17 +153,14 @@ final class NodeCopies implements AutoCloseable {
         }
     }
 
-    CompletableFuture<byte[]> report(ClusterRequest request) throws PeerRejectedException {
-        var number = Long.parseLong(request.argument(NUMBER));
-        var report = Optional.ofNullable(current)
+    SplitCopyReport report(long number) throws PeerRejectedException {
+        return Optional.ofNullable(current)
                 .filter(copy -> copy.splitNumber() == number)
                 .flatMap(LocalCopy::report)
                 .orElseThrow(() -> new PeerRejectedException("node " + node + " is not copying for split " + number));
-        return CompletableFuture.completedFuture(report.bytes());
     }
 
-    CompletableFuture<byte[]> estimate(ClusterRequest request) throws PeerRejectedException {
-        var split = ShardSplit.parse(request.argument(PLAN));
+    SplitCopyReport estimate(ShardSplit split) throws PeerRejectedException {
         var number = split.source();
         var bytes = shards.find(number)
                 .flatMap(shard -> bytesToCopy(shard, split))
@@ -167,7 +171,7 @@ final class NodeCopies implements AutoCloseable {
                     "its disk has no room: the new shard needs " + ((bytes + NEW_SHARD_BYTES) >> 20) + " MB, and "
                             + (room >> 20) + " MB can be written before producers are rejected");
         }
-        return CompletableFuture.completedFuture(new SplitCopyReport(node, 0, bytes, false, "", "").bytes());
+        return new SplitCopyReport(node, 0, bytes, false, "", "");
     }
 
     private static Optional<Long> bytesToCopy(Shard source, ShardSplit split) {

@@ -9,12 +9,18 @@ import io.quorummq.control.layout.ShardSplit.Trigger;
 import io.quorummq.control.placement.FounderProvider;
 import io.quorummq.control.placement.NewShardCheck;
 import io.quorummq.control.placement.NewShardRules;
-import io.quorummq.control.protocol.ClusterRequest;
-import io.quorummq.control.protocol.Json;
+import io.quorummq.control.protocol.AdminCommands;
+import io.quorummq.control.protocol.AdminRequests.SplitRequest;
+import io.quorummq.control.protocol.Call;
+import io.quorummq.control.protocol.CommandType;
+import io.quorummq.control.protocol.Empty;
 import io.quorummq.control.protocol.SplitCopyReport;
 import io.quorummq.control.protocol.SplitStatus;
 import io.quorummq.control.protocol.SplitStep;
-import io.quorummq.control.shard.Shard;
+import io.quorummq.control.protocol.Target;
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.shard.CommandContext;
+import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.LineSanitizer;
@@ -28,7 +34,6 @@ import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerRejectedException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -44,43 +49,40 @@ public record SplitCommandHandler(
         NewShardCheck newShardCheck,
         FounderProvider founderProvider,
         MetadataPropagation propagation,
-        PeerClient peers) {
+        PeerClient peers)
+        implements NodeService {
     private static final Logger LOG = LoggerFactory.getLogger(SplitCommandHandler.class);
 
-    /** Asks a shard's leader whether the split in the argument {@link NodeCopies#PLAN} is possible. */
-    private static final String CHECK = "split-check";
+    /** Is rejected if the source shard's leader finds the split impossible. */
+    private static final CommandType<NodeCopies.PlanRequest, Empty> CHECK = CommandType.reading(
+            "split-check", Target.SHARD_LEADER, NodeCopies.PlanRequest.class, Empty.class, Duration.ofMinutes(5));
 
-    private static final Duration ESTIMATE_MAX = Duration.ofSeconds(10);
     private static final int SHOWN_CHARACTERS_MAX = 80;
     private static final int BOUND_CHARACTERS_MAX = 256;
 
-    /** Registers the commands. Must be called before the node starts. */
-    public void register() {
-        var commands = shards.metadata().commands();
-        commands.onLeader(ClusterRequest.SHARD_SPLIT, (request, serving) -> split(request, serving.files()));
-        commands.onReplica(ClusterRequest.SHARD_SPLIT_STATUS, request -> status());
-        shards.forEachCurrentAndFuture(SplitCommandHandler::registerCheck);
+    @Override
+    public List<CommandHandler<?, ?>> commands() {
+        return List.of(
+                CommandHandler.of(AdminCommands.SHARD_SPLIT, (request, context) -> split(request, context.files())),
+                CommandHandler.of(AdminCommands.SHARD_SPLIT_STATUS, (request, context) -> status()),
+                CommandHandler.immediate(CHECK, SplitCommandHandler::checkSource));
     }
 
-    private static void registerCheck(Shard shard) {
-        shard.commands().onLeader(CHECK, (request, serving) -> {
-            var split = ShardSplit.parse(request.argument(NodeCopies.PLAN));
-            var obstacle = SourcePreparation.obstacle(split, shard, serving);
-            if (obstacle.isPresent()) {
-                throw new PeerRejectedException(obstacle.get());
-            }
-            return CompletableFuture.completedFuture(Json.bytes(Map.of()));
-        });
+    private static Empty checkSource(NodeCopies.PlanRequest request, CommandContext context)
+            throws PeerRejectedException {
+        var obstacle = SourcePreparation.obstacle(ShardSplit.parse(request.plan()), context.shard(), context.leader());
+        if (obstacle.isPresent()) {
+            throw new PeerRejectedException(obstacle.get());
+        }
+        return Empty.INSTANCE;
     }
 
-    private CompletableFuture<byte[]> split(ClusterRequest request, LeaderFiles files) throws PeerRejectedException {
-        var arguments = request.arguments();
+    private CompletableFuture<SplitStatus> split(SplitRequest request, LeaderFiles files) throws PeerRejectedException {
         var subject = new Subject(
-                tenantIn(request),
-                Optional.ofNullable(arguments.get(ClusterRequest.RANGE)).map(NameRange::parse),
-                arguments.containsKey(ClusterRequest.CONFIRMED) ? Trigger.CONFIRMED : Trigger.MANUAL);
-        return start(subject, arguments.containsKey(ClusterRequest.DRY_RUN), files)
-                .thenApply(SplitStatus::bytes);
+                checkedTenant(request.tenant()),
+                Optional.ofNullable(request.range()).map(NameRange::parse),
+                request.isConfirmed() ? Trigger.CONFIRMED : Trigger.MANUAL);
+        return start(subject, request.isDryRun(), files);
     }
 
     /**
@@ -115,7 +117,7 @@ public record SplitCommandHandler(
     }
 
     private CompletableFuture<List<SplitCopyReport>> check(ShardSplit split) {
-        return shards.execute(split.source(), ClusterRequest.of(CHECK).with(NodeCopies.PLAN, split.text()))
+        return shards.execute(split.source(), Call.of(CHECK, new NodeCopies.PlanRequest(split.text())))
                 .thenCompose(possible -> estimate(split))
                 .thenCompose(copies ->
                         newShardCheck.check(split.target(), split.founders()).thenApply(free -> copies));
@@ -156,8 +158,7 @@ public record SplitCommandHandler(
         }
     }
 
-    private static TenantName tenantIn(ClusterRequest request) throws PeerRejectedException {
-        var name = request.argument(ClusterRequest.TENANT);
+    private static TenantName checkedTenant(String name) throws PeerRejectedException {
         if (!TenantName.isValid(name)) {
             throw new PeerRejectedException("tenant is '" + LineSanitizer.of(name, SHOWN_CHARACTERS_MAX)
                     + "'; allowed: a tenant that 'quorummq tenant list' shows");
@@ -166,20 +167,19 @@ public record SplitCommandHandler(
     }
 
     private CompletableFuture<List<SplitCopyReport>> estimate(ShardSplit split) {
-        var request = ClusterRequest.of(NodeCopies.ESTIMATE).with(NodeCopies.PLAN, split.text());
+        var call = Call.of(NodeCopies.ESTIMATE, new NodeCopies.PlanRequest(split.text()));
         return Futures.allOf(
-                split.founders().stream().map(node -> estimate(node, request)).toList());
+                split.founders().stream().map(node -> estimate(node, call)).toList());
     }
 
-    private CompletableFuture<SplitCopyReport> estimate(Member node, ClusterRequest request) {
-        return peers.call(node.peerAddress(), ClusterRequest.SERVICE, request.bytes(), ESTIMATE_MAX)
-                .thenApply(SplitCopyReport::parse)
+    private CompletableFuture<SplitCopyReport> estimate(Member node, Call<SplitCopyReport> call) {
+        return call.sendTo(peers, node.peerAddress())
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         new PeerRejectedException("node " + node.label() + " cannot take part in the split: "
                                 + FutureFailure.cause(failure).getMessage())));
     }
 
-    private CompletableFuture<byte[]> status() throws PeerRejectedException {
+    private CompletableFuture<SplitStatus> status() throws PeerRejectedException {
         var split = layout.current()
                 .lastSplit()
                 .orElseThrow(() -> new PeerRejectedException("this node knows of no shard split"));
@@ -189,10 +189,9 @@ public record SplitCommandHandler(
                                 .handle((report, failure) -> Optional.ofNullable(report)))
                         .toList())
                 .thenApply(reports -> statusOf(
-                                split,
-                                stepOf(split),
-                                reports.stream().flatMap(Optional::stream).toList())
-                        .bytes());
+                        split,
+                        stepOf(split),
+                        reports.stream().flatMap(Optional::stream).toList()));
     }
 
     /** Returns the state of the cluster's last split, without asking other nodes. */

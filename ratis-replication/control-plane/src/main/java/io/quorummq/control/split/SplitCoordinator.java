@@ -5,20 +5,20 @@ import io.quorummq.control.layout.Layout;
 import io.quorummq.control.layout.ReplicatedLayout;
 import io.quorummq.control.layout.ShardSplit;
 import io.quorummq.control.placement.tenant.TenantPlacement;
-import io.quorummq.control.protocol.ClusterRequest;
-import io.quorummq.control.protocol.Json;
+import io.quorummq.control.protocol.Call;
+import io.quorummq.control.protocol.CommandType;
+import io.quorummq.control.protocol.Empty;
 import io.quorummq.control.protocol.SplitStep;
-import io.quorummq.control.shard.ShardCommands;
+import io.quorummq.control.protocol.Target;
+import io.quorummq.control.shard.CommandContext;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.replication.peer.PeerRejectedException;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,47 +28,51 @@ import org.slf4j.LoggerFactory;
  */
 final class SplitCoordinator {
     private static final Logger LOG = LoggerFactory.getLogger(SplitCoordinator.class);
-    private static final String DECIDED = "split-decided";
-    private static final String FINISHED = "split-finished";
-    private static final String SPLIT = "split";
-    private static final String HASH = "hash";
-    private static final Duration RESPONSE_MAX = Duration.ofSeconds(3);
+
+    static final CommandType<DecidedRequest, Empty> DECIDED = CommandType.writing(
+            "split-decided", Target.METADATA_LEADER, DecidedRequest.class, Empty.class, Duration.ofSeconds(3));
+
+    static final CommandType<FinishedRequest, Empty> FINISHED = CommandType.writing(
+            "split-finished", Target.METADATA_LEADER, FinishedRequest.class, Empty.class, Duration.ofSeconds(3));
 
     private final Shards shards;
     private final ReplicatedLayout layout;
-    private CompletableFuture<byte[]> report = CompletableFuture.completedFuture(new byte[0]);
+    private CompletableFuture<Empty> report = CompletableFuture.completedFuture(Empty.INSTANCE);
+
+    record DecidedRequest(String split, String hash) {}
+
+    record FinishedRequest(String split) {}
 
     SplitCoordinator(Shards shards, ReplicatedLayout layout) {
         this.shards = shards;
         this.layout = layout;
     }
 
-    /** Registers the commands on shard 0. */
-    void register(ShardCommands commands) {
-        commands.onLeader(DECIDED, (request, serving) -> {
-            var split = ShardSplit.parse(request.argument(SPLIT));
-            var hash = request.argument(HASH);
-            return respond(layout.update(serving.files(), before -> following(before, split, hash)));
-        });
-        commands.onLeader(FINISHED, (request, serving) -> {
-            var split = ShardSplit.parse(request.argument(SPLIT));
-            // If the source is a data shard, shard 0's record of the tenant still names it.
-            return respond(TenantPlacement.reconcile(shards, split.tenant())
-                    .thenCompose(reconciled -> layout.update(
-                            serving.files(),
-                            before -> before.lastSplit().equals(Optional.of(split))
-                                    ? before.withSplit(split.at(SplitStep.FINISHED))
-                                    : before)));
-        });
+    /** Records on shard 0's leader what the source shard has decided. */
+    CompletableFuture<Empty> recordDecision(DecidedRequest request, CommandContext context) {
+        var split = ShardSplit.parse(request.split());
+        return respond(layout.update(context.files(), before -> following(before, split, request.hash())));
     }
 
-    private static CompletableFuture<byte[]> respond(CompletableFuture<Layout> update) {
+    /** Records on shard 0's leader that both sides have deleted the other's data. */
+    CompletableFuture<Empty> recordEnd(FinishedRequest request, CommandContext context) {
+        var split = ShardSplit.parse(request.split());
+        // If the source is a data shard, shard 0's record of the tenant still names it.
+        return respond(TenantPlacement.reconcile(shards, split.tenant())
+                .thenCompose(reconciled -> layout.update(
+                        context.files(),
+                        before -> before.lastSplit().equals(Optional.of(split))
+                                ? before.withSplit(split.at(SplitStep.FINISHED))
+                                : before)));
+    }
+
+    private static CompletableFuture<Empty> respond(CompletableFuture<Layout> update) {
         return update.handle((updated, failure) -> {
             if (failure != null) {
                 throw new CompletionException(
                         new PeerRejectedException(FutureFailure.cause(failure).toString()));
             }
-            return Json.bytes(Map.of());
+            return Empty.INSTANCE;
         });
     }
 
@@ -79,19 +83,19 @@ final class SplitCoordinator {
             return;
         }
         if (split.step() == SplitStep.COPYING && source.get().step() != SplitStep.PREPARED) {
-            send(ClusterRequest.of(DECIDED)
-                    .with(SPLIT, source.get().split().text())
-                    .with(HASH, source.get().hash()));
+            send(Call.of(
+                    DECIDED,
+                    new DecidedRequest(source.get().split().text(), source.get().hash())));
         } else if (isFinished(source) && isFinished(recordOf(shards, split.target(), split))) {
-            send(ClusterRequest.of(FINISHED).with(SPLIT, split.text()));
+            send(Call.of(FINISHED, new FinishedRequest(split.text())));
         }
     }
 
-    private void send(ClusterRequest request) {
-        report = shards.execute(0, request).orTimeout(RESPONSE_MAX.toMillis(), TimeUnit.MILLISECONDS);
+    private void send(Call<Empty> call) {
+        report = shards.execute(0, call);
         BackgroundTasks.whenDone(report, (response, failure) -> {
             if (failure != null) {
-                LOG.debug("{} failed and will be retried", request, failure);
+                LOG.debug("{} failed and will be retried", call.request(), failure);
             }
         });
     }

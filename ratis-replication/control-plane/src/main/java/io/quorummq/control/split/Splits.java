@@ -1,9 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.split;
 
+import io.quorummq.control.backup.BackupProgress;
 import io.quorummq.control.layout.ReplicatedLayout;
 import io.quorummq.control.layout.ShardSplit;
+import io.quorummq.control.protocol.SplitCopyReport;
 import io.quorummq.control.protocol.SplitStep;
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.service.PeriodicTask;
+import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.replication.identity.RetrySleeper;
@@ -13,7 +18,7 @@ import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerRejectedException;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.function.BooleanSupplier;
+import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,7 +37,7 @@ import org.slf4j.LoggerFactory;
  *   <li>The leader of each side deletes the other side's data before it starts an engine.
  * </ol>
  */
-public final class Splits implements AutoCloseable {
+public final class Splits implements NodeService {
     private static final Logger LOG = LoggerFactory.getLogger(Splits.class);
 
     private final Shards shards;
@@ -45,7 +50,8 @@ public final class Splits implements AutoCloseable {
     private final SplitCoordinator coordinator;
     private final SplitLoop copying;
     private final SplitLoop coordinating = new SplitLoop("split-coordinator", this::coordinate);
-    private volatile Runnable openNewShards = () -> {};
+    private final BackupProgress backup;
+    private final Runnable openNewShards;
     private volatile boolean mayHaveCopies = true;
     private @Nullable SourcePreparation preparation;
 
@@ -54,6 +60,7 @@ public final class Splits implements AutoCloseable {
      *
      * @param node the label of this node
      * @param data the node's data directory
+     * @param openNewShards opens this node's replicas of the shards that the layout has gained, in the background
      */
     public Splits(
             String node,
@@ -63,7 +70,11 @@ public final class Splits implements AutoCloseable {
             Path data,
             DiskSpace space,
             int journalFileBytes,
+            BackupProgress backup,
+            Runnable openNewShards,
             LongSupplier nanoTicker) {
+        this.backup = backup;
+        this.openNewShards = openNewShards;
         this.shards = shards;
         this.layout = layout;
         this.peers = peers;
@@ -75,29 +86,31 @@ public final class Splits implements AutoCloseable {
         copying = new SplitLoop("split-copy", this::copy);
     }
 
-    /**
-     * Registers the commands on shard 0.
-     *
-     * @param opener opens this node's replicas of the shards that the layout has gained, in the background
-     * @param isBackingUp tells whether this node is writing a backup
-     */
-    public void register(Runnable opener, BooleanSupplier isBackingUp) {
-        openNewShards = opener;
-        var commands = shards.metadata().commands();
-        coordinator.register(commands);
-        commands.onReplica(NodeCopies.ESTIMATE, request -> {
-            if (isBackingUp.getAsBoolean()) {
-                throw new PeerRejectedException("it is writing a backup; try again when that has finished");
-            }
-            return copies.estimate(request);
-        });
-        commands.onReplica(NodeCopies.REPORT, request -> {
-            check();
-            return copies.report(request);
-        });
+    @Override
+    public List<CommandHandler<?, ?>> commands() {
+        return List.of(
+                CommandHandler.of(SplitCoordinator.DECIDED, coordinator::recordDecision),
+                CommandHandler.of(SplitCoordinator.FINISHED, coordinator::recordEnd),
+                CommandHandler.immediate(NodeCopies.ESTIMATE, (request, context) -> estimate(request)),
+                CommandHandler.immediate(NodeCopies.REPORT, (request, context) -> {
+                    check();
+                    return copies.report(request.number());
+                }));
     }
 
-    /** Starts working on a split that has begun, and on the leftovers of earlier ones. Must be called periodically. */
+    private SplitCopyReport estimate(NodeCopies.PlanRequest request) throws PeerRejectedException {
+        if (backup.isAdvancing()) {
+            throw new PeerRejectedException("it is writing a backup; try again when that has finished");
+        }
+        return copies.estimate(ShardSplit.parse(request.plan()));
+    }
+
+    @Override
+    public List<PeriodicTask> periodicTasks() {
+        return List.of(new PeriodicTask("continue a shard split", this::check));
+    }
+
+    /** Starts working on a split that has begun, and on the leftovers of earlier ones. */
     public void check() {
         var now = layout.current();
         if (now.runningSplit().isPresent()) {

@@ -3,13 +3,16 @@ package io.quorummq.control.status;
 
 import io.quorummq.control.layout.Layout;
 import io.quorummq.control.layout.ReplicatedLayout;
-import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.AdminCommands;
+import io.quorummq.control.protocol.AdminRequests.StatusRequest;
+import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.control.protocol.ShardListing;
 import io.quorummq.control.protocol.SplitStatus;
 import io.quorummq.control.protocol.VerifyReport;
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shard;
-import io.quorummq.control.shard.ShardCommands;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.thread.Futures;
@@ -20,49 +23,62 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /** Combines the status and the verification reports of all shards into those of the cluster. */
-public final class ClusterReports {
+public final class ClusterReports implements NodeService {
     private static final Duration LEADER_STATUS_MAX = Duration.ofSeconds(4);
+    private static final Call<ClusterStatus> STATUS = Call.of(AdminCommands.STATUS, new StatusRequest(false));
 
     private final String self;
     private final Shards shards;
     private final ReplicatedLayout layout;
-    private final ClusterStatusCollector metadataStatus;
-    private final ReplicaVerifier metadataVerifier;
+    private final Function<Shard, ClusterStatusCollector> collectors;
+    private final ReplicaVerifier verifier;
+    private final Supplier<Optional<SplitStatus>> lastSplit;
     private final PeerClient peers;
 
-    /** Creates the reports, given the components that report on shard 0. */
+    /**
+     * Creates the reports.
+     *
+     * @param collectors returns the component that collects the status of a shard
+     */
     public ClusterReports(
             String self,
             Shards shards,
             ReplicatedLayout layout,
-            ClusterStatusCollector metadataStatus,
-            ReplicaVerifier metadataVerifier,
+            Function<Shard, ClusterStatusCollector> collectors,
+            ReplicaVerifier verifier,
+            Supplier<Optional<SplitStatus>> lastSplit,
             PeerClient peers) {
-        this.peers = peers;
         this.self = self;
         this.shards = shards;
         this.layout = layout;
-        this.metadataStatus = metadataStatus;
-        this.metadataVerifier = metadataVerifier;
+        this.collectors = collectors;
+        this.verifier = verifier;
+        this.lastSplit = lastSplit;
+        this.peers = peers;
     }
 
-    /** Registers the commands on shard 0. */
-    public void register(ShardCommands commands, Supplier<Optional<SplitStatus>> lastSplit) {
-        commands.onReplica(
-                ClusterRequest.STATUS,
-                request -> ClusterStatusCollector.isLocalStatusRequest(request)
-                        ? metadataStatus.of(request)
-                        : status().thenApply(ClusterStatus::bytes));
-        commands.onReplica(
-                ClusterRequest.SHARD_LIST,
-                request -> status().thenApply(
-                                status -> listing(status, lastSplit.get().orElse(null))));
-        commands.onLeader(ClusterRequest.VERIFY, (request, serving) -> verify());
+    /** Shard 0 responds for the whole cluster, and a data shard for itself. */
+    @Override
+    public List<CommandHandler<?, ?>> commands() {
+        return List.of(
+                CommandHandler.of(AdminCommands.STATUS, (request, context) -> status(request, context.shard())),
+                CommandHandler.of(AdminCommands.SHARD_LIST, (request, context) -> status().thenApply(this::listing)),
+                CommandHandler.of(
+                        AdminCommands.VERIFY,
+                        (request, context) ->
+                                context.shard().number() == 0 ? verify() : verifier.verify(context.shard())));
+    }
+
+    private CompletableFuture<ClusterStatus> status(StatusRequest request, Shard shard) {
+        if (request.isOwn()) {
+            return CompletableFuture.completedFuture(collectors.apply(shard).own());
+        }
+        return shard.number() == 0 ? status() : collectors.apply(shard).collect();
     }
 
     /** Queries every replica of every shard. */
@@ -70,7 +86,7 @@ public final class ClusterReports {
         var now = layout.current();
         var others =
                 IntStream.range(1, now.shardCount()).mapToObj(this::statusOf).toList();
-        return metadataStatus.collect().thenCombine(Futures.allOf(others), (first, rest) -> {
+        return collectors.apply(shards.metadata()).collect().thenCombine(Futures.allOf(others), (first, rest) -> {
             var all = new ArrayList<>(first.shards());
             rest.forEach(
                     shard -> all.add(shard.withTenants(now.tenantsOn(all.size()).size())));
@@ -80,22 +96,18 @@ public final class ClusterReports {
 
     private CompletableFuture<ClusterStatus.ShardStatus> statusOf(int shard) {
         return statusFromLeader(shard)
-                .exceptionallyCompose(notAsked -> execute(shard, ClusterRequest.STATUS))
-                .thenApply(response -> withoutAbsentReplica(
-                        shard, ClusterStatus.parse(response).shards().get(0)))
+                .exceptionallyCompose(notAsked -> shards.execute(shard, STATUS))
+                .thenApply(response ->
+                        withoutAbsentReplica(shard, response.shards().get(0)))
                 .exceptionally(failure -> new ClusterStatus.ShardStatus(Integer.toString(shard), null, 0, List.of()));
     }
 
     /** Asks the leader if this node has no voting replica, and so does not know the members. Fails otherwise. */
-    private CompletableFuture<byte[]> statusFromLeader(int number) {
+    private CompletableFuture<ClusterStatus> statusFromLeader(int number) {
         return shards.find(number)
                 .filter(shard -> shard.voterView().isEmpty())
                 .flatMap(Shard::reportedLeader)
-                .map(leader -> peers.call(
-                        leader.peerAddress(),
-                        ClusterRequest.SERVICE,
-                        ClusterRequest.of(ClusterRequest.STATUS).bytes(),
-                        LEADER_STATUS_MAX))
+                .map(leader -> STATUS.withTimeout(LEADER_STATUS_MAX).sendTo(peers, leader.peerAddress()))
                 .orElseGet(() -> CompletableFuture.failedFuture(new PeerRejectedException("the leader was not asked")));
     }
 
@@ -109,29 +121,28 @@ public final class ClusterReports {
         return new ClusterStatus.ShardStatus(status.shard(), status.leader(), status.term(), replicas);
     }
 
-    private byte[] listing(ClusterStatus status, @Nullable SplitStatus split) {
+    private ShardListing listing(ClusterStatus status) {
         var now = layout.current();
         return new ShardListing(
-                        status.shards().stream()
-                                .map(shard -> {
-                                    var number = Integer.parseInt(shard.shard());
-                                    var upToDate = shard.replicas().stream()
-                                            .filter(ClusterStatus.ReplicaStatus::isUpToDate)
-                                            .count();
-                                    var tenants = now.tenantsOn(number).stream()
-                                            .map(TenantName::value)
-                                            .toList();
-                                    return new ShardListing.Entry(
-                                            number,
-                                            shard.leader(),
-                                            shard.replicas().size(),
-                                            (int) upToDate,
-                                            tenants,
-                                            rangesOn(number, now));
-                                })
-                                .toList(),
-                        split)
-                .bytes();
+                status.shards().stream()
+                        .map(shard -> {
+                            var number = Integer.parseInt(shard.shard());
+                            var upToDate = shard.replicas().stream()
+                                    .filter(ClusterStatus.ReplicaStatus::isUpToDate)
+                                    .count();
+                            var tenants = now.tenantsOn(number).stream()
+                                    .map(TenantName::value)
+                                    .toList();
+                            return new ShardListing.Entry(
+                                    number,
+                                    shard.leader(),
+                                    shard.replicas().size(),
+                                    (int) upToDate,
+                                    tenants,
+                                    rangesOn(number, now));
+                        })
+                        .toList(),
+                lastSplit.get().orElse(null));
     }
 
     private static List<ShardListing.Range> rangesOn(int shard, Layout now) {
@@ -142,32 +153,24 @@ public final class ClusterReports {
                 .toList();
     }
 
-    private CompletableFuture<byte[]> verify() {
+    private CompletableFuture<VerifyReport> verify() {
         var reports = new ArrayList<CompletableFuture<VerifyReport>>();
-        reports.add(metadataVerifier.verify().thenApply(VerifyReport::parse));
+        reports.add(verifier.verify(shards.metadata()));
         IntStream.range(1, layout.current().shardCount()).mapToObj(this::verify).forEach(reports::add);
         return Futures.allOf(reports)
                 .thenApply(all -> new VerifyReport(
-                                all.stream().allMatch(VerifyReport::isAgreed),
-                                all.stream()
-                                        .flatMap(report -> report.shards().stream())
-                                        .toList())
-                        .bytes());
+                        all.stream().allMatch(VerifyReport::isAgreed),
+                        all.stream().flatMap(report -> report.shards().stream()).toList()));
     }
 
     /** A shard that cannot be verified counts as one whose replicas do not agree. */
     private CompletableFuture<VerifyReport> verify(int shard) {
-        return execute(shard, ClusterRequest.VERIFY)
-                .thenApply(VerifyReport::parse)
+        return shards.execute(shard, Call.of(AdminCommands.VERIFY))
                 .exceptionally(failure -> new VerifyReport(
                         false,
                         List.of(new VerifyReport.ShardReport(
                                 Integer.toString(shard),
                                 ClusterStatus.UNKNOWN,
                                 List.of(ReplicaVerifier.failureReport(self, failure))))));
-    }
-
-    private CompletableFuture<byte[]> execute(int shard, String command) {
-        return shards.execute(shard, ClusterRequest.of(command));
     }
 }

@@ -2,8 +2,10 @@
 package io.quorummq.control.status;
 
 import io.quorummq.control.metadata.LastLeaderRecord;
+import io.quorummq.control.protocol.AdminCommands;
+import io.quorummq.control.protocol.AdminRequests.StatusRequest;
+import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ClusterFeatureLevels;
-import io.quorummq.control.protocol.ClusterRequest;
 import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
 import io.quorummq.control.protocol.ClusterStatus.ShardStatus;
@@ -24,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 /** Collects the status of one shard by combining this node's own status with the status that each other member reports. */
 public final class ClusterStatusCollector {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
-    private static final String OWN = "own";
 
     private final UUID cluster;
     private final Supplier<LocalStatus> own;
@@ -59,19 +60,10 @@ public final class ClusterStatusCollector {
         this.peers = peers;
     }
 
-    /** Returns whether a status request asks for the receiving replica only. */
-    public static boolean isLocalStatusRequest(ClusterRequest request) {
-        return request.arguments().containsKey(OWN);
-    }
-
-    /** Responds to a status request for this shard. */
-    public CompletableFuture<byte[]> of(ClusterRequest request) {
-        if (isLocalStatusRequest(request)) {
-            var mine = own.get();
-            return CompletableFuture.completedFuture(
-                    status(mine, List.of(mine.replica()), mine.warnings()).bytes());
-        }
-        return collect().thenApply(ClusterStatus::bytes);
+    /** Returns the status of this node's replica only. */
+    ClusterStatus own() {
+        var mine = own.get();
+        return status(mine, List.of(mine.replica()), mine.warnings());
     }
 
     /** Queries every member and returns the combined status. */
@@ -83,18 +75,10 @@ public final class ClusterStatusCollector {
                 .thenApply(all -> combined(mine, answers));
     }
 
-    /** Creates a request for the status of the receiving node's replica only. */
-    public static ClusterRequest localStatusRequest() {
-        return ClusterRequest.of(ClusterRequest.STATUS).with(OWN, "true");
-    }
-
     private CompletableFuture<ClusterStatus> queryPeer(String shard, String label, Peer peer) {
-        return peers.call(
-                        peer.address(),
-                        ClusterRequest.SERVICE,
-                        localStatusRequest().bytes(),
-                        ANSWER_MAX)
-                .thenApply(ClusterStatus::parse)
+        return Call.of(AdminCommands.STATUS, new StatusRequest(true))
+                .withTimeout(ANSWER_MAX)
+                .sendTo(peers, peer.address())
                 .exceptionally(failure -> unreachableStatus(shard, label, peer, failure));
     }
 

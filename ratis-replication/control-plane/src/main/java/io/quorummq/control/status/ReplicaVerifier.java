@@ -1,10 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.status;
 
-import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.Call;
+import io.quorummq.control.protocol.CommandType;
+import io.quorummq.control.protocol.Target;
 import io.quorummq.control.protocol.VerifyReport;
 import io.quorummq.control.protocol.VerifyReport.ReplicaReport;
 import io.quorummq.control.protocol.VerifyReport.ShardReport;
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.core.thread.Futures;
@@ -19,54 +23,54 @@ import java.util.concurrent.TimeUnit;
  * Verifies that the replicas are identical. It compares their hashes at a common Raft log index, and each replica
  * scrubs its files for corruption.
  */
-public final class ReplicaVerifier {
-    /** The command that requests one node's report at a given log index. */
-    public static final String HASH = "hash";
+public final class ReplicaVerifier implements NodeService {
 
-    private static final String INDEX = "index";
     private static final Duration HASH_MAX = Duration.ofSeconds(60);
-    private static final Duration REPORT_MAX = Duration.ofMinutes(4);
+    /** Requests the report of one replica at a log index. */
+    private static final CommandType<HashRequest, VerifyReport> HASH =
+            CommandType.reading("hash", Target.REPLICA, HashRequest.class, VerifyReport.class, Duration.ofMinutes(4));
 
     private final String self;
-    private final Shard shard;
+
     private final PeerClient peers;
 
-    public ReplicaVerifier(String self, Shard shard, PeerClient peers) {
+    record HashRequest(long index) {}
+
+    public ReplicaVerifier(String self, PeerClient peers) {
         this.self = self;
-        this.shard = shard;
+
         this.peers = peers;
     }
 
+    @Override
+    public List<CommandHandler<?, ?>> commands() {
+        return List.of(CommandHandler.of(
+                HASH,
+                (request, context) -> localReport(context.shard(), request.index())
+                        .thenApply(report -> combined(context.shard(), request.index(), List.of(report)))));
+    }
+
     /** Collects the reports of all replicas at one log index. Must be called on the leader. */
-    public CompletableFuture<byte[]> verify() {
+    CompletableFuture<VerifyReport> verify(Shard shard) {
         return shard.raft().verify().thenCompose(position -> {
             var reports = shard.raft().membership().members().stream()
-                    .map(member -> report(member, position.index()))
+                    .map(member -> report(shard, member, position.index()))
                     .toList();
-            return Futures.allOf(reports)
-                    .thenApply(all -> combined(position.index(), all).bytes());
+            return Futures.allOf(reports).thenApply(all -> combined(shard, position.index(), all));
         });
     }
 
-    private CompletableFuture<ReplicaReport> report(Member member, long index) {
+    private CompletableFuture<ReplicaReport> report(Shard shard, Member member, long index) {
         if (member.label().equals(self)) {
-            return localReport(index);
+            return localReport(shard, index);
         }
-        var request = ClusterRequest.of(HASH).with(INDEX, Long.toString(index));
-        return peers.call(member.peerAddress(), ClusterRequest.SERVICE, request.bytes(), REPORT_MAX)
-                .thenApply(answer ->
-                        VerifyReport.parse(answer).shards().get(0).replicas().get(0))
+        return Call.of(HASH, new HashRequest(index))
+                .sendTo(peers, member.peerAddress())
+                .thenApply(answer -> answer.shards().get(0).replicas().get(0))
                 .exceptionally(failure -> failureReport(member.label(), failure));
     }
 
-    /** Returns this replica's report at the requested log index. */
-    public CompletableFuture<byte[]> hash(ClusterRequest request) {
-        var index = Long.parseLong(request.argument(INDEX));
-        return localReport(index)
-                .thenApply(report -> combined(index, List.of(report)).bytes());
-    }
-
-    private CompletableFuture<ReplicaReport> localReport(long index) {
+    private CompletableFuture<ReplicaReport> localReport(Shard shard, long index) {
         return shard.state()
                 .verification(index)
                 .orTimeout(HASH_MAX.toSeconds(), TimeUnit.SECONDS)
@@ -83,13 +87,13 @@ public final class ReplicaVerifier {
     }
 
     /** Returns the report of a replica that could not be verified. */
-    public static ReplicaReport failureReport(String label, Throwable failure) {
+    static ReplicaReport failureReport(String label, Throwable failure) {
         var cause = FutureFailure.cause(failure);
         var reason = cause.getMessage() == null ? cause.toString() : cause.getMessage();
         return new ReplicaReport(label, "", "no report: " + reason, List.of());
     }
 
-    private VerifyReport combined(long index, List<ReplicaReport> reports) {
+    private static VerifyReport combined(Shard shard, long index, List<ReplicaReport> reports) {
         var first = reports.get(0).hash();
         var agreed = reports.stream()
                 .allMatch(report -> !report.hash().isEmpty()

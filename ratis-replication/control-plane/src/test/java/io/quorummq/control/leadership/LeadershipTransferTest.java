@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
 import io.quorummq.control.protocol.ClusterStatus.ShardStatus;
+import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.control.protocol.LeadershipTransferResponse;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.peer.PeerRejectedException;
@@ -96,7 +97,7 @@ final class LeadershipTransferTest {
                 0.0,
                 state,
                 1);
-        answers.add(new ClusterStatus("c", List.of(new ShardStatus("0", leader, 3, List.of(replica))), List.of(), 1)
-                .bytes());
+        answers.add(JsonCodec.bytes(
+                new ClusterStatus("c", List.of(new ShardStatus("0", leader, 3, List.of(replica))), List.of(), 1)));
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorummq.control.layout.Layout;
 import io.quorummq.control.layout.ReplicaMove;
 import io.quorummq.control.placement.planner.ClusterState;
+import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.control.protocol.NodeReport;
 import io.quorummq.replication.identity.Member;
 import java.time.Duration;
@@ -45,7 +46,7 @@ final class ClusterSurveyTest {
                 voters.stream().map(voter -> new NodeReport.Voter(voter, 0, 0)).toList());
         var report =
                 new NodeReport(new UUID(0, node), new UUID(2, node), 1, 1, 9, node == backupWriter, List.of(entry));
-        reports.put("n" + node, NodeReport.parse(report.bytes()));
+        reports.put("n" + node, JsonCodec.parse(JsonCodec.bytes(report), NodeReport.class));
     }
 
     private ClusterSurvey survey(Layout layout) {

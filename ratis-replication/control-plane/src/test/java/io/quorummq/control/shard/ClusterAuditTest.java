@@ -3,30 +3,37 @@ package io.quorummq.control.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.AdminCommands;
+import io.quorummq.control.protocol.AdminRequests.RenewalRequest;
+import io.quorummq.control.protocol.AdminRequests.SplitRequest;
+import io.quorummq.control.protocol.AdminRequests.StatusRequest;
+import io.quorummq.control.protocol.Call;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Tests which cluster commands are audited. */
 final class ClusterAuditTest {
     @Test
     void changeIsDescribedWithoutItsLongArguments() {
-        var request = ClusterRequest.of(ClusterRequest.RENEW)
-                .with(ClusterRequest.NODE, "n2")
-                .with(ClusterRequest.CERTIFICATE, "-----BEGIN CERTIFICATE-----");
+        var renewal = Call.of(AdminCommands.RENEW, new RenewalRequest("n2", "-----BEGIN CERTIFICATE-----", null));
 
-        assertThat(ClusterAudit.describe(request)).contains("requested cluster command renew node=n2");
+        assertThat(describe(renewal)).contains("requested cluster command renew node=n2");
     }
 
     @Test
     void readsDryRunsAndForwardedRequestsAreNotAudited() {
-        var split = ClusterRequest.of(ClusterRequest.SHARD_SPLIT).with(ClusterRequest.TENANT, "acme");
+        var split = Call.of(AdminCommands.SHARD_SPLIT, new SplitRequest("acme", null, false, false));
 
-        assertThat(ClusterAudit.describe(split)).isPresent();
-        assertThat(ClusterAudit.describe(split.with(ClusterRequest.DRY_RUN, "true")))
+        assertThat(describe(split)).isPresent();
+        assertThat(describe(Call.of(AdminCommands.SHARD_SPLIT, new SplitRequest("acme", null, false, true))))
                 .isEmpty();
-        assertThat(ClusterAudit.describe(split.with(LeaderRequestRouter.FORWARDED, "true")))
+        assertThat(ClusterAudit.describe(split.type(), split.request().with(ShardCommands.FORWARDED, "true")))
                 .isEmpty();
-        assertThat(ClusterAudit.describe(ClusterRequest.of(ClusterRequest.STATUS)))
+        assertThat(describe(Call.of(AdminCommands.STATUS, new StatusRequest(false))))
                 .isEmpty();
+    }
+
+    private static Optional<String> describe(Call<?> call) {
+        return ClusterAudit.describe(call.type(), call.request());
     }
 }

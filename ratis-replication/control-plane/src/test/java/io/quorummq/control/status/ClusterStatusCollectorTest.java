@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorummq.control.protocol.ClusterRequest;
 import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
+import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.replication.identity.AdmissionRecord;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.PeerRejectedException;
@@ -30,13 +31,13 @@ final class ClusterStatusCollectorTest {
         var n1 = new ClusterStatusCollector(
                 CLUSTER, () -> localStatus("n1", 100, "ok"), List::of, (node, service, request, limit) -> {
                     assertThat(service).isEqualTo(ClusterRequest.SERVICE);
+                    assertThat(ClusterRequest.parse(request).arguments()).containsKey("own");
                     return node.equals(N2)
-                            ? n2.of(ClusterRequest.parse(request))
+                            ? CompletableFuture.completedFuture(JsonCodec.bytes(n2.own()))
                             : CompletableFuture.failedFuture(new IOException("connection refused"));
                 });
 
-        var status = ClusterStatus.parse(
-                n1.of(ClusterRequest.of(ClusterRequest.STATUS)).join());
+        var status = n1.collect().join();
 
         var shard = status.shards().get(0);
         assertThat(shard.leader()).isEqualTo("n1");
@@ -59,8 +60,7 @@ final class ClusterStatusCollectorTest {
                 () -> List.of(admitted),
                 ClusterStatusCollectorTest::nobody);
 
-        var status = ClusterStatus.parse(
-                report.of(ClusterRequest.of(ClusterRequest.STATUS)).join());
+        var status = report.collect().join();
 
         var joining = status.shards().get(0).replica("n4").orElseThrow();
         assertThat(joining.role()).isEqualTo(ReplicaStatus.JOINING);

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.placement.tenant;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.Call;
+import io.quorummq.control.protocol.CommandType;
+import io.quorummq.control.protocol.Empty;
+import io.quorummq.control.protocol.JsonCodec;
+import io.quorummq.control.protocol.Target;
 import io.quorummq.control.protocol.TenantListing;
+import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
-import io.quorummq.control.shard.ShardCommands;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.tenant.Tenant;
@@ -28,15 +30,6 @@ import java.util.function.BiFunction;
  * idempotent, so they are retried for a while after any failure. They then fail with {@link ShardUnavailableException}.
  */
 final class OwnerCommands {
-    private static final String ADOPT = "tenant-adopt";
-    private static final String DROP = "tenant-drop";
-    private static final String REQUIRE_EMPTY = "tenant-require-empty";
-    private static final String MERGE_RANGES = "tenant-merge-ranges";
-    private static final String RESERVE_NAME = "tenant-reserve-name";
-    private static final String RELEASE_NAME = "tenant-release-name";
-    private static final String RECORDS = "tenant-records";
-    private static final String STATISTICS = "tenant-statistics";
-    private static final String RECORD = "record";
 
     /** How long a command is retried, which covers a normal failover. */
     private static final Duration RETRIES_MAX = Duration.ofSeconds(4);
@@ -44,46 +37,68 @@ final class OwnerCommands {
     private static final Duration ATTEMPT_MAX = Duration.ofSeconds(3);
     private static final Duration PAUSE = Duration.ofMillis(100);
 
+    private static final CommandType<RecordRequest, TenantListing> ADOPT = changeOfRecord("tenant-adopt");
+    private static final CommandType<RecordRequest, TenantListing> DROP = changeOfRecord("tenant-drop");
+    private static final CommandType<RecordRequest, TenantListing> REQUIRE_EMPTY =
+            changeOfRecord("tenant-require-empty");
+    private static final CommandType<RecordRequest, TenantListing> MERGE_RANGES = changeOfRecord("tenant-merge-ranges");
+    private static final CommandType<RecordRequest, TenantListing> RESERVE_NAME = changeOfRecord("tenant-reserve-name");
+    private static final CommandType<RecordRequest, TenantListing> RELEASE_NAME = changeOfRecord("tenant-release-name");
+    private static final CommandType<Empty, TenantListing> RECORDS = CommandType.reading(
+            "tenant-records", Target.DATA_SHARD_LEADER, Empty.class, TenantListing.class, ATTEMPT_MAX);
+
+    private static final CommandType<Empty, TenantListing> STATISTICS = CommandType.reading(
+            "tenant-statistics", Target.SHARD_LEADER, Empty.class, TenantListing.class, ATTEMPT_MAX);
+
     private final Shards shards;
+
+    /** Holds a {@link TenantListing} with one record, as JSON. */
+    record RecordRequest(String record) {
+        Tenant tenant() {
+            return JsonCodec.parse(record, TenantListing.class).records().stream()
+                    .findFirst()
+                    .orElseThrow(() -> new IllegalArgumentException("the request has no tenant record"));
+        }
+    }
 
     OwnerCommands(Shards shards) {
         this.shards = shards;
     }
 
-    /** Registers the handlers on a replica of a data shard. */
-    static void register(ShardCommands commands) {
-        commands.onLeader(
-                ADOPT,
-                (request, leader) -> respond(tenants(leader)
-                        .ownership()
-                        .adopt(recordIn(request))
-                        .thenApply(known -> TenantListing.of(known.stream().toList()))));
-        register(commands, DROP, TenantOwnership::drop);
-        register(commands, REQUIRE_EMPTY, TenantOwnership::requireEmpty);
-        register(commands, MERGE_RANGES, TenantOwnership::mergeRanges);
-        register(commands, RESERVE_NAME, TenantOwnership::reserveName);
-        register(commands, RELEASE_NAME, TenantOwnership::releaseName);
-        commands.onLeader(
-                RECORDS,
-                (request, leader) -> CompletableFuture.completedFuture(
-                        TenantListing.of(tenants(leader).ownership().records()).bytes()));
-        registerStatistics(commands);
+    private static CommandType<RecordRequest, TenantListing> changeOfRecord(String name) {
+        return CommandType.writing(
+                name, Target.DATA_SHARD_LEADER, RecordRequest.class, TenantListing.class, ATTEMPT_MAX);
     }
 
-    /** Registers the only handler that shard 0 has too. */
-    static void registerStatistics(ShardCommands commands) {
-        commands.onLeader(
-                STATISTICS,
-                (request, leader) -> CompletableFuture.completedFuture(
-                        statisticsOf(tenants(leader)).bytes()));
+    static List<CommandHandler<?, ?>> handlers() {
+        return List.of(
+                CommandHandler.of(
+                        ADOPT,
+                        (request, context) -> respond(tenants(context.leader())
+                                .ownership()
+                                .adopt(request.tenant())
+                                .thenApply(
+                                        known -> TenantListing.of(known.stream().toList())))),
+                handler(DROP, TenantOwnership::drop),
+                handler(REQUIRE_EMPTY, TenantOwnership::requireEmpty),
+                handler(MERGE_RANGES, TenantOwnership::mergeRanges),
+                handler(RESERVE_NAME, TenantOwnership::reserveName),
+                handler(RELEASE_NAME, TenantOwnership::releaseName),
+                CommandHandler.immediate(
+                        RECORDS,
+                        (request, context) -> TenantListing.of(
+                                tenants(context.leader()).ownership().records())),
+                CommandHandler.immediate(STATISTICS, (request, context) -> statisticsOf(tenants(context.leader()))));
     }
 
-    private static void register(
-            ShardCommands commands, String command, BiFunction<TenantOwnership, Tenant, CompletionStage<Void>> change) {
-        commands.onLeader(
-                command,
-                (request, leader) -> respond(change.apply(tenants(leader).ownership(), recordIn(request))
-                        .thenApply(done -> TenantListing.of(List.of()))));
+    private static CommandHandler<RecordRequest, TenantListing> handler(
+            CommandType<RecordRequest, TenantListing> type,
+            BiFunction<TenantOwnership, Tenant, CompletionStage<Void>> change) {
+        return CommandHandler.of(
+                type,
+                (request, context) ->
+                        respond(change.apply(tenants(context.leader()).ownership(), request.tenant())
+                                .thenApply(done -> TenantListing.of(List.of()))));
     }
 
     static Tenants tenants(LeaderContext leader) {
@@ -93,19 +108,13 @@ final class OwnerCommands {
     /** Reads the records last, so that a tenant that is missing from the statistics has a record of where it went. */
     static TenantListing statisticsOf(Tenants tenants) {
         var statistics = tenants.statistics(any -> true);
-        return new TenantListing(tenants.ownership().records(), statistics);
+        return new TenantListing(tenants.ownership().records(), statistics, null);
     }
 
-    private static Tenant recordIn(ClusterRequest request) {
-        return TenantListing.parse(request.argument(RECORD).getBytes(UTF_8)).records().stream()
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException(request + " has no tenant record"));
-    }
-
-    private static CompletableFuture<byte[]> respond(CompletionStage<TenantListing> result) {
-        return result.thenApply(TenantListing::bytes).toCompletableFuture().exceptionally(failure -> {
+    private static CompletableFuture<TenantListing> respond(CompletionStage<TenantListing> result) {
+        return result.toCompletableFuture().exceptionally(failure -> {
             if (FutureFailure.cause(failure) instanceof CmqException rejection) {
-                return TenantListing.rejection(rejection);
+                return TenantListing.rejecting(rejection);
             }
             throw new CompletionException(FutureFailure.cause(failure));
         });
@@ -140,37 +149,35 @@ final class OwnerCommands {
         return change(shard, RELEASE_NAME, tenant);
     }
 
-    private CompletableFuture<TenantListing> change(int shard, String command, Tenant tenant) {
-        var record = new String(TenantListing.of(List.of(tenant)).bytes(), UTF_8);
-        return call(shard, ClusterRequest.of(command).with(RECORD, record));
+    private CompletableFuture<TenantListing> change(
+            int shard, CommandType<RecordRequest, TenantListing> type, Tenant tenant) {
+        return call(shard, Call.of(type, new RecordRequest(JsonCodec.text(TenantListing.of(List.of(tenant))))));
     }
 
     CompletableFuture<List<Tenant>> records(int shard) {
-        return call(shard, ClusterRequest.of(RECORDS)).thenApply(TenantListing::records);
+        return call(shard, Call.of(RECORDS)).thenApply(TenantListing::records);
     }
 
     CompletableFuture<TenantListing> statistics(int shard) {
-        return call(shard, ClusterRequest.of(STATISTICS));
+        return call(shard, Call.of(STATISTICS));
     }
 
-    private CompletableFuture<TenantListing> call(int shard, ClusterRequest request) {
+    private CompletableFuture<TenantListing> call(int shard, Call<TenantListing> request) {
         return attempt(shard, request, System.nanoTime() + RETRIES_MAX.toNanos())
-                .thenApply(TenantListing::parse);
+                .thenApply(TenantListing::orThrow);
     }
 
-    private CompletableFuture<byte[]> attempt(int shard, ClusterRequest request, long deadlineNanos) {
-        return shards.execute(shard, request)
-                .orTimeout(ATTEMPT_MAX.toMillis(), TimeUnit.MILLISECONDS)
-                .exceptionallyCompose(failure -> {
-                    if (System.nanoTime() - deadlineNanos >= 0) {
-                        throw new ShardUnavailableException(
-                                shard,
-                                Objects.requireNonNullElse(
-                                        FutureFailure.cause(failure).getMessage(), "its leader did not respond"));
-                    }
-                    return new CompletableFuture<ClusterRequest>()
-                            .completeOnTimeout(request, PAUSE.toMillis(), TimeUnit.MILLISECONDS)
-                            .thenCompose(again -> attempt(shard, again, deadlineNanos));
-                });
+    private CompletableFuture<TenantListing> attempt(int shard, Call<TenantListing> request, long deadlineNanos) {
+        return shards.execute(shard, request).exceptionallyCompose(failure -> {
+            if (System.nanoTime() - deadlineNanos >= 0) {
+                throw new ShardUnavailableException(
+                        shard,
+                        Objects.requireNonNullElse(
+                                FutureFailure.cause(failure).getMessage(), "its leader did not respond"));
+            }
+            return new CompletableFuture<Call<TenantListing>>()
+                    .completeOnTimeout(request, PAUSE.toMillis(), TimeUnit.MILLISECONDS)
+                    .thenCompose(again -> attempt(shard, again, deadlineNanos));
+        });
     }
 }

@@ -2,8 +2,13 @@
 package io.quorummq.control.placement.tenant;
 
 import io.quorummq.control.layout.ReplicatedLayout;
-import io.quorummq.control.protocol.ClusterRequest;
-import io.quorummq.control.protocol.Json;
+import io.quorummq.control.protocol.Call;
+import io.quorummq.control.protocol.CommandType;
+import io.quorummq.control.protocol.Empty;
+import io.quorummq.control.protocol.Target;
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.service.PeriodicTask;
+import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.CmqError;
@@ -19,8 +24,8 @@ import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.DaemonThreadFactory;
 import io.quorummq.core.thread.FutureFailure;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -42,9 +47,10 @@ import org.slf4j.LoggerFactory;
  * The directory of tenants in a cluster with several shards. While this node is the leader of shard 0, it runs the
  * {@link PlacementSteps} one at a time, and finishes those that a failure or an earlier leader has left unfinished.
  */
-public final class TenantPlacement implements TenantDirectory, AutoCloseable {
+public final class TenantPlacement implements TenantDirectory, NodeService {
     private static final Logger LOG = LoggerFactory.getLogger(TenantPlacement.class);
-    private static final String RECONCILE = "tenant-reconcile";
+    private static final CommandType<TenantRequest, Empty> RECONCILE = CommandType.writing(
+            "tenant-reconcile", Target.METADATA_LEADER, TenantRequest.class, Empty.class, Duration.ofMinutes(5));
     private static final int WAITING_CHANGES_MAX = 1000;
 
     /** Catches what no failure announces: a command that arrived very late, or a split whose notice was lost. */
@@ -69,7 +75,8 @@ public final class TenantPlacement implements TenantDirectory, AutoCloseable {
     private @Nullable Object reconciledTerm;
     private long reconciledNanos;
 
-    /** Creates the directory and registers its commands. Must be called before the node starts. */
+    record TenantRequest(TenantName tenant) {}
+
     public TenantPlacement(Shards shards, ReplicatedLayout layout, Credentials credentials, LongSupplier nanoTime) {
         this.shards = shards;
         this.layout = layout;
@@ -77,14 +84,13 @@ public final class TenantPlacement implements TenantDirectory, AutoCloseable {
         this.nanoTime = nanoTime;
         this.owners = new OwnerCommands(shards);
         this.collector = new StatisticsCollector(owners);
-        shards.forEachCurrentAndFuture(shard -> {
-            if (shard.number() == 0) {
-                shard.commands().onLeader(RECONCILE, (request, leader) -> settle(request));
-                OwnerCommands.registerStatistics(shard.commands());
-            } else {
-                OwnerCommands.register(shard.commands());
-            }
-        });
+    }
+
+    @Override
+    public List<CommandHandler<?, ?>> commands() {
+        var handlers = new ArrayList<>(OwnerCommands.handlers());
+        handlers.add(CommandHandler.of(RECONCILE, (request, context) -> settle(request.tenant())));
+        return handlers;
     }
 
     /**
@@ -92,12 +98,11 @@ public final class TenantPlacement implements TenantDirectory, AutoCloseable {
      * The future completes when the new owner has confirmed that it serves the tenant. The layout changes before that,
      * as soon as the previous owner reports the move, provided that it lists the new shard.
      */
-    public static CompletableFuture<byte[]> reconcile(Shards shards, TenantName tenant) {
-        return shards.execute(0, ClusterRequest.of(RECONCILE).with(ClusterRequest.TENANT, tenant.value()));
+    public static CompletableFuture<Empty> reconcile(Shards shards, TenantName tenant) {
+        return shards.execute(0, Call.of(RECONCILE, new TenantRequest(tenant)));
     }
 
-    private CompletableFuture<byte[]> settle(ClusterRequest request) {
-        var name = new TenantName(request.argument(ClusterRequest.TENANT));
+    private CompletableFuture<Empty> settle(TenantName name) {
         return run(steps -> {
                     steps.completeLayout();
                     steps.settle(name);
@@ -105,7 +110,7 @@ public final class TenantPlacement implements TenantDirectory, AutoCloseable {
                         isDue.set(true); // The tenant's other shards have yet to hear of the split.
                     }
                 })
-                .thenApply(done -> Json.bytes(Map.of()));
+                .thenApply(done -> Empty.INSTANCE);
     }
 
     @Override
@@ -164,8 +169,13 @@ public final class TenantPlacement implements TenantDirectory, AutoCloseable {
         });
     }
 
-    /** Starts a reconciliation if one is due. Must be called periodically, from one thread. */
-    public void check() {
+    @Override
+    public List<PeriodicTask> periodicTasks() {
+        return List.of(new PeriodicTask("reconcile tenants", this::check));
+    }
+
+    /** Starts a reconciliation if one is due. */
+    private void check() {
         var term = shards.metadata().serving().map(LeaderContext::leadership).orElse(null);
         if (term == null || shardCount() == 1 || !reconciliation.isDone()) {
             return;

@@ -1,13 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.placement.tenant;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.quorummq.control.layout.ReplicatedLayout;
-import io.quorummq.control.protocol.ClusterRequest;
-import io.quorummq.control.protocol.Json;
+import io.quorummq.control.protocol.Call;
+import io.quorummq.control.protocol.CommandType;
+import io.quorummq.control.protocol.Empty;
+import io.quorummq.control.protocol.JsonCodec;
+import io.quorummq.control.protocol.Target;
 import io.quorummq.control.protocol.UsageListing;
-import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.service.PeriodicTask;
+import io.quorummq.control.shard.CommandContext;
+import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.queue.Broker;
 import io.quorummq.core.tenant.Tenants;
@@ -18,11 +22,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,11 +32,11 @@ import org.slf4j.LoggerFactory;
  * Sends the {@link UsageReport}s of the shards that this node leads to the other shards of the same tenants. A report
  * that is lost is not repeated, because the next one replaces it.
  */
-public final class UsageExchange {
+public final class UsageExchange implements NodeService {
     private static final Logger LOG = LoggerFactory.getLogger(UsageExchange.class);
-    private static final String COMMAND = "tenant-usage";
-    private static final String REPORTS = "reports";
-    private static final Duration ATTEMPT_MAX = Duration.ofSeconds(3);
+
+    private static final CommandType<UsageRequest, Empty> USAGE = CommandType.writing(
+            "tenant-usage", Target.SHARD_LEADER, UsageRequest.class, Empty.class, Duration.ofSeconds(3));
 
     private final Shards shards;
     private final ReplicatedLayout layout;
@@ -42,24 +44,34 @@ public final class UsageExchange {
     /** The pairs of source and target shard with a call in progress. Reports must not pile up for a slow shard. */
     private final Set<List<Integer>> sending = ConcurrentHashMap.newKeySet();
 
-    /** Creates the exchange and registers its command. Must be called before the node starts. */
+    /** Holds a {@link UsageListing} as JSON. */
+    record UsageRequest(String reports) {}
+
     public UsageExchange(Shards shards, ReplicatedLayout layout) {
         this.shards = shards;
         this.layout = layout;
-        shards.forEachCurrentAndFuture(shard -> shard.commands().onLeader(COMMAND, UsageExchange::receive));
     }
 
-    private static CompletableFuture<byte[]> receive(ClusterRequest request, LeaderContext leader) {
-        var limits = OwnerCommands.tenants(leader).sharedLimits();
-        return CompletableFuture.allOf(
-                        UsageListing.parse(request.argument(REPORTS).getBytes(UTF_8)).reports().stream()
-                                .map(report -> limits.accept(report).toCompletableFuture())
-                                .toArray(CompletableFuture[]::new))
-                .thenApply(done -> Json.bytes(Map.of()));
+    @Override
+    public List<CommandHandler<?, ?>> commands() {
+        return List.of(CommandHandler.of(USAGE, UsageExchange::receive));
     }
 
-    /** Sends the current reports. Must be called once a second. */
-    public void send() {
+    private static CompletableFuture<Empty> receive(UsageRequest request, CommandContext context) {
+        var limits = OwnerCommands.tenants(context.leader()).sharedLimits();
+        return CompletableFuture.allOf(JsonCodec.parse(request.reports(), UsageListing.class).reports().stream()
+                        .map(report -> limits.accept(report).toCompletableFuture())
+                        .toArray(CompletableFuture[]::new))
+                .thenApply(done -> Empty.INSTANCE);
+    }
+
+    @Override
+    public List<PeriodicTask> periodicTasks() {
+        return List.of(new PeriodicTask("exchange tenant usage", this::send));
+    }
+
+    /** Sends the current reports. */
+    private void send() {
         for (var shard : shards.all()) {
             shard.broker().flatMap(Broker::tenants).ifPresent(tenants -> send(shard.number(), tenants));
         }
@@ -83,8 +95,7 @@ public final class UsageExchange {
         if (!sending.add(pair)) {
             return;
         }
-        var call = shards.execute(target, ClusterRequest.of(COMMAND).with(REPORTS, new String(listing.bytes(), UTF_8)))
-                .orTimeout(ATTEMPT_MAX.toMillis(), TimeUnit.MILLISECONDS);
+        var call = shards.execute(target, Call.of(USAGE, new UsageRequest(JsonCodec.text(listing))));
         BackgroundTasks.whenDone(call, (response, failure) -> {
             sending.remove(pair);
             if (failure != null) {

@@ -7,11 +7,13 @@ import io.quorummq.control.layout.ReplicatedLayout;
 import io.quorummq.control.layout.ShardSplit;
 import io.quorummq.control.placement.PlacementCoordinator;
 import io.quorummq.control.protocol.AutoSplitStatus;
-import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.LeadershipTransferResponse;
 import io.quorummq.control.protocol.LoadReport;
 import io.quorummq.control.protocol.SplitProposal;
 import io.quorummq.control.protocol.SplitStep;
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.service.PeriodicTask;
 import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.control.split.SplitCommandHandler;
@@ -28,7 +30,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
@@ -37,9 +38,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Applies {@link SplitPolicy} while this node is the leader of shard 0 and automatic splits are on. */
-public final class AutoSplitCoordinator {
+public final class AutoSplitCoordinator implements NodeService {
     private static final Logger LOG = LoggerFactory.getLogger(AutoSplitCoordinator.class);
-    private static final Duration RESPONSE_MAX = Duration.ofSeconds(15);
+
     private static final Duration WARNING_PERIOD = Duration.ofHours(1);
 
     private final Shards shards;
@@ -94,8 +95,13 @@ public final class AutoSplitCoordinator {
                 settings.autoSplit(), !settings.leaderBalanceDelay().isZero(), limits);
     }
 
-    /** Starts a round if one is due. Must be called about once per second on every node, from one thread. */
-    public void check() {
+    @Override
+    public List<PeriodicTask> periodicTasks() {
+        return List.of(new PeriodicTask("split shards automatically", this::check));
+    }
+
+    /** Starts a round if one is due. */
+    private void check() {
         var settings = policy.settings();
         var serving = shards.metadata().serving();
         var hasThreshold = settings.queues() > 0 || !settings.busyTime().isZero();
@@ -168,11 +174,12 @@ public final class AutoSplitCoordinator {
     }
 
     private CompletableFuture<ClusterLoad> measure(Term current) {
-        var request = ClusterRequest.of(LoadReport.COMMAND).bytes();
+
         var reports = new ConcurrentHashMap<String, LoadReport>();
         var asked = shards.metadata().members().stream()
-                .map(node -> peers.call(node.peerAddress(), ClusterRequest.SERVICE, request, RESPONSE_MAX)
-                        .thenAccept(response -> reports.put(node.label(), LoadReport.parse(response)))
+                .map(node -> Call.of(LoadReporter.REPORT)
+                        .sendTo(peers, node.peerAddress())
+                        .thenAccept(response -> reports.put(node.label(), response))
                         .exceptionally(failure -> {
                             LOG.debug("Node {} did not report its load", node.label(), failure);
                             return null;
@@ -193,12 +200,8 @@ public final class AutoSplitCoordinator {
     }
 
     private CompletableFuture<SplitProposal> askForProposal(SplitNeed need) {
-        var request = ClusterRequest.of(SplitProposal.COMMAND);
-        return shards.execute(
-                        need.shard().shard(),
-                        need.cause() == SplitNeed.Cause.LOAD ? request.with(SplitProposal.BY_RATE, "true") : request)
-                .orTimeout(RESPONSE_MAX.toSeconds(), TimeUnit.SECONDS)
-                .thenApply(SplitProposal::parse)
+        var request = new LoadReporter.ProposalRequest(need.cause() == SplitNeed.Cause.LOAD);
+        return shards.execute(need.shard().shard(), Call.of(LoadReporter.PROPOSAL, request))
                 .exceptionally(failure -> SplitProposal.none("its leader did not respond: " + messageOf(failure)));
     }
 
@@ -231,13 +234,8 @@ public final class AutoSplitCoordinator {
                     .thenRun(() -> splitCounts.merge(split.need().cause(), 1, Integer::sum));
         }
         var transfer = (SplitDecision.Transfer) step;
-        return shards.execute(transfer.shard(), ClusterRequest.transfer(transfer.node()))
-                .thenApply(LeadershipTransferResponse::parse)
-                .thenAccept(response -> {
-                    if (!response.trouble().isEmpty()) {
-                        throw new IllegalStateException(response.trouble());
-                    }
-                });
+        return shards.transferLeadership(transfer.shard(), transfer.node())
+                .thenAccept(LeadershipTransferResponse::requireServing);
     }
 
     private static String messageOf(Throwable failure) {

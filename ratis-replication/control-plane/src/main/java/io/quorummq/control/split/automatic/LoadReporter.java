@@ -1,29 +1,43 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.split.automatic;
 
+import io.quorummq.control.protocol.CommandType;
+import io.quorummq.control.protocol.Empty;
 import io.quorummq.control.protocol.LoadReport;
 import io.quorummq.control.protocol.SplitProposal;
+import io.quorummq.control.protocol.Target;
+import io.quorummq.control.service.NodeService;
 import io.quorummq.control.shard.ActiveBroker;
+import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.artemis.split.NameLoad;
 import io.quorummq.core.limit.LimitUsage;
 import io.quorummq.core.limit.ResourceLimit;
 import io.quorummq.core.tenant.ConsumerLogins;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /** Responds to the requests of shard 0's leader for this node's load, and for proposals how to split a shard. */
-public final class LoadReporter {
+public final class LoadReporter implements NodeService {
+    static final CommandType<Empty, LoadReport> REPORT =
+            CommandType.reading("load-report", Target.NODE, Empty.class, LoadReport.class, Duration.ofSeconds(15));
+
+    static final CommandType<ProposalRequest, SplitProposal> PROPOSAL = CommandType.reading(
+            "split-proposal", Target.SHARD_LEADER, ProposalRequest.class, SplitProposal.class, Duration.ofSeconds(15));
+
     private final Shards shards;
     private final long heapBytes;
     private final BooleanSupplier isBackingUp;
     private final ProcessorUsage processors;
+
+    /** Says whether to divide the message rate instead of the queues. */
+    record ProposalRequest(boolean isByRate) {}
 
     public LoadReporter(Shards shards, long heapBytes, BooleanSupplier isBackingUp, LongSupplier nanoTicker) {
         this.shards = shards;
@@ -32,16 +46,13 @@ public final class LoadReporter {
         processors = ProcessorUsage.ofThisProcess(nanoTicker);
     }
 
-    /** Registers the commands. Must be called before the node starts. */
-    public void register() {
-        shards.metadata()
-                .commands()
-                .onReplica(LoadReport.COMMAND, request -> CompletableFuture.completedFuture(report().bytes()));
-        shards.forEachCurrentAndFuture(shard -> shard.commands().onLeader(SplitProposal.COMMAND, (request, serving) -> {
-            var isByRate = request.arguments().containsKey(SplitProposal.BY_RATE);
-            return CompletableFuture.completedFuture(
-                    propose(shard, serving.broker(), isByRate).bytes());
-        }));
+    @Override
+    public List<CommandHandler<?, ?>> commands() {
+        return List.of(
+                CommandHandler.immediate(REPORT, (request, context) -> report()),
+                CommandHandler.immediate(
+                        PROPOSAL,
+                        (request, context) -> propose(context.shard(), context.broker(), request.isByRate())));
     }
 
     private LoadReport report() {

@@ -3,6 +3,7 @@ package io.quorummq.control.split.automatic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.control.protocol.SplitProposal;
 import io.quorummq.control.split.automatic.SplitProposer.TenantPart;
 import io.quorummq.core.artemis.split.NameLoad;
@@ -55,7 +56,8 @@ final class SplitProposerTest {
 
         assertThat(propose(part(ACME, 100)).obstacle()).contains("quorummq tenant set acme spread=1");
         assertThat(proposal.description()).isEqualTo("tenant acme (names from q50 onward)");
-        assertThat(SplitProposal.parse(proposal.bytes())).isEqualTo(proposal);
+        assertThat(JsonCodec.parse(JsonCodec.bytes(proposal), SplitProposal.class))
+                .isEqualTo(proposal);
     }
 
     @Test

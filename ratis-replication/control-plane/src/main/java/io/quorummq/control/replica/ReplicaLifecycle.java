@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.node;
+package io.quorummq.control.replica;
 
 import io.quorummq.control.layout.Layout;
 import io.quorummq.control.layout.ReplicaMove;
@@ -13,7 +13,6 @@ import io.quorummq.replication.consensus.RaftMember;
 import io.quorummq.replication.identity.Member;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -33,10 +32,10 @@ final class ReplicaLifecycle {
     /** The pause between questions about a replica that the layout still lists. Each costs a log entry in shard 0. */
     private static final Duration QUESTION_PAUSE = Duration.ofSeconds(5);
 
-    private final ShardReplica replica;
+    private final ManagedReplica replica;
     private final Shard shard;
-    private final NodeResources node;
-    private final ShardReplica.NodeComponents shared;
+
+    private final ReplicaContext shared;
     private final Runnable wake;
     private volatile ReplicaMarker marker;
     private @Nullable CompletableFuture<Boolean> question;
@@ -48,16 +47,15 @@ final class ReplicaLifecycle {
      *
      * @param wake schedules a call of {@link #advance}
      */
-    ReplicaLifecycle(ShardReplica replica, NodeResources node, ShardReplica.NodeComponents shared, Runnable wake)
-            throws IOException {
+    ReplicaLifecycle(ManagedReplica replica, ReplicaContext shared, Runnable wake) throws IOException {
         this.replica = replica;
-        this.node = node;
+
         this.shared = shared;
         this.wake = wake;
         shard = replica.shard();
-        marker = ReplicaMarker.read(data(), shard.number());
+        marker = ReplicaMarker.read(shared.data(), shard.number());
         if (marker.state() == ReplicaMarker.State.LEFT) {
-            FileTrees.delete(shard.id().directory(data()));
+            FileTrees.delete(shard.id().directory(shared.data()));
         } else if (beginsWithReplica()) {
             replica.create();
         }
@@ -67,11 +65,11 @@ final class ReplicaLifecycle {
         if (marker.state() == ReplicaMarker.State.NEW) {
             return includesSelf(listed().founders());
         }
-        var directory = shard.id().directory(data());
+        var directory = shard.id().directory(shared.data());
         // A single node has nothing to rebuild from, and fails to open the replica instead.
         if (marker.state() == ReplicaMarker.State.STARTED
                 && !Files.exists(directory)
-                && !node.cluster().others().isEmpty()) {
+                && !shared.identity().others().isEmpty()) {
             LOG.error(
                     "{} is missing. The replica of shard {} will be rebuilt from the others", directory, shard.name());
             return false;
@@ -84,15 +82,11 @@ final class ReplicaLifecycle {
         return nodes.stream().anyMatch(member -> member.id().equals(self));
     }
 
-    private Path data() {
-        return node.home().data();
-    }
-
     private Layout.DataShard listed() {
         return shared.layout().current().dataShard(shard.number());
     }
 
-    ShardReplica replica() {
+    ManagedReplica replica() {
         return replica;
     }
 
@@ -146,8 +140,8 @@ final class ReplicaLifecycle {
 
     private void create(UUID id) throws IOException {
         var joining = new ReplicaMarker(ReplicaMarker.State.JOINING, Optional.of(id));
-        FileTrees.delete(shard.id().directory(data()));
-        joining.write(data(), shard.number());
+        FileTrees.delete(shard.id().directory(shared.data()));
+        joining.write(shared.data(), shard.number());
         replica.create();
         marker = joining;
     }
@@ -174,7 +168,7 @@ final class ReplicaLifecycle {
     }
 
     private void mark(ReplicaMarker.State state) {
-        marker.at(state).write(data(), shard.number());
+        marker.at(state).write(shared.data(), shard.number());
         marker = marker.at(state);
     }
 
@@ -206,7 +200,7 @@ final class ReplicaLifecycle {
         var leader = shard.reportedLeader();
         if (leader.isPresent() && now - askedAt >= pause.toNanos()) {
             askedAt = now;
-            var asked = MoveExecutor.askWhetherLeft(node.peers(), leader.get(), id());
+            var asked = MoveExecutor.askWhetherLeft(shared.peers(), leader.get(), id());
             question = asked;
             BackgroundTasks.whenDone(asked, (hasLeft, failure) -> wake.run());
         }
@@ -216,7 +210,7 @@ final class ReplicaLifecycle {
         mark(ReplicaMarker.State.LEFT);
         isSuspended = false;
         shard.discardReplica();
-        FileTrees.delete(shard.id().directory(data()));
+        FileTrees.delete(shard.id().directory(shared.data()));
         LOG.info("Deleted this node's replica of shard {}, which is no longer a member of it", shard.name());
     }
 }

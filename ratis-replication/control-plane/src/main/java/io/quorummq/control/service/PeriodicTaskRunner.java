@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.node;
+package io.quorummq.control.service;
 
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.DaemonThreadFactory;
@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs the node's periodic tasks on a single timer thread. */
-final class PeriodicTaskRunner implements AutoCloseable {
+public final class PeriodicTaskRunner implements NodeService {
     private static final Logger LOG = LoggerFactory.getLogger(PeriodicTaskRunner.class);
     private static final Duration PERIOD = Duration.ofSeconds(1);
 
@@ -20,21 +20,19 @@ final class PeriodicTaskRunner implements AutoCloseable {
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(new DaemonThreadFactory("housekeeping"));
 
-    /** A periodic task. Its name is used in log messages. */
-    record PeriodicTask(String name, Runnable look) {}
-
-    PeriodicTaskRunner(Supplier<List<PeriodicTask>> duties) {
+    public PeriodicTaskRunner(Supplier<List<PeriodicTask>> duties) {
         this.duties = duties;
     }
 
-    void start() {
+    @Override
+    public void start() {
         BackgroundTasks.every(timer, PERIOD, this::runTasks);
     }
 
     private void runTasks() {
         for (var duty : duties.get()) {
             try {
-                duty.look().run();
+                duty.action().run();
             } catch (RuntimeException | Error e) {
                 LOG.error("Periodic task '{}' failed and will be retried", duty.name(), e);
             }

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.node;
+package io.quorummq.control.replica;
 
 import io.quorummq.control.leadership.FirstElection;
 import io.quorummq.control.placement.NewShardCheck;
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.service.PeriodicTask;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.thread.BackgroundTasks;
@@ -17,38 +19,54 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Adds the data shards that the layout names to this node, and keeps its replicas of them as the layout says. */
-final class DataReplicas {
+public final class DataReplicas implements NodeService {
     private static final Logger LOG = LoggerFactory.getLogger(DataReplicas.class);
 
-    private final NodeResources node;
-    private final ShardReplica.NodeComponents shared;
+    private final ReplicaContext shared;
     private final Shards shards;
+    private final IntFunction<ManagedReplica> assembler;
     private final NewShardCheck newShardCheck;
     private final FirstElection firstElection;
+    private final BooleanSupplier isDiskFull;
     private final List<ReplicaLifecycle> replicas = new CopyOnWriteArrayList<>();
     private final Map<Integer, String> loggedFailures = new HashMap<>();
     private final ScheduledExecutorService timer = new ScheduledThreadPoolExecutor(
             1, new DaemonThreadFactory("shard-opener"), new ThreadPoolExecutor.DiscardPolicy());
     private boolean isClosed;
 
-    DataReplicas(NodeResources node, ShardReplica.NodeComponents shared, Shards shards, NewShardCheck newShardCheck) {
-        this.node = node;
+    /**
+     * Creates the service without any replica.
+     *
+     * @param assembler assembles the replica of the shard with the given number
+     */
+    public DataReplicas(
+            ReplicaContext shared,
+            Shards shards,
+            IntFunction<ManagedReplica> assembler,
+            NewShardCheck newShardCheck,
+            FirstElection firstElection,
+            BooleanSupplier isDiskFull) {
         this.shared = shared;
         this.shards = shards;
+        this.assembler = assembler;
         this.newShardCheck = newShardCheck;
-        firstElection = new FirstElection(shards, node.peers(), node.threads());
+        this.firstElection = firstElection;
+        this.isDiskFull = isDiskFull;
     }
 
-    List<ShardReplica> all() {
-        return replicas.stream().map(ReplicaLifecycle::replica).toList();
+    @Override
+    public List<PeriodicTask> periodicTasks() {
+        return List.of(new PeriodicTask("open and delete replicas", this::update));
     }
 
     /** Returns the UUID of this node's current or last replica of a data shard that it knows. */
-    UUID replicaId(int shard) {
+    public UUID replicaId(int shard) {
         return replicas.get(shard - 1).id();
     }
 
@@ -57,7 +75,7 @@ final class DataReplicas {
      *
      * @throws IOException if a replica cannot be opened, in which case the node must not start
      */
-    synchronized void open() throws IOException {
+    public synchronized void open() throws IOException {
         addNewShards();
         for (var replica : replicas) {
             advance(replica);
@@ -65,7 +83,7 @@ final class DataReplicas {
     }
 
     /** Opens and deletes replicas in the background. A failure is reported in the status and retried by the next call. */
-    void update() {
+    public void update() {
         if (replicas.size() + 1 < shared.layout().current().shardCount()
                 || replicas.stream().anyMatch(ReplicaLifecycle::needsAttention)) {
             BackgroundTasks.after(timer, Duration.ZERO, this::tryToAdvance);
@@ -73,7 +91,7 @@ final class DataReplicas {
     }
 
     private synchronized void tryToAdvance() {
-        if (isClosed || shared.identity().uuid().isEmpty() || shared.disk().isFull()) {
+        if (isClosed || shared.identity().uuid().isEmpty() || isDiskFull.getAsBoolean()) {
             return;
         }
         try {
@@ -99,8 +117,8 @@ final class DataReplicas {
 
     private void addNewShards() throws IOException {
         while (replicas.size() + 1 < shared.layout().current().shardCount()) {
-            var replica = new ShardReplica(replicas.size() + 1, node.newPeerPort(), node, shared);
-            replicas.add(new ReplicaLifecycle(replica, node, shared, this::update));
+            var replica = assembler.apply(replicas.size() + 1);
+            replicas.add(new ReplicaLifecycle(replica, shared, this::update));
             shards.add(replica.shard());
         }
     }
@@ -114,7 +132,8 @@ final class DataReplicas {
     }
 
     /** Returns once no replica is being opened or will be. The open ones stay open. */
-    synchronized void stop() {
+    @Override
+    public synchronized void close() {
         isClosed = true;
         timer.shutdown();
     }

@@ -1,0 +1,77 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorummq.config.ClusterInitializer;
+import io.quorummq.config.ClusterPlan;
+import io.quorummq.config.ClusterPlan.PlannedNode;
+import io.quorummq.config.InitialCredentialProvider;
+import io.quorummq.config.InstallationDirectory;
+import io.quorummq.config.PortSettings;
+import io.quorummq.control.protocol.Call;
+import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.CommandType;
+import io.quorummq.control.protocol.Target;
+import io.quorummq.replication.peer.NodeAddress;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
+
+/** Tests that a node has every command of the released versions, with the same target and arguments. */
+final class ReleasedCommandsTest {
+    private static Node node;
+
+    @BeforeAll
+    static void assemble(@TempDir Path directory) {
+        var random = new SecureRandom();
+        var plan = new LinkedHashMap<String, PlannedNode>();
+        plan.put("n1", new PlannedNode(new NodeAddress("127.0.0.1", 7400), PortSettings.USUAL));
+        plan.put("n2", new PlannedNode(new NodeAddress("127.0.0.1", 7401), PortSettings.withOffset(1)));
+        var homes = new ClusterInitializer(
+                        new InstallationDirectory(Path.of("..").toAbsolutePath().normalize()),
+                        new InitialCredentialProvider(Map.of(), random),
+                        InstantSource.system())
+                .create(directory.resolve("cluster"), new ClusterPlan(plan, true));
+        // The node is never started, so it opens no port.
+        node = new Node(homes.get(0), InstantSource.system(), random);
+    }
+
+    @AfterAll
+    static void close() {
+        node.close();
+    }
+
+    @ParameterizedTest
+    @CsvFileSource(resources = "/commands/released.txt", delimiter = '|')
+    void commandIsReadAndWrittenAsReleased(String name, Target target, String required, String optional) {
+        var type = node.assembly().services().handlerOf(name).orElseThrow().type();
+        var shortest = with(new ClusterRequest(name, Map.of()), required);
+        var longest = with(shortest, optional);
+
+        assertThat(type.target()).isEqualTo(target);
+        assertThat(resend(type, shortest)).isEqualTo(shortest);
+        assertThat(resend(type, longest)).isEqualTo(longest);
+    }
+
+    /** An argument without a value in the table has its name as its value. */
+    private static ClusterRequest with(ClusterRequest request, String arguments) {
+        var extended = request;
+        for (var argument : arguments == null ? new String[0] : arguments.split(" ")) {
+            var parts = argument.split("=");
+            extended = extended.with(parts[0], parts[parts.length - 1]);
+        }
+        return extended;
+    }
+
+    private static <Q extends Record> ClusterRequest resend(CommandType<Q, ?> type, ClusterRequest request) {
+        return Call.of(type, request.argumentsAs(type.request())).request();
+    }
+}

@@ -235,7 +235,7 @@ final class NodeAssembly {
                 backups,
                 new NodeBackups(node, metadata, shards, shared.ports().router(), backups, backupProgress),
                 cmq,
-                new PeriodicTaskRunner(() -> services().periodicTasks()),
+                new PeriodicTaskRunner(() -> services().periodicTasks(), System::nanoTime),
                 serving);
     }
 

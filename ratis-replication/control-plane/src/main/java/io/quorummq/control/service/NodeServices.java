@@ -6,6 +6,7 @@ import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shards;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +27,12 @@ public final class NodeServices implements AutoCloseable {
             service.commands().forEach(this::add);
             shards.forEachCurrentAndFuture(service::attach);
             service.bindTo(registry);
+        }
+        var names = new HashSet<String>();
+        for (var task : periodicTasks()) {
+            if (!names.add(task.name())) {
+                throw new IllegalStateException("two periodic tasks have the name '" + task.name() + "'");
+            }
         }
     }
 

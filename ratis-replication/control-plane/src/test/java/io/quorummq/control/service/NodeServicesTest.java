@@ -32,6 +32,18 @@ final class NodeServicesTest {
                 .hasMessage("command transfer has two handlers");
     }
 
+    @Test
+    void periodicTasksHaveDifferentNames() {
+        var saving = new NodeService() {
+            @Override
+            public List<PeriodicTask> periodicTasks() {
+                return List.of(new PeriodicTask("save", () -> {}));
+            }
+        };
+
+        assertThatThrownBy(() -> servicesOf(saving, saving)).hasMessage("two periodic tasks have the name 'save'");
+    }
+
     private static NodeServices servicesOf(NodeService... services) {
         return new NodeServices(List.of(services), new Shards(), new SimpleMeterRegistry());
     }

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- What tests of the product tell: their figures, and warnings. The CMQ SDK logs each failed call, of which we make many. -->
+<!-- Tests print only errors. -->
 <Configuration status="ERROR">
   <Appenders>
     <Console name="console" target="SYSTEM_OUT">
@@ -7,9 +7,6 @@
     </Console>
   </Appenders>
   <Loggers>
-    <Logger name="io.quorummq.system" level="INFO"/>
-    <Logger name="io.quorummq.queues" level="INFO"/>
-    <Logger name="com.qcloud.cmq" level="OFF"/>
     <Root level="ERROR">
       <AppenderRef ref="console"/>
     </Root>

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.config.ClusterInitializer;
 import io.quorummq.config.ClusterPlan;
-import io.quorummq.config.ClusterPlan.PlannedNode;
 import io.quorummq.config.InitialCredentialProvider;
 import io.quorummq.config.InstallationDirectory;
 import io.quorummq.config.PortSettings;
@@ -13,11 +12,9 @@ import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ClusterRequest;
 import io.quorummq.control.protocol.CommandType;
 import io.quorummq.control.protocol.Target;
-import io.quorummq.replication.peer.NodeAddress;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -32,14 +29,12 @@ final class ReleasedCommandsTest {
     @BeforeAll
     static void assemble(@TempDir Path directory) {
         var random = new SecureRandom();
-        var plan = new LinkedHashMap<String, PlannedNode>();
-        plan.put("n1", new PlannedNode(new NodeAddress("127.0.0.1", 7400), PortSettings.USUAL));
-        plan.put("n2", new PlannedNode(new NodeAddress("127.0.0.1", 7401), PortSettings.withOffset(1)));
+        var plan = ClusterPlan.onThisMachine(2, PortSettings.USUAL, true);
         var homes = new ClusterInitializer(
                         new InstallationDirectory(Path.of("..").toAbsolutePath().normalize()),
                         new InitialCredentialProvider(Map.of(), random),
                         InstantSource.system())
-                .create(directory.resolve("cluster"), new ClusterPlan(plan, true));
+                .create(directory.resolve("cluster"), plan);
         // The node is never started, so it opens no port.
         node = new Node(homes.get(0), InstantSource.system(), random);
     }

@@ -8,7 +8,9 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaConstructor;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -16,6 +18,11 @@ import io.quorummq.replication.identity.MemberIdentity;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.Timer;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -272,6 +279,33 @@ final class ArchitectureTest {
                         "asks the machine for time, luck or sleep", ArchitectureTest::isUninjected))
                 .check(product);
         noClasses().should().callConstructor(Random.class).check(product);
+    }
+
+    @Test
+    void serverCreatesThreadsOnlyThroughThreads() {
+        noClasses()
+                .that()
+                .resideInAnyPackage(
+                        "io.quorummq.core..",
+                        "io.quorummq.rest..",
+                        "io.quorummq.replication..",
+                        "io.quorummq.node..",
+                        "io.quorummq.admin..")
+                .and()
+                .resideOutsideOfPackages("io.quorummq.core.thread", "io.quorummq.core.artemis..")
+                .should()
+                .callCodeUnitWhere(
+                        DescribedPredicate.describe("creates a thread or a pool", ArchitectureTest::createsThreads))
+                .check(product);
+    }
+
+    private static boolean createsThreads(JavaCall<?> call) {
+        var type = call.getTargetOwner();
+        if (call.getName().equals(JavaConstructor.CONSTRUCTOR_NAME)) {
+            return Stream.of(Thread.class, ThreadPoolExecutor.class, ForkJoinPool.class, Timer.class)
+                    .anyMatch(type::isAssignableTo);
+        }
+        return type.isEquivalentTo(Executors.class) && call.getName().startsWith("new");
     }
 
     private static boolean isUninjected(JavaMethodCall call) {

@@ -4,7 +4,7 @@ package io.quorummq.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ final class RoundRun implements AutoCloseable {
     private final Round round;
     private final ModelCluster cluster;
     private final List<Member> members = new ArrayList<>();
-    private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreadFactory("scenario"));
+    private final ExecutorService threads = Threads.cached("scenario");
     private final Map<Scenario, Throwable> failures = new ConcurrentHashMap<>();
 
     RoundRun(Round round, ModelCluster cluster) throws IOException {

@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.Threads;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.IntSupplier;
 
 /** An HTTP server on the loopback interface that records the requests posted to it. */
@@ -34,7 +33,7 @@ public final class TestEndpoint implements AutoCloseable {
     public final List<Post> posts = new CopyOnWriteArrayList<>();
     public final Map<String, String> responseHeaders = new ConcurrentHashMap<>();
 
-    private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreadFactory("endpoint"));
+    private final ExecutorService threads = Threads.cached("endpoint");
     private final HttpServer server;
 
     /**

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.http;
 
-import io.quorummq.core.thread.DaemonThreadFactory;
 import io.quorummq.core.thread.LazyWakeupThreadPool;
+import io.quorummq.core.thread.Threads;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.util.component.AbstractLifeCycle;
@@ -22,7 +22,7 @@ final class HttpThreadPool extends AbstractLifeCycle implements ThreadPool {
     HttpThreadPool(int threadsMax) {
         this.threadsMax = threadsMax;
         pool = new LazyWakeupThreadPool(
-                LazyWakeupThreadPool.HALF_THE_PROCESSORS, threadsMax, new DaemonThreadFactory("cmq-http"));
+                LazyWakeupThreadPool.HALF_THE_PROCESSORS, threadsMax, Threads.factory("cmq-http"));
     }
 
     @Override

@@ -4,14 +4,13 @@ package io.quorummq.rest.push;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.Threads;
 import io.quorummq.rest.action.subscription.PushUrl;
 import java.net.InetAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -51,13 +50,7 @@ final class PushClient implements AutoCloseable {
     private final Transport transport;
     private final InstantSource clock;
     /** A separate pool for DNS lookups. An unanswered lookup blocks its thread and must not delay other work. */
-    private final ThreadPoolExecutor lookUps = new ThreadPoolExecutor(
-            LOOK_UP_THREADS,
-            LOOK_UP_THREADS,
-            10,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            new DaemonThreadFactory("push-names"));
+    private final ThreadPoolExecutor lookUps = Threads.onDemand("push-names", LOOK_UP_THREADS, Duration.ofSeconds(10));
 
     /**
      * Starts a client.
@@ -82,7 +75,6 @@ final class PushClient implements AutoCloseable {
             InstantSource clock,
             UnaryOperator<SocketAddressResolver> resolver) {
         this.clock = clock;
-        lookUps.allowCoreThreadTimeOut(true);
         var connector = new ClientConnector();
         connector.setSelectors(1);
         http = new HttpClient(new HttpClientTransportOverHTTP(connector));

@@ -6,8 +6,8 @@ import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.push.PushListener;
 import io.quorummq.core.push.PushMessage;
 import io.quorummq.core.push.PushQueue;
-import io.quorummq.core.thread.DaemonThreadFactory;
 import io.quorummq.core.thread.OffsetClock;
+import io.quorummq.core.thread.Threads;
 import io.quorummq.core.topic.SubscriptionTarget;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -15,7 +15,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor.DiscardPolicy;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -34,8 +33,7 @@ public final class Pusher implements PushListener, AutoCloseable {
     private final RandomGenerator random;
     private final PushMetrics meters;
     private final PushBodyMemory memory;
-    private final ScheduledThreadPoolExecutor timer =
-            new ScheduledThreadPoolExecutor(1, new DaemonThreadFactory("push-retries"), new DiscardPolicy());
+    private final ScheduledThreadPoolExecutor timer = Threads.discardingTimer("push-retries", 1);
     private @Nullable PushClient client;
     private boolean closed;
 
@@ -58,7 +56,6 @@ public final class Pusher implements PushListener, AutoCloseable {
         this.clock = clock;
         this.random = random;
         this.meters = new PushMetrics(registry);
-        timer.setRemoveOnCancelPolicy(true);
     }
 
     @Override

@@ -11,7 +11,7 @@ import io.quorummq.core.queue.ShardLeader;
 import io.quorummq.core.tenant.NameRanges;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.thread.BackgroundTasks;
-import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.Threads;
 import io.quorummq.rest.action.ActionRegistry;
 import io.quorummq.rest.action.Reply;
 import java.time.Duration;
@@ -20,7 +20,6 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor.DiscardPolicy;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -99,9 +98,7 @@ public final class RequestRouter implements AutoCloseable {
         this.actions = new ActionRegistry(settings.advertisedAddresses());
         this.peerAnswers = peerAnswers;
         this.lastId = new AtomicLong(random.nextLong(1_000_000_000_000_000L, 4_000_000_000_000_000_000L));
-        this.threads =
-                new ScheduledThreadPoolExecutor(THREADS, new DaemonThreadFactory("cmq-requests"), new DiscardPolicy());
-        threads.setRemoveOnCancelPolicy(true);
+        this.threads = Threads.discardingTimer("cmq-requests", THREADS);
         this.longPolls = new LongPolls(settings::maxLongPolls, "receives");
         this.shards = new ShardTable(credentials, homes, ranges);
         this.meters = new RequestMeters(registry, actions, longPolls::waiting, shards::waitingForLeader);

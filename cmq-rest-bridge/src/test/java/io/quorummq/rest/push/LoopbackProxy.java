@@ -3,7 +3,7 @@ package io.quorummq.rest.push;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.Threads;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -11,7 +11,6 @@ import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 
 /**
  * An HTTP proxy that records each request and tunnels it to one test endpoint, regardless of the target in the request.
@@ -20,7 +19,7 @@ final class LoopbackProxy implements AutoCloseable {
     final List<String> requests = new CopyOnWriteArrayList<>();
 
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-    private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreadFactory("proxy"));
+    private final ExecutorService threads = Threads.cached("proxy");
     private final int endpointPort;
 
     LoopbackProxy(RawEndpoint endpoint) throws IOException {

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorummq.core.push.PushMessage;
-import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.Threads;
 import io.quorummq.core.topic.ContentFormat;
 import io.quorummq.core.topic.PushStatus;
 import io.quorummq.core.topic.RetryPolicy;
@@ -434,7 +434,7 @@ final class PushWindowTest {
         final AtomicInteger scheduled = new AtomicInteger();
 
         FastPollingTimer() {
-            super(1, new DaemonThreadFactory("timer"));
+            super(1, Threads.factory("timer"));
         }
 
         /** Waits until every currently scheduled task has run. */

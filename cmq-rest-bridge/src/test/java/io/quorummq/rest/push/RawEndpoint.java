@@ -3,7 +3,7 @@ package io.quorummq.rest.push;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.Threads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -13,7 +13,6 @@ import java.net.Socket;
 import java.net.URI;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
@@ -28,7 +27,7 @@ final class RawEndpoint implements AutoCloseable {
 
     private final ServerSocket server;
     private final RawResponder answer;
-    private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreadFactory("endpoint"));
+    private final ExecutorService threads = Threads.cached("endpoint");
 
     /** Writes the response to a request, given its request line, headers and body. */
     interface RawResponder {

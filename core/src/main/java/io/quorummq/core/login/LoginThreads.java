@@ -3,12 +3,11 @@ package io.quorummq.core.login;
 
 import io.quorummq.core.credential.LoginRequest;
 import io.quorummq.core.thread.BackgroundTasks;
-import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.Threads;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -22,7 +21,7 @@ final class LoginThreads implements AutoCloseable {
     /** The number of calls of one lane that may wait for a thread. */
     static final int WAITING_MAX = 1000;
 
-    private static final int IDLE_SECONDS_MAX = 60;
+    private static final Duration IDLE_MAX = Duration.ofMinutes(1);
 
     /**
      * Each lane has its own threads and queue. A frozen LDAP server therefore delays no token or certificate, and a flood
@@ -56,15 +55,7 @@ final class LoginThreads implements AutoCloseable {
     }
 
     private static ThreadPoolExecutor newPool(int threads, String name) {
-        var pool = new ThreadPoolExecutor(
-                threads,
-                threads,
-                IDLE_SECONDS_MAX,
-                TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(WAITING_MAX),
-                new DaemonThreadFactory(name));
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
+        return Threads.exitingWhenIdle(Threads.fixed(name, threads, WAITING_MAX), IDLE_MAX);
     }
 
     /** Calls the directory. The future fails with a {@link TimeoutException} if there is no result in time. */

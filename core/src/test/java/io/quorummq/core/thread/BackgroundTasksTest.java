@@ -8,7 +8,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
@@ -16,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class BackgroundTasksTest {
     @Test
     void periodicTaskContinuesAfterFailure() throws Exception {
-        var timer = Executors.newSingleThreadScheduledExecutor(new DaemonThreadFactory("test"));
+        var timer = Threads.timer("test");
         var times = new CountDownLatch(3);
 
         BackgroundTasks.every(timer, Duration.ofMillis(1), () -> {

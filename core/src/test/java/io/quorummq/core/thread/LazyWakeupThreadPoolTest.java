@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 final class LazyWakeupThreadPoolTest {
     private static final int THREADS_MAX = 20;
 
-    private final LazyWakeupThreadPool pool = new LazyWakeupThreadPool(1, THREADS_MAX, new DaemonThreadFactory("few"));
+    private final LazyWakeupThreadPool pool = new LazyWakeupThreadPool(1, THREADS_MAX, Threads.factory("few"));
 
     @AfterEach
     void stop() {

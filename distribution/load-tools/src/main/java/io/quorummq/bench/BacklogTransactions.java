@@ -3,7 +3,7 @@ package io.quorummq.bench;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.Threads;
 import io.quorummq.process.ProgressReporter;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
@@ -49,7 +49,7 @@ final class BacklogTransactions {
     /** Adds messages. Fails unless all of them are committed. */
     void fill(int run, long messages) throws IOException, InterruptedException {
         var committed = new AtomicLong();
-        var threads = Executors.newFixedThreadPool(PRODUCERS, new DaemonThreadFactory("bench-fill"));
+        var threads = Executors.newFixedThreadPool(PRODUCERS, Threads.factory("bench-fill"));
         var reporter = report(committed, messages, "sent");
         try (reporter;
                 var connector = new JmsConnector(target, messageBytes)) {

@@ -6,7 +6,7 @@ import io.quorummq.cmqclient.CmqErrorResponseException;
 import io.quorummq.cmqclient.QueueEntry;
 import io.quorummq.cmqclient.ReceivedMessage;
 import io.quorummq.core.CmqError;
-import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.Threads;
 import io.quorummq.replication.identity.RetrySleeper;
 import java.io.IOException;
 import java.time.Duration;
@@ -142,7 +142,7 @@ final class ManyQueues {
     }
 
     private static void inParallel(List<String> queues, QueueTask task) throws Exception {
-        var threads = Executors.newFixedThreadPool(PARALLEL_CALLS, new DaemonThreadFactory("bench-queues"));
+        var threads = Executors.newFixedThreadPool(PARALLEL_CALLS, Threads.factory("bench-queues"));
         try {
             var results = new ArrayList<Future<Boolean>>();
             for (var queue : queues) {

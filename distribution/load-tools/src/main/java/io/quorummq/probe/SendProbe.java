@@ -4,7 +4,7 @@ package io.quorummq.probe;
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.config.Port;
 import io.quorummq.core.credential.Credential;
-import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.Threads;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.LocalNode;
 import io.quorummq.replication.identity.RetrySleeper;
@@ -14,7 +14,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -31,7 +30,7 @@ public final class SendProbe implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(50);
     private static final Duration STOP_MAX = Duration.ofSeconds(10);
 
-    private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreadFactory("send-probe"));
+    private final ExecutorService threads = Threads.cached("send-probe");
     private final List<ConfirmationGaps> producers = new ArrayList<>();
     private final List<CmqClient> clients = new ArrayList<>();
     private final AtomicLong failures = new AtomicLong();

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture;
 
-import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.Threads;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.torture.fault.SpreadTarget;
 import io.quorummq.torture.load.LoadLogins;
@@ -15,7 +15,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
@@ -132,7 +131,7 @@ final class Workloads implements AutoCloseable {
 
     /** Performs a step for all workloads at the same time, and throws the first failure when all have finished. */
     void inParallel(Step step) throws Exception {
-        var threads = Executors.newCachedThreadPool(new DaemonThreadFactory("torture-tenant"));
+        var threads = Threads.cached("torture-tenant");
         try {
             var tasks = all.stream()
                     .<Callable<Boolean>>map(workload -> () -> {

@@ -11,7 +11,7 @@ import io.quorummq.control.service.NodeService;
 import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.thread.BackgroundTasks;
-import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.Threads;
 import io.quorummq.node.backup.BackupPeers;
 import io.quorummq.node.backup.BackupPlugin;
 import io.quorummq.node.backup.BackupScheduler;
@@ -23,7 +23,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -42,8 +41,7 @@ final class NodeBackups implements BackupWriter, NodeService {
     private final BackupProgress progress;
     private final BackupHandler handler;
     private final Optional<BackupScheduler> scheduler;
-    private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(new DaemonThreadFactory("backup-scheduler"));
+    private final ScheduledExecutorService timer = Threads.timer("backup-scheduler");
 
     NodeBackups(
             NodeResources node,

@@ -9,8 +9,8 @@ import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.gateway.RelaySettings;
 import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.memory.MemoryBudget;
-import io.quorummq.core.thread.DaemonThreadFactory;
 import io.quorummq.core.thread.LazyWakeupThreadPool;
+import io.quorummq.core.thread.Threads;
 import io.quorummq.replication.ReplicationPlugin;
 import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.replication.consensus.RaftSettings;
@@ -23,11 +23,10 @@ import io.quorummq.replication.peer.ReloadingSslContext;
 import io.quorummq.replication.peer.TlsFiles;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The settings, threads and connections that all replicas of a node share. */
@@ -61,11 +60,11 @@ record NodeResources(
             SecureRandom random) {
         var cluster = ClusterConfiguration.read(home.cluster());
         var settings = settings(configuration, budget);
-        var threads = newThreads();
+        var threads = Threads.onDemand("node", THREADS_MAX, Duration.ofSeconds(30));
         var forwarded = new LazyWakeupThreadPool(
                 LazyWakeupThreadPool.HALF_THE_PROCESSORS,
                 Math.max(THREADS_MAX, 2 * LazyWakeupThreadPool.HALF_THE_PROCESSORS),
-                new DaemonThreadFactory("forwarded-requests"));
+                Threads.factory("forwarded-requests"));
         var tls = readTls(home);
         var peers = new GrpcPeerClient(cluster.clusterId(), tls, threads);
         return new NodeResources(
@@ -124,18 +123,6 @@ record NodeResources(
         } catch (IOException e) {
             throw new ConfigurationException("cannot set up TLS for the peer port: " + e.getMessage(), e);
         }
-    }
-
-    private static ThreadPoolExecutor newThreads() {
-        var pool = new ThreadPoolExecutor(
-                THREADS_MAX,
-                THREADS_MAX,
-                30,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                new DaemonThreadFactory("node"));
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
     }
 
     @Override

@@ -2,9 +2,8 @@
 package io.quorummq.process;
 
 import io.quorummq.core.thread.BackgroundTasks;
-import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.Threads;
 import java.time.Duration;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -16,8 +15,7 @@ public final class ProgressReporter implements AutoCloseable {
 
     private final Supplier<String> state;
     private final Consumer<String> out;
-    private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(new DaemonThreadFactory("progress"));
+    private final ScheduledExecutorService timer = Threads.timer("progress");
     private boolean isClosed;
 
     private ProgressReporter(Supplier<String> state, Consumer<String> out) {

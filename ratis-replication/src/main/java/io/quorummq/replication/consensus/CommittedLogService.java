@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.consensus;
 
+import io.quorummq.core.thread.Threads;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.leadership.ReplicaLag;
 import io.quorummq.replication.peer.PeerRejectedException;
@@ -8,6 +9,7 @@ import io.quorummq.replication.peer.PeerService;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Optional;
@@ -42,7 +44,7 @@ final class CommittedLogService implements PeerService {
         this.shard = shard;
         this.self = self;
         this.member = member;
-        reads = OnDemandExecutors.singleThread("log-reads-" + shard);
+        reads = Threads.onDemand("log-reads-" + shard, 1, Duration.ofSeconds(10));
     }
 
     static String nameFor(String shard) {

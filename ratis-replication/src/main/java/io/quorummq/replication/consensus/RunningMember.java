@@ -2,7 +2,7 @@
 package io.quorummq.replication.consensus;
 
 import io.quorummq.core.thread.BackgroundTasks;
-import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.Threads;
 import io.quorummq.replication.consensus.RaftMember.Participation;
 import io.quorummq.replication.installation.SnapshotDownload.DownloadedSnapshot;
 import io.quorummq.replication.leadership.DamageCheckHandler;
@@ -25,7 +25,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.protocol.ClientId;
@@ -132,8 +131,8 @@ final class RunningMember {
                 entries);
         installation =
                 new SnapshotTransferHandler(lasting, division, machine, checkpoints, purge, new TransferLifecycle());
-        ticks = Executors.newSingleThreadScheduledExecutor(new DaemonThreadFactory("raft-ticks-" + shard));
-        lookups = Executors.newSingleThreadScheduledExecutor(new DaemonThreadFactory("raft-lookups-" + shard));
+        ticks = Threads.timer("raft-ticks-" + shard);
+        lookups = Threads.timer("raft-lookups-" + shard);
     }
 
     private void halt(int exitCode, String reason, @Nullable Throwable cause) {
@@ -159,7 +158,8 @@ final class RunningMember {
                 client,
                 clock::millis,
                 node.nanoTicker(),
-                OnDemandExecutors.singleThread("log-callbacks-" + shard));
+                // Never shut down, because failures must be reported even after closing.
+                Threads.onDemand("log-callbacks-" + shard, 1, Duration.ofSeconds(10)));
         var sound = new DamageCheckHandler(new TimekeepingHandler(lasting.handler(), time), lasting.state());
         return new LeaderRole(shard, node.self().id(), client, sound, (term, onFenced) -> {
             clock.lead();
@@ -285,9 +285,7 @@ final class RunningMember {
     }
 
     private void leave(boolean wasMember) {
-        new DaemonThreadFactory("raft-leaving-" + shard)
-                .newThread(() -> ending.leave(this, wasMember))
-                .start();
+        Threads.start("raft-leaving-" + shard, () -> ending.leave(this, wasMember));
     }
 
     /** Transfers leadership to another node, and stops this node from starting elections. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.consensus;
 
+import io.quorummq.core.thread.Threads;
 import io.quorummq.replication.installation.JoinThrottle;
 import io.quorummq.replication.installation.LogHolds;
 import io.quorummq.replication.installation.SnapshotReceiver;
@@ -8,6 +9,7 @@ import io.quorummq.replication.installation.SnapshotService;
 import io.quorummq.replication.leadership.LeadershipHandler;
 import io.quorummq.replication.state.ReplicatedState;
 import io.quorummq.replication.time.ClusterClock;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -54,7 +56,7 @@ record ShardResources(
                         name,
                         holds,
                         node.nanoTicker(),
-                        OnDemandExecutors.upTo(SNAPSHOT_THREADS_MAX, "snapshots-" + name)),
+                        Threads.onDemand("snapshots-" + name, SNAPSHOT_THREADS_MAX, Duration.ofSeconds(10))),
                 new LeaderFailureDetector(name, self, node.peers()),
                 throttle,
                 state.replica()

@@ -2,7 +2,7 @@
 package io.quorummq.replication.installation;
 
 import io.quorummq.core.thread.BackgroundTasks;
-import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.Threads;
 import io.quorummq.replication.installation.SnapshotDownload.DownloadedSnapshot;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.PeerClient;
@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 
 /**
@@ -35,7 +34,7 @@ public final class SnapshotFetcher implements AutoCloseable {
     public SnapshotFetcher(String shard, PeerClient peers, Disk disk) {
         this.shard = shard;
         this.peers = peers;
-        timer = Executors.newSingleThreadScheduledExecutor(new DaemonThreadFactory("snapshot-fetcher-" + shard));
+        timer = Threads.timer("snapshot-fetcher-" + shard);
         download = new SnapshotDownload(
                 peers,
                 timer,

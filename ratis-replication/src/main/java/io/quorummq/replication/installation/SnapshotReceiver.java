@@ -2,7 +2,7 @@
 package io.quorummq.replication.installation;
 
 import io.quorummq.core.thread.BackgroundTasks;
-import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.Threads;
 import io.quorummq.replication.installation.SnapshotDownload.ConfigurationStore;
 import io.quorummq.replication.installation.SnapshotDownload.DownloadedSnapshot;
 import io.quorummq.replication.peer.NodeAddress;
@@ -22,7 +22,6 @@ import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -47,7 +46,7 @@ public final class SnapshotReceiver {
     private static final Duration HOLD_INTERVAL = Duration.ofSeconds(10);
     private static final long STOP_SECONDS_MAX = 60;
     private static final int WARNED_MAX = 100;
-    private static final long TIMER_IDLE_SECONDS_MAX = 10;
+    private static final Duration TIMER_IDLE_MAX = Duration.ofSeconds(10);
 
     private final String shard;
     private final UUID self;
@@ -113,12 +112,8 @@ public final class SnapshotReceiver {
         this.peers = peers;
         this.throttle = throttle;
         this.nanoTicker = nanoTicker;
-        var scheduler = new ScheduledThreadPoolExecutor(1, new DaemonThreadFactory("installation-timer-" + shard));
-        scheduler.setKeepAliveTime(TIMER_IDLE_SECONDS_MAX, TimeUnit.SECONDS);
-        scheduler.allowCoreThreadTimeOut(true);
-        scheduler.setRemoveOnCancelPolicy(true);
-        timer = scheduler;
-        threads = new DaemonThreadFactory("installation-" + shard);
+        timer = Threads.exitingWhenIdle(Threads.timer("installation-timer-" + shard), TIMER_IDLE_MAX);
+        threads = Threads.factory("installation-" + shard);
     }
 
     /**

@@ -2,15 +2,14 @@
 package io.quorummq.replication.leadership;
 
 import io.quorummq.core.memory.HeapTooSmallException;
-import io.quorummq.core.thread.DaemonThreadFactory;
 import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.core.thread.Threads;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -62,13 +61,7 @@ public final class LeaderRole implements AutoCloseable {
             LeadershipControl ballot,
             LeadershipHandler handler,
             BiFunction<Long, Consumer<FencedException>, LogWriter> writers) {
-        this(
-                shard,
-                self,
-                ballot,
-                handler,
-                writers,
-                Executors.newSingleThreadExecutor(new DaemonThreadFactory("leadership-" + shard)));
+        this(shard, self, ballot, handler, writers, Threads.single("leadership-" + shard));
     }
 
     /**

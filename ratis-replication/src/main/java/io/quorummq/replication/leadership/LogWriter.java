@@ -2,7 +2,7 @@
 package io.quorummq.replication.leadership;
 
 import io.quorummq.core.thread.BackgroundTasks;
-import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.Threads;
 import io.quorummq.replication.state.ReplicatedState.Outcome;
 import io.quorummq.replication.store.FileOperation;
 import java.io.InterruptedIOException;
@@ -61,7 +61,7 @@ public final class LogWriter {
      * @param onFenced called once, with no lock held, on whichever thread detected the need to fence
      */
     public LogWriter(long term, LogWriterLimits limits, WriterEnvironment around, Consumer<FencedException> onFenced) {
-        this(term, limits, around, onFenced, new DaemonThreadFactory("log-writer-" + around.shard() + "-term-" + term));
+        this(term, limits, around, onFenced, Threads.factory("log-writer-" + around.shard() + "-term-" + term));
     }
 
     /**

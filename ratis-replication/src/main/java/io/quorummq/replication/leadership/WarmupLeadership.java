@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.leadership;
 
-import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.Threads;
 import io.quorummq.replication.state.ReplicatedState.Outcome;
 import io.quorummq.replication.store.ApplyResult;
 import io.quorummq.replication.store.Entry;
@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -28,8 +27,7 @@ public final class WarmupLeadership implements AutoCloseable {
     private static final long TERM = 1;
 
     private final Store store;
-    private final ExecutorService callbacks =
-            Executors.newSingleThreadExecutor(new DaemonThreadFactory("rehearsal-callbacks"));
+    private final ExecutorService callbacks = Threads.single("rehearsal-callbacks");
     private final Leadership leadership;
     private long index;
 

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.peer;
 
-import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.Threads;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
@@ -23,8 +22,7 @@ final class InlineCallExecutorSupplier implements ServerCallExecutorSupplier {
     private final Executor entries = forEntries();
 
     static Executor forEntries() {
-        return new AdaptiveDirectExecutor(
-                Executors.newCachedThreadPool(new DaemonThreadFactory("slow-entries")), System::nanoTime);
+        return new AdaptiveDirectExecutor(Threads.cached("slow-entries"), System::nanoTime);
     }
 
     @Override

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.ratis;
 
-import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.Threads;
 import io.quorummq.replication.peer.LinkClient;
 import io.quorummq.replication.peer.LinkTransport;
 import io.quorummq.replication.peer.NodeAddress;
@@ -122,7 +122,7 @@ final class FollowerLink {
         retryNanos = Math.min(2 * retryNanos, RETRY_NANOS_MAX);
         var made = links.to(NodeAddress.of(follower.getPeer().getAddress()));
         link = made;
-        new DaemonThreadFactory("link-answers").newThread(() -> read(made)).start();
+        Threads.start("link-answers", () -> read(made));
     }
 
     private void read(LinkClient from) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.ratis;
 
+import io.quorummq.core.thread.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -33,19 +34,15 @@ public final class RaftServerCloser {
      */
     public static void close(RaftServer server, RaftServer.Division division, Duration limit) throws IOException {
         var closed = new CompletableFuture<Void>();
-        var closer = new Thread(
-                () -> {
-                    try {
-                        eviction(division).ifPresent(AwaitToRun::close);
-                        server.close();
-                        closed.complete(null);
-                    } catch (IOException | RuntimeException | Error e) {
-                        closed.completeExceptionally(e);
-                    }
-                },
-                "raft-close-" + division.getId());
-        closer.setDaemon(true);
-        closer.start();
+        var closer = Threads.start("raft-close-" + division.getId(), () -> {
+            try {
+                eviction(division).ifPresent(AwaitToRun::close);
+                server.close();
+                closed.complete(null);
+            } catch (IOException | RuntimeException | Error e) {
+                closed.completeExceptionally(e);
+            }
+        });
         try {
             closed.get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {

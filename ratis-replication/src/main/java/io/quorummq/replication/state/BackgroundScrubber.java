@@ -2,7 +2,7 @@
 package io.quorummq.replication.state;
 
 import io.quorummq.core.thread.BackgroundTasks;
-import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.Threads;
 import io.quorummq.replication.store.DamageException;
 import io.quorummq.replication.store.Scrub;
 import io.quorummq.replication.store.Store;
@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -90,7 +89,7 @@ public final class BackgroundScrubber implements AutoCloseable {
         this.wall = wall;
         this.nanoTicker = nanoTicker;
         this.found = found;
-        thread = Executors.newSingleThreadScheduledExecutor(new DaemonThreadFactory("scrub-" + shard));
+        thread = Threads.timer("scrub-" + shard);
     }
 
     /** Starts the periodic rounds. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.state;
 
-import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.Threads;
 import io.quorummq.replication.store.ApplyResult;
 import io.quorummq.replication.store.Checkpoint;
 import io.quorummq.replication.store.Disk;
@@ -16,7 +16,6 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +61,7 @@ public final class StoreState implements ReplicatedState, Replica {
     }
 
     private static ExecutorService checkpointThread(String shard) {
-        return Executors.newSingleThreadExecutor(new DaemonThreadFactory("checkpoint-" + shard));
+        return Threads.single("checkpoint-" + shard);
     }
 
     @Override

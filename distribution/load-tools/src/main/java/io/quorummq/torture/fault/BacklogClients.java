@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.fault;
 
-import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.Threads;
 import jakarta.jms.Connection;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class BacklogClients implements AutoCloseable {
     private static final Duration CLOSE_MAX = Duration.ofSeconds(30);
 
-    private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreadFactory("torture-backlog"));
+    private final ExecutorService threads = Threads.cached("torture-backlog");
     private final CountDownLatch closed = new CountDownLatch(1);
     private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
 

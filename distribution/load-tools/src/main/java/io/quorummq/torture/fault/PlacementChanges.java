@@ -2,12 +2,11 @@
 package io.quorummq.torture.fault;
 
 import io.quorummq.core.thread.BackgroundTasks;
-import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.Threads;
 import io.quorummq.localcluster.LocalNode;
 import io.quorummq.localcluster.PlacementSnapshot;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Executors;
 
 /**
  * Performs the steps of the faults that move replicas. After each step it waits for the placement to settle and reports
@@ -58,7 +57,7 @@ record PlacementChanges(FaultContext ground) {
         var placement = ground.cluster().placement();
         var tally = new MoveTally(placement.snapshot());
         var begun = System.nanoTime();
-        var sampler = Executors.newSingleThreadScheduledExecutor(new DaemonThreadFactory("torture-placement"));
+        var sampler = Threads.timer("torture-placement");
         PlacementSnapshot settled;
         try {
             BackgroundTasks.every(

@@ -3,7 +3,7 @@ package io.quorummq.torture.fault;
 
 import io.quorummq.config.Port;
 import io.quorummq.core.credential.Credential;
-import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.Threads;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.LocalNode;
 import jakarta.jms.JMSException;
@@ -39,7 +39,7 @@ final class SequenceProducer implements AutoCloseable {
         this.cluster = cluster;
         this.login = login;
         this.queues = List.copyOf(queues);
-        this.thread = new DaemonThreadFactory("sequence-producer").newThread(this::run);
+        this.thread = Threads.factory("sequence-producer").newThread(this::run);
     }
 
     void start() {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.load;
 
-import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.Threads;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -10,7 +10,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -31,8 +30,7 @@ final class HedgedCaller<C> implements AutoCloseable {
     private final List<C> clients;
     private final Consumer<C> recovery;
     private final Consumer<C> end;
-    private final ExecutorService waiting =
-            Executors.newCachedThreadPool(new DaemonThreadFactory("torture-impatience"));
+    private final ExecutorService waiting = Threads.cached("torture-impatience");
 
     /**
      * Creates a hedged caller.

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.Threads;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -13,7 +13,6 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +24,7 @@ final class PushEndpoint implements AutoCloseable {
     private static final int TAKEN = 204;
     private static final int REFUSED = 503;
 
-    private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreadFactory("torture-endpoint"));
+    private final ExecutorService threads = Threads.cached("torture-endpoint");
     private final URI node;
     private final ConsumerControl shift;
     private final LoadRecorders witness;

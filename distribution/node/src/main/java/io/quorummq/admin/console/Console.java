@@ -8,8 +8,8 @@ import io.quorummq.core.credential.ExternalAccount;
 import io.quorummq.core.credential.LoginRequest;
 import io.quorummq.core.json.Json;
 import io.quorummq.core.thread.BackgroundTasks;
-import io.quorummq.core.thread.DaemonThreadFactory;
 import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.core.thread.Threads;
 import io.quorummq.replication.peer.NotSentException;
 import io.quorummq.replication.peer.PeerRejectedException;
 import java.io.IOException;
@@ -17,10 +17,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
@@ -58,13 +55,7 @@ public final class Console implements Request.Handler, AutoCloseable {
     private final ConsoleActionHandler actions;
     private final ConsoleClusterHandler cluster;
     private final ConsoleCallLimiter calls = new ConsoleCallLimiter();
-    private final ExecutorService threads = new ThreadPoolExecutor(
-            THREADS,
-            THREADS,
-            0,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(WAITING_MAX),
-            new DaemonThreadFactory("console"));
+    private final ExecutorService threads = Threads.fixed("console", THREADS, WAITING_MAX);
 
     /**
      * Creates the console.

@@ -9,7 +9,7 @@ import io.quorummq.control.shard.Shards;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.CauseChain;
-import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.Threads;
 import io.quorummq.replication.consensus.HaltHandler;
 import io.quorummq.replication.disk.DiskGuard;
 import io.quorummq.replication.disk.LowDiskActions;
@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -58,8 +57,7 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, NodeService {
     private final LongSupplier sizeBytes;
     private final long minFreeBytes;
     private final DiskGuard guard;
-    private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(new DaemonThreadFactory("disk-watch"));
+    private final ScheduledExecutorService timer = Threads.timer("disk-watch");
     private volatile Optional<String> trouble = Optional.empty();
     private volatile boolean isFull;
 
@@ -209,7 +207,7 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, NodeService {
 
     /** A leadership transfer can take seconds, during which the other replicas must not go on filling the disk. */
     private static void inParallel(List<Shard> replicas, ReplicaAction action) throws Exception {
-        var threads = Executors.newCachedThreadPool(new DaemonThreadFactory("disk-action"));
+        var threads = Threads.cached("disk-action");
         try {
             var tasks = replicas.stream()
                     .<Callable<Shard>>map(shard -> () -> {

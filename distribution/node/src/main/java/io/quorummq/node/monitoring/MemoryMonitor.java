@@ -6,9 +6,8 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.quorummq.control.service.NodeService;
 import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.thread.BackgroundTasks;
-import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.Threads;
 import java.time.Duration;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +31,7 @@ public final class MemoryMonitor implements NodeService {
     private final MemoryAlarm alarm;
     private final LongSupplier nanoTicker;
     private final long graceNanos;
-    private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(new DaemonThreadFactory("memory-watch"));
+    private final ScheduledExecutorService timer = Threads.timer("memory-watch");
     private @Nullable LiveHeapSampler heap;
     private long lowAtNanos;
     private long nextCollectionNanos;

@@ -11,6 +11,7 @@ import io.quorummq.core.file.FileTrees;
 import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.message.QueueName;
+import io.quorummq.core.thread.Threads;
 import io.quorummq.replication.artemis.BindingsWarmup;
 import io.quorummq.replication.artemis.ReplicatedStorage;
 import io.quorummq.replication.leadership.LeaderFiles;
@@ -71,22 +72,18 @@ public final class LeaderWarmup {
         if (timesMax == 0) {
             return;
         }
-        var thread = new Thread(
-                () -> {
-                    awaitLeader(shard);
-                    awaitFiles(shard);
-                    if (shard.serving().isEmpty()) {
-                        perform(() -> {
-                            if (shard.raft().isReceivingSnapshot()) {
-                                awaitFiles(shard);
-                            }
-                            return shard.otherLeader().isPresent();
-                        });
+        Threads.start("rehearsal", () -> {
+            awaitLeader(shard);
+            awaitFiles(shard);
+            if (shard.serving().isEmpty()) {
+                perform(() -> {
+                    if (shard.raft().isReceivingSnapshot()) {
+                        awaitFiles(shard);
                     }
-                },
-                "rehearsal");
-        thread.setDaemon(true);
-        thread.start();
+                    return shard.otherLeader().isPresent();
+                });
+            }
+        });
     }
 
     private static void awaitLeader(Shard shard) {

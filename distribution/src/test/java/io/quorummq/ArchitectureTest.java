@@ -15,6 +15,8 @@ import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.quorummq.replication.identity.MemberIdentity;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -28,6 +30,28 @@ import org.junit.jupiter.api.Test;
 
 /** Enforces the dependency rules of the whole product that docs/internals/architecture.md describes. */
 final class ArchitectureTest {
+    private static final String ENGINE = "io.quorummq.core.artemis";
+    /** The package groups of the engine. Each may depend only on those before it. */
+    private static final List<String> ENGINE_GROUPS = List.of(
+            "extension",
+            "tls",
+            "message",
+            "connection",
+            "storage",
+            "limit",
+            "tenant",
+            "security",
+            "queue",
+            "feature",
+            "protocol",
+            "configuration",
+            "login",
+            "gateway",
+            "reload",
+            "split",
+            "survey",
+            "engine");
+
     private static final String[] ARTEMIS_SERVER = {
         "org.apache.activemq.artemis.core.server..",
         "org.apache.activemq.artemis.core.config..",
@@ -171,21 +195,30 @@ final class ArchitectureTest {
         slices().matching("io.quorummq.(*)..").should().beFreeOfCycles().check(product);
     }
 
-    /** The engine is assembled from its subpackages, and none of them may depend on the engine package itself. */
     @Test
     void enginePackagesDependOnlyDownward() {
-        slices().matching("io.quorummq.core.artemis.(**)")
-                .should()
-                .beFreeOfCycles()
-                .check(product);
-        noClasses()
+        slices().matching(ENGINE + ".(**)").should().beFreeOfCycles().check(product);
+
+        // The plugin classes of broker.xml cannot change their package, but are a part of the configuration.
+        var allowed = new ArrayList<String>();
+        for (var group : ENGINE_GROUPS) {
+            var own = group.equals("configuration")
+                    ? List.of(ENGINE, ENGINE + ".configuration..")
+                    : List.of(ENGINE + "." + group + "..");
+            allowed.addAll(own);
+            noClasses()
+                    .that()
+                    .resideInAnyPackage(own.toArray(String[]::new))
+                    .should()
+                    .dependOnClassesThat(packagesExcept(ENGINE + "..", allowed.toArray(String[]::new)))
+                    .check(product);
+        }
+        classes()
                 .that()
-                .resideInAPackage("io.quorummq.core..")
-                .and()
-                .resideOutsideOfPackage("io.quorummq.core.artemis.engine")
+                .resideInAPackage(ENGINE + "..")
                 .should()
-                .dependOnClassesThat()
-                .resideInAPackage("io.quorummq.core.artemis.engine")
+                .resideInAnyPackage(allowed.toArray(String[]::new))
+                .because("every group has a place in ENGINE_GROUPS")
                 .check(product);
     }
 

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorummq.cli.output.CliErrorHandler;
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.UserMigration;
-import io.quorummq.core.artemis.storage.survey.SourceBrokerLocator;
+import io.quorummq.core.artemis.survey.SourceBrokerLocator;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.system.TestKeyStore;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.instance;
 
-import io.quorummq.core.artemis.storage.survey.BrokerInventory;
-import io.quorummq.core.artemis.storage.survey.SourceQueue;
+import io.quorummq.core.artemis.survey.BrokerInventory;
+import io.quorummq.core.artemis.survey.SourceQueue;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.configuration;
 
-import io.quorummq.core.artemis.protocol.selector.XPathSelector;
+import io.quorummq.core.artemis.message.selector.XPathSelector;
 import org.apache.activemq.artemis.api.config.ServerLocatorConfig;
 import org.apache.activemq.artemis.protocol.amqp.util.TLSEncode;
 import org.apache.activemq.artemis.selector.filter.ComparisonExpression;

@@ -3,10 +3,10 @@ package io.quorummq.core.artemis.configuration;
 
 import io.quorummq.core.PluginProperties;
 import io.quorummq.core.artemis.QueuePlugin;
-import io.quorummq.core.artemis.feature.trace.TraceSettings;
 import io.quorummq.core.artemis.queue.lease.LeaseLimits;
 import io.quorummq.core.artemis.queue.send.MemoryAlarmRule;
 import io.quorummq.core.artemis.queue.send.SendLimits;
+import io.quorummq.core.artemis.queue.trace.TraceSettings;
 import io.quorummq.core.limit.ResourceLimits;
 import io.quorummq.core.memory.MemoryAlarmSettings;
 import io.quorummq.core.memory.MemoryBudget;

@@ -3,8 +3,8 @@ package io.quorummq.core.artemis.configuration;
 
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.extension.InternalQueues;
-import io.quorummq.core.artemis.protocol.selector.SelectorDepthLimit;
-import io.quorummq.core.artemis.protocol.selector.SelectorRewriter;
+import io.quorummq.core.artemis.message.selector.SelectorDepthLimit;
+import io.quorummq.core.artemis.message.selector.SelectorRewriter;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.configuration;
 
-import io.quorummq.core.artemis.storage.message.OpenWire;
+import io.quorummq.core.artemis.message.OpenWire;
 import java.util.Map;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.TransportConfiguration;

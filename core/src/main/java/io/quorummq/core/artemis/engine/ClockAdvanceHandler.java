@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
-import io.quorummq.core.artemis.feature.delay.DelayEngine;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.delay.DelayEngine;
 import io.quorummq.core.thread.FutureExecutor;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;

@@ -4,7 +4,7 @@ package io.quorummq.core.artemis.engine;
 import io.quorummq.core.artemis.extension.AddressLookups;
 import io.quorummq.core.artemis.extension.DeferredQueues;
 import io.quorummq.core.artemis.extension.PrivateField;
-import io.quorummq.core.artemis.protocol.selector.ManagementFilters;
+import io.quorummq.core.artemis.message.selector.ManagementFilters;
 import java.util.List;
 import java.util.function.Predicate;
 import org.apache.activemq.artemis.api.core.SimpleString;

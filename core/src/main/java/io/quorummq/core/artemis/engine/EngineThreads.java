@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
-import io.quorummq.core.artemis.protocol.selector.CoreSelectorInterceptor;
+import io.quorummq.core.artemis.message.selector.CoreSelectorInterceptor;
 import io.quorummq.core.thread.LazyWakeupThreadPool;
 import java.time.Duration;
 import java.util.LinkedHashSet;

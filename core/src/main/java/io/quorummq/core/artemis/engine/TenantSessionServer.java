@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.engine;
 
 import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.artemis.message.OpenWire;
 import io.quorummq.core.artemis.protocol.session.ClientAdmission;
 import io.quorummq.core.artemis.protocol.session.TenantSession;
 import io.quorummq.core.artemis.queue.EngineContext;
@@ -9,7 +10,6 @@ import io.quorummq.core.artemis.queue.send.SendLimits;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.security.SessionSecurityStore;
-import io.quorummq.core.artemis.storage.message.OpenWire;
 import java.lang.invoke.VarHandle;
 import java.util.Map;
 import java.util.concurrent.ConcurrentMap;

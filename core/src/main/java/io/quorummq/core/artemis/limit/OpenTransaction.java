@@ -2,7 +2,7 @@
 package io.quorummq.core.artemis.limit;
 
 import io.quorummq.core.artemis.extension.PrivateField;
-import io.quorummq.core.artemis.storage.message.OpenWire;
+import io.quorummq.core.artemis.message.OpenWire;
 import io.quorummq.core.limit.ResourceLimit;
 import java.lang.invoke.VarHandle;
 import java.util.Map;

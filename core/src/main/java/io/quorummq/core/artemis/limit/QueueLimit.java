@@ -4,7 +4,7 @@ package io.quorummq.core.artemis.limit;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.artemis.extension.DeferredQueues;
 import io.quorummq.core.artemis.extension.InternalQueues;
-import io.quorummq.core.artemis.storage.message.OpenWire;
+import io.quorummq.core.artemis.message.OpenWire;
 import io.quorummq.core.limit.ResourceLimit;
 import io.quorummq.core.memory.MemoryAlarm;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.limit;
 
-import io.quorummq.core.artemis.storage.message.OpenWire;
+import io.quorummq.core.artemis.message.OpenWire;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
 import java.util.HashSet;

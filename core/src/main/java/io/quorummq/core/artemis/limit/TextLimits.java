@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.limit;
 
-import io.quorummq.core.artemis.protocol.selector.SelectorDepthLimit;
-import io.quorummq.core.artemis.protocol.selector.SelectorRewriter;
-import io.quorummq.core.artemis.protocol.selector.XPathCost;
+import io.quorummq.core.artemis.message.selector.SelectorDepthLimit;
+import io.quorummq.core.artemis.message.selector.SelectorRewriter;
+import io.quorummq.core.artemis.message.selector.XPathCost;
 import io.quorummq.core.limit.ResourceLimit;
 import io.quorummq.core.limit.ResourceLimits;
 import java.util.Objects;

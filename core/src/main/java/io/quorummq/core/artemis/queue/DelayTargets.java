@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
-import io.quorummq.core.artemis.feature.delay.DelayDestinations;
+import io.quorummq.core.artemis.queue.delay.DelayDestinations;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.message.MessageId;

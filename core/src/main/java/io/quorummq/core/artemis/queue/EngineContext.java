@@ -3,9 +3,9 @@ package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.EnginePart;
-import io.quorummq.core.artemis.feature.deadletter.QueueRules;
-import io.quorummq.core.artemis.feature.tenant.TenantEngine;
+import io.quorummq.core.artemis.queue.deadletter.QueueRules;
 import io.quorummq.core.artemis.queue.lease.LeaseLimits;
+import io.quorummq.core.artemis.tenant.TenantEngine;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.thread.DeadlineTimer;
 import io.quorummq.core.visibility.HiddenMessageTotals;

@@ -1,15 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
-import io.quorummq.core.artemis.feature.deadletter.DeadLetterMover;
-import io.quorummq.core.artemis.feature.deadletter.DeadLetterSource;
-import io.quorummq.core.artemis.feature.deadletter.QueueRules;
-import io.quorummq.core.artemis.feature.delay.DelayEngine;
-import io.quorummq.core.artemis.feature.trace.QueueTrace;
-import io.quorummq.core.artemis.feature.trace.TraceEngine;
-import io.quorummq.core.artemis.feature.trace.TraceableQueue;
-import io.quorummq.core.artemis.protocol.convert.DeliveryAttemptTracker;
-import io.quorummq.core.artemis.protocol.selector.FilterCorrector;
+import io.quorummq.core.artemis.message.convert.DeliveryAttemptTracker;
+import io.quorummq.core.artemis.message.selector.FilterCorrector;
+import io.quorummq.core.artemis.queue.deadletter.DeadLetterMover;
+import io.quorummq.core.artemis.queue.deadletter.DeadLetterSource;
+import io.quorummq.core.artemis.queue.deadletter.QueueRules;
+import io.quorummq.core.artemis.queue.delay.DelayEngine;
 import io.quorummq.core.artemis.queue.gate.HiddenMessages;
 import io.quorummq.core.artemis.queue.gate.MessageTransit;
 import io.quorummq.core.artemis.queue.gate.QueuePositionJournal;
@@ -17,7 +14,10 @@ import io.quorummq.core.artemis.queue.gate.VisibilityGate;
 import io.quorummq.core.artemis.queue.group.OrderedGroups;
 import io.quorummq.core.artemis.queue.lease.LeaseManager;
 import io.quorummq.core.artemis.queue.lease.RollbackWrites;
-import io.quorummq.core.artemis.storage.commit.XaBranchTracker;
+import io.quorummq.core.artemis.queue.trace.QueueTrace;
+import io.quorummq.core.artemis.queue.trace.TraceEngine;
+import io.quorummq.core.artemis.queue.trace.TraceableQueue;
+import io.quorummq.core.artemis.security.xa.XaBranchTracker;
 import io.quorummq.core.artemis.storage.message.BodySizeLimit;
 import io.quorummq.core.artemis.storage.paging.ExpiryCandidates;
 import io.quorummq.core.artemis.storage.paging.ReadAheadOverhead;

@@ -2,11 +2,11 @@
 package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.artemis.extension.InternalQueues;
-import io.quorummq.core.artemis.feature.delay.BucketQueue;
-import io.quorummq.core.artemis.feature.delay.BucketRegistry;
-import io.quorummq.core.artemis.feature.delay.DelayEngine;
-import io.quorummq.core.artemis.protocol.selector.FilterCorrector;
-import io.quorummq.core.artemis.storage.commit.XaBranchTracker;
+import io.quorummq.core.artemis.message.selector.FilterCorrector;
+import io.quorummq.core.artemis.queue.delay.BucketQueue;
+import io.quorummq.core.artemis.queue.delay.BucketRegistry;
+import io.quorummq.core.artemis.queue.delay.DelayEngine;
+import io.quorummq.core.artemis.security.xa.XaBranchTracker;
 import io.quorummq.core.artemis.storage.paging.PageCounterOrder;
 import io.quorummq.core.artemis.storage.paging.PagingMemory;
 import io.quorummq.core.delay.TimingWheel;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
-import io.quorummq.core.artemis.feature.deadletter.DeadLetterMover;
-import io.quorummq.core.artemis.feature.deadletter.QueueRules;
+import io.quorummq.core.artemis.queue.deadletter.DeadLetterMover;
+import io.quorummq.core.artemis.queue.deadletter.QueueRules;
 import io.quorummq.core.trace.TraceStage;
 import java.util.ArrayDeque;
 import java.util.Collection;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
-import io.quorummq.core.artemis.feature.delay.DelayEngine;
+import io.quorummq.core.artemis.queue.delay.DelayEngine;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
 import org.apache.activemq.artemis.core.server.Queue;
 

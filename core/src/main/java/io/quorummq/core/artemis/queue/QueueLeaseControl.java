@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
-import io.quorummq.core.artemis.feature.deadletter.DeadLetterMover;
-import io.quorummq.core.artemis.feature.delay.DelayEngine;
+import io.quorummq.core.artemis.queue.deadletter.DeadLetterMover;
+import io.quorummq.core.artemis.queue.delay.DelayEngine;
 import io.quorummq.core.artemis.queue.gate.VisibilityGate;
 import io.quorummq.core.artemis.queue.lease.UnreadMessageRemover;
 import io.quorummq.core.artemis.storage.StorageOperation;

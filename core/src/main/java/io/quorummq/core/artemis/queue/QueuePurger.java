@@ -2,8 +2,8 @@
 package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.artemis.extension.KeyValueRecords;
-import io.quorummq.core.artemis.feature.delay.DelayEngine;
-import io.quorummq.core.artemis.storage.commit.XaBranchTracker;
+import io.quorummq.core.artemis.queue.delay.DelayEngine;
+import io.quorummq.core.artemis.security.xa.XaBranchTracker;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

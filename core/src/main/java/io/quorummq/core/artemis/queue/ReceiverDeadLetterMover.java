@@ -3,7 +3,7 @@ package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
-import io.quorummq.core.artemis.feature.deadletter.DeadLetterMover;
+import io.quorummq.core.artemis.queue.deadletter.DeadLetterMover;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;

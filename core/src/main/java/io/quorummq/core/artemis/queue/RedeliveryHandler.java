@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
-import io.quorummq.core.artemis.feature.deadletter.DeadLetterMover;
-import io.quorummq.core.artemis.feature.deadletter.QueueRules;
-import io.quorummq.core.artemis.feature.delay.DelayEngine;
-import io.quorummq.core.artemis.protocol.convert.OpenWireDuplicateBypass;
+import io.quorummq.core.artemis.message.convert.OpenWireDuplicateBypass;
+import io.quorummq.core.artemis.queue.deadletter.DeadLetterMover;
+import io.quorummq.core.artemis.queue.deadletter.QueueRules;
+import io.quorummq.core.artemis.queue.delay.DelayEngine;
 import io.quorummq.core.artemis.queue.lease.LeaseManager;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.visibility.Lease;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.reload;
 
-import io.quorummq.core.artemis.feature.tenant.ForeignAddressGuard;
+import io.quorummq.core.artemis.tenant.ForeignAddressGuard;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.reload;
 
-import io.quorummq.core.artemis.feature.tenant.TenantResolver;
+import io.quorummq.core.artemis.tenant.TenantResolver;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;

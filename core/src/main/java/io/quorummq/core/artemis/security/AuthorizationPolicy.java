@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.security;
 
-import io.quorummq.core.artemis.feature.tenant.ShardBoundary;
-import io.quorummq.core.artemis.feature.tenant.TenantResolver;
+import io.quorummq.core.artemis.tenant.ShardBoundary;
+import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.credential.Credential;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -2,8 +2,8 @@
 package io.quorummq.core.artemis.security;
 
 import io.quorummq.core.Accounts;
-import io.quorummq.core.artemis.feature.tenant.TenantResolver;
-import io.quorummq.core.artemis.feature.tenant.WrongShardException;
+import io.quorummq.core.artemis.tenant.TenantResolver;
+import io.quorummq.core.artemis.tenant.WrongShardException;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.credential.FailedLoginPacer;

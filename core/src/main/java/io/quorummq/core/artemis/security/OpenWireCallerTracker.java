@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.security;
 
-import io.quorummq.core.artemis.protocol.convert.OpenWireDuplicateBypass;
-import io.quorummq.core.artemis.protocol.decode.UnsafeMessageInterceptor;
+import io.quorummq.core.artemis.message.convert.OpenWireDuplicateBypass;
+import io.quorummq.core.artemis.message.decode.UnsafeMessageInterceptor;
 import io.quorummq.core.tenant.TenantName;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;

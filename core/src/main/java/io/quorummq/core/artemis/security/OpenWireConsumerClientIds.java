@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.security;
 
-import io.quorummq.core.artemis.feature.tenant.TenantResolver;
-import io.quorummq.core.artemis.storage.message.OpenWire;
+import io.quorummq.core.artemis.message.OpenWire;
+import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.tenant.TenantName;
 import java.util.Arrays;
 import org.apache.activemq.artemis.api.core.RoutingType;

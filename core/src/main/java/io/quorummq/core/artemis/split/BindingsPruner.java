@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.split;
 
-import io.quorummq.core.artemis.feature.tenant.TenantRecords;
 import io.quorummq.core.artemis.feature.topic.TopicEngine;
 import io.quorummq.core.artemis.queue.catalog.QueueRecords;
+import io.quorummq.core.artemis.tenant.TenantRecords;
 import io.quorummq.core.tenant.TenantName;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.split;
 
-import io.quorummq.core.artemis.feature.tenant.TenantRecords;
+import io.quorummq.core.artemis.tenant.TenantRecords;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;

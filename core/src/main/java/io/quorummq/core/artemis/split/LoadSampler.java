@@ -3,7 +3,7 @@ package io.quorummq.core.artemis.split;
 
 import io.quorummq.core.artemis.extension.DeferredQueues;
 import io.quorummq.core.artemis.extension.EnginePart;
-import io.quorummq.core.artemis.feature.tenant.TenantResolver;
+import io.quorummq.core.artemis.tenant.TenantResolver;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@
 package io.quorummq.core.artemis.split;
 
 import io.quorummq.core.artemis.protocol.mqtt.MqttEngine;
-import io.quorummq.core.artemis.storage.commit.XaOwnerRegistry;
+import io.quorummq.core.artemis.security.xa.XaOwnerRegistry;
 import io.quorummq.core.tenant.TenantName;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -2,9 +2,9 @@
 package io.quorummq.core.artemis.split;
 
 import io.quorummq.core.artemis.extension.InternalQueues;
-import io.quorummq.core.artemis.feature.tenant.TenantResolver;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
-import io.quorummq.core.artemis.storage.commit.XaOwnerRegistry;
+import io.quorummq.core.artemis.security.xa.XaOwnerRegistry;
+import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.tenant.TenantName;

@@ -2,7 +2,7 @@
 package io.quorummq.core.artemis.split;
 
 import io.quorummq.core.artemis.extension.InternalQueues;
-import io.quorummq.core.artemis.feature.tenant.TenantResolver;
+import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.tenant.NameRange;
 import io.quorummq.core.tenant.TenantName;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorummq.core.ConfigurationException;
-import io.quorummq.core.artemis.feature.trace.TraceSettings;
+import io.quorummq.core.artemis.queue.trace.TraceSettings;
 import io.quorummq.core.memory.MemoryAlarmSettings;
 import io.quorummq.core.memory.MemoryBudget;
 import java.net.URI;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.artemis.extension.KeyValueRecords;
-import io.quorummq.core.artemis.feature.tenant.ConsumerTracker;
-import io.quorummq.core.artemis.feature.tenant.TestRanges;
+import io.quorummq.core.artemis.tenant.ConsumerTracker;
+import io.quorummq.core.artemis.tenant.TestRanges;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.tenant.ConsumerLogins.Group;
 import io.quorummq.core.tenant.NamePrefix;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.core.artemis.protocol.handshake.DisabledProtocols;
+import io.quorummq.core.artemis.connection.handshake.DisabledProtocols;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

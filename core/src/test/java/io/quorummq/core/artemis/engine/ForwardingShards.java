@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.artemis.feature.outbox.ShardTransport;
-import io.quorummq.core.artemis.feature.tenant.TestRanges;
+import io.quorummq.core.artemis.tenant.TestRanges;
 import io.quorummq.core.queue.OutboxStatus;
 import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;

@@ -75,7 +75,7 @@ final class GatewayIdentityTest {
     private static final List<String> RELAY_PORT_WARNINGS = new CopyOnWriteArrayList<>();
     private static final List<Logger> LOGGERS = Stream.of(
                     Gateway.class.getName(),
-                    "io.quorummq.core.artemis.protocol.handshake.DisabledProtocols",
+                    "io.quorummq.core.artemis.connection.handshake.DisabledProtocols",
                     "org.apache.activemq.artemis.core.server")
             .map(name -> (Logger) LogManager.getLogger(name))
             .toList();

@@ -4,9 +4,9 @@ package io.quorummq.core.artemis.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.core.artemis.feature.tenant.TenantResolver;
 import io.quorummq.core.artemis.split.LoadSampler;
 import io.quorummq.core.artemis.split.NameLoad;
+import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.tenant.TenantName;
 import java.nio.file.Path;

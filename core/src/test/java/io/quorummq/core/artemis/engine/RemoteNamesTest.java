@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.netty.handler.codec.mqtt.MqttConnectReturnCode;
 import io.netty.handler.codec.mqtt.MqttVersion;
-import io.quorummq.core.artemis.feature.tenant.TestRanges;
+import io.quorummq.core.artemis.tenant.TestRanges;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;

@@ -3,7 +3,7 @@ package io.quorummq.core.artemis.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorummq.core.artemis.feature.tenant.TestRanges;
+import io.quorummq.core.artemis.tenant.TestRanges;
 import io.quorummq.core.tenant.NameRange;
 import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;

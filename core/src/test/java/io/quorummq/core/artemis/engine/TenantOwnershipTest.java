@@ -9,7 +9,7 @@ import io.quorummq.core.Limits;
 import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
 import io.quorummq.core.artemis.extension.KeyValueRecords;
 import io.quorummq.core.artemis.extension.QueueAddress;
-import io.quorummq.core.artemis.feature.tenant.TenantRecords;
+import io.quorummq.core.artemis.tenant.TenantRecords;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.queue.AttributeChanges;

@@ -4,7 +4,7 @@ package io.quorummq.core.artemis.feature.consumer;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.extension.UnacknowledgedMessages;
 import io.quorummq.core.artemis.limit.UncommittedAcks;
-import io.quorummq.core.artemis.protocol.convert.DeliveryAttemptTracker;
+import io.quorummq.core.artemis.message.convert.DeliveryAttemptTracker;
 import io.quorummq.core.management.DeliveryStatus;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;

@@ -2,7 +2,7 @@
 package io.quorummq.core.artemis.feature.consumer;
 
 import io.quorummq.core.artemis.extension.ClientConnections;
-import io.quorummq.core.artemis.protocol.convert.DeliveryAttemptTracker;
+import io.quorummq.core.artemis.message.convert.DeliveryAttemptTracker;
 import io.quorummq.core.thread.FutureExecutor;
 import java.util.concurrent.CompletableFuture;
 import org.apache.activemq.artemis.core.protocol.core.CoreRemotingConnection;

@@ -2,7 +2,7 @@
 package io.quorummq.core.artemis.feature.half;
 
 import io.quorummq.core.CmqError;
-import io.quorummq.core.artemis.protocol.convert.DurabilityUpgrade;
+import io.quorummq.core.artemis.message.convert.DurabilityUpgrade;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.send.ProducerRulesPlugin;
 import io.quorummq.core.artemis.storage.commit.DeferredResponses;

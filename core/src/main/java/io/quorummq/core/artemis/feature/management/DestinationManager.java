@@ -5,7 +5,7 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.Permission;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.extension.QueueAddress;
-import io.quorummq.core.artemis.protocol.selector.SelectorRewriter;
+import io.quorummq.core.artemis.message.selector.SelectorRewriter;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import io.quorummq.core.management.QueueDefinition;
 import io.quorummq.core.management.QueueDefinition.Kind;

@@ -2,10 +2,10 @@
 package io.quorummq.core.artemis.feature.management;
 
 import io.quorummq.core.CmqError;
-import io.quorummq.core.artemis.protocol.selector.FilterCorrector;
-import io.quorummq.core.artemis.protocol.selector.SelectorDepthLimit;
-import io.quorummq.core.artemis.protocol.selector.SelectorRewriter;
-import io.quorummq.core.artemis.protocol.selector.XPathCost;
+import io.quorummq.core.artemis.message.selector.FilterCorrector;
+import io.quorummq.core.artemis.message.selector.SelectorDepthLimit;
+import io.quorummq.core.artemis.message.selector.SelectorRewriter;
+import io.quorummq.core.artemis.message.selector.XPathCost;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.limit.ResourceLimits;
 import io.quorummq.core.management.MessageSelection;

@@ -3,14 +3,14 @@ package io.quorummq.core.artemis.feature.management;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.artemis.extension.ForwardMode;
-import io.quorummq.core.artemis.feature.trace.TraceableQueue;
-import io.quorummq.core.artemis.protocol.convert.MessageCopier;
+import io.quorummq.core.artemis.message.convert.MessageCopier;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.send.ApiSend;
 import io.quorummq.core.artemis.queue.send.BodySizeRule;
 import io.quorummq.core.artemis.queue.send.SendPath;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.queue.send.SendRejectedException;
+import io.quorummq.core.artemis.queue.trace.TraceableQueue;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.artemis.storage.message.ApiMessageEncoder;
 import io.quorummq.core.artemis.storage.message.DeadLetterHistory;

@@ -2,7 +2,7 @@
 package io.quorummq.core.artemis.feature.management;
 
 import io.quorummq.core.CmqError;
-import io.quorummq.core.artemis.feature.tenant.TenantUsage;
+import io.quorummq.core.artemis.tenant.TenantUsage;
 import io.quorummq.core.management.MessageMove;
 import java.util.ArrayDeque;
 import java.util.HashMap;

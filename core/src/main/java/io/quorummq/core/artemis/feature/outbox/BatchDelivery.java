@@ -6,20 +6,19 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.ForwardMode;
-import io.quorummq.core.artemis.feature.deadletter.DeadLetterMover;
-import io.quorummq.core.artemis.feature.deadletter.RoutingOutcomePlugin;
 import io.quorummq.core.artemis.feature.topic.TopicEngine;
-import io.quorummq.core.artemis.feature.trace.ForwardOrigin;
-import io.quorummq.core.artemis.protocol.convert.DurabilityUpgrade;
-import io.quorummq.core.artemis.protocol.mqtt.MqttEngine;
+import io.quorummq.core.artemis.message.convert.DurabilityUpgrade;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.deadletter.DeadLetterMover;
+import io.quorummq.core.artemis.queue.deadletter.RoutingOutcomePlugin;
 import io.quorummq.core.artemis.queue.send.ApiSend;
 import io.quorummq.core.artemis.queue.send.BodySizeRule;
 import io.quorummq.core.artemis.queue.send.ClientSend;
 import io.quorummq.core.artemis.queue.send.DeletedQueueSendGuard;
 import io.quorummq.core.artemis.queue.send.SendPath;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
+import io.quorummq.core.artemis.queue.trace.ForwardOrigin;
 import io.quorummq.core.artemis.storage.commit.DuplicateSendHandler;
 import io.quorummq.core.artemis.storage.message.DeadLetterCopies;
 import io.quorummq.core.artemis.storage.message.DeadLetterHistory;
@@ -196,7 +195,7 @@ final class BatchDelivery {
         }
         if (envelope.mode() == ForwardMode.MQTT) {
             message.setRoutingType(destination.routing());
-            context.part(MqttEngine.class).retain(message, tx);
+            context.part(MessageRetainer.class).retain(message, tx);
         }
         var routing = envelope.mode().isClient() ? new DeadLetterCopies.ForwardedSend(tx) : new RoutingContextImpl(tx);
         routing.setDuplicateDetection(envelope.deduplicates());

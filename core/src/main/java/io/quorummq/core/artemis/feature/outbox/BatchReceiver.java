@@ -3,9 +3,9 @@ package io.quorummq.core.artemis.feature.outbox;
 
 import io.quorummq.core.CmqException;
 import io.quorummq.core.LineSanitizer;
-import io.quorummq.core.artemis.feature.tenant.TenantResolver;
 import io.quorummq.core.artemis.limit.LimitExceededException;
 import io.quorummq.core.artemis.storage.StorageOperation;
+import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.tenant.MisroutedException;
 import java.util.ArrayList;
 import java.util.HashMap;

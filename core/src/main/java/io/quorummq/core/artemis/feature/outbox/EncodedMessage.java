@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.outbox;
 
-import io.quorummq.core.artemis.protocol.convert.MessageCopier;
+import io.quorummq.core.artemis.message.convert.MessageCopier;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -2,7 +2,7 @@
 package io.quorummq.core.artemis.feature.outbox;
 
 import io.quorummq.core.artemis.extension.OutboxName;
-import io.quorummq.core.artemis.feature.tenant.TenantResolver;
+import io.quorummq.core.artemis.tenant.TenantResolver;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;

@@ -2,11 +2,11 @@
 package io.quorummq.core.artemis.feature.outbox;
 
 import io.quorummq.core.artemis.extension.EnginePart;
-import io.quorummq.core.artemis.feature.tenant.TenantEngine;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.storage.commit.DuplicateSendHandler;
+import io.quorummq.core.artemis.tenant.TenantEngine;
 import io.quorummq.core.queue.OutboxStatus;
 import io.quorummq.core.tenant.MisroutedException;
 import java.time.Duration;

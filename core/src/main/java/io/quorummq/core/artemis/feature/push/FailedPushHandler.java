@@ -2,9 +2,9 @@
 package io.quorummq.core.artemis.feature.push;
 
 import io.quorummq.core.artemis.extension.QueueAddress;
-import io.quorummq.core.artemis.feature.deadletter.DeadLetterMover;
-import io.quorummq.core.artemis.feature.tenant.TenantResolver;
 import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.deadletter.DeadLetterMover;
+import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.trace.TraceStage;
 import java.time.Duration;

@@ -1,18 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.push;
 
-import io.quorummq.core.artemis.feature.delay.DelayEngine;
-import io.quorummq.core.artemis.feature.tenant.TenantEngine;
 import io.quorummq.core.artemis.feature.topic.MessageLabels;
 import io.quorummq.core.artemis.feature.topic.TopicEngine;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.ReceivedMessageReader;
+import io.quorummq.core.artemis.queue.delay.DelayEngine;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.artemis.storage.message.BodySizeLimit;
 import io.quorummq.core.artemis.storage.message.MessageBody;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.artemis.storage.message.MessageMetadataReader;
+import io.quorummq.core.artemis.tenant.TenantEngine;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.message.ReceiptHandle;
 import io.quorummq.core.push.PushDelivery;

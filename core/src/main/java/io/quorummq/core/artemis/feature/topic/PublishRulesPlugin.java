@@ -2,8 +2,8 @@
 package io.quorummq.core.artemis.feature.topic;
 
 import io.quorummq.core.CmqException;
-import io.quorummq.core.artemis.protocol.amqp.LinkRoutingHandler;
-import io.quorummq.core.artemis.protocol.convert.DurabilityUpgrade;
+import io.quorummq.core.artemis.message.RoutingTypes;
+import io.quorummq.core.artemis.message.convert.DurabilityUpgrade;
 import io.quorummq.core.artemis.queue.send.SendLimits;
 import io.quorummq.core.artemis.queue.send.SendRejectedException;
 import io.quorummq.core.artemis.queue.send.SendTransaction;
@@ -38,7 +38,7 @@ final class PublishRulesPlugin implements ActiveMQServerMessagePlugin {
             ServerSession session, @Nullable Transaction tx, Message message, boolean direct, boolean noAutoCreateQueue)
             throws ActiveMQException {
         var topic = message.getAddressSimpleString();
-        if (topic == null || !subscribers.hasSubscriptions(topic, LinkRoutingHandler.of(message))) {
+        if (topic == null || !subscribers.hasSubscriptions(topic, RoutingTypes.of(message))) {
             return;
         }
         try {

@@ -3,11 +3,11 @@ package io.quorummq.core.artemis.feature.topic;
 
 import io.quorummq.core.artemis.extension.ForwardMode;
 import io.quorummq.core.artemis.extension.QueueAddress;
-import io.quorummq.core.artemis.feature.tenant.TenantResolver;
-import io.quorummq.core.artemis.protocol.convert.MessageCopier;
+import io.quorummq.core.artemis.message.convert.MessageCopier;
 import io.quorummq.core.artemis.queue.send.OversizedMessagePlugin;
 import io.quorummq.core.artemis.storage.message.DeadLetterCopies;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
+import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.message.QueueName;
 import java.time.InstantSource;
 import org.apache.activemq.artemis.api.core.Message;

@@ -3,13 +3,13 @@ package io.quorummq.core.artemis.feature.topic;
 
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.extension.InternalQueues;
-import io.quorummq.core.artemis.feature.tenant.TenantEngine;
-import io.quorummq.core.artemis.feature.trace.TracedTopics;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import io.quorummq.core.artemis.queue.catalog.QueueLookup;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
+import io.quorummq.core.artemis.queue.trace.TracedTopics;
+import io.quorummq.core.artemis.tenant.TenantEngine;
 import io.quorummq.core.topic.Subscription;
 import io.quorummq.core.topic.Topic;
 import io.quorummq.core.topic.TopicName;

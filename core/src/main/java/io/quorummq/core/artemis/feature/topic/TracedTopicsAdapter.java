@@ -2,7 +2,7 @@
 package io.quorummq.core.artemis.feature.topic;
 
 import io.quorummq.core.artemis.extension.InternalQueues;
-import io.quorummq.core.artemis.feature.trace.TracedTopics;
+import io.quorummq.core.artemis.queue.trace.TracedTopics;
 import io.quorummq.core.topic.SubscriptionTarget;
 import java.util.List;
 import java.util.Map;

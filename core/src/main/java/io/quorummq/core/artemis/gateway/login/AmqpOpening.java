@@ -8,7 +8,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandler;
-import io.quorummq.core.artemis.protocol.decode.AmqpEncodingValidator;
+import io.quorummq.core.artemis.message.decode.AmqpEncodingValidator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;

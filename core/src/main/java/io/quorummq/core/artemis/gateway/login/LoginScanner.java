@@ -4,7 +4,7 @@ package io.quorummq.core.artemis.gateway.login;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandler;
-import io.quorummq.core.artemis.protocol.handshake.ClientProtocol;
+import io.quorummq.core.artemis.connection.handshake.ClientProtocol;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;

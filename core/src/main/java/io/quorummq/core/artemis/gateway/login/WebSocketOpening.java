@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandler;
-import io.quorummq.core.artemis.protocol.handshake.ClientProtocol;
+import io.quorummq.core.artemis.connection.handshake.ClientProtocol;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

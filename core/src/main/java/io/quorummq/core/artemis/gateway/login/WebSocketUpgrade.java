@@ -3,7 +3,7 @@ package io.quorummq.core.artemis.gateway.login;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.quorummq.core.artemis.protocol.handshake.ClientProtocol;
+import io.quorummq.core.artemis.connection.handshake.ClientProtocol;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;

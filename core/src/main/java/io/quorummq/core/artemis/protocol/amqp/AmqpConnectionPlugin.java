@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.amqp;
 
-import io.quorummq.core.artemis.feature.tenant.SendRateLimits;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
+import io.quorummq.core.artemis.tenant.SendRateLimits;
 import io.quorummq.core.memory.MemoryBudget;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.amqp;
 
-import io.quorummq.core.artemis.protocol.convert.ConvertedMessageReference;
+import io.quorummq.core.artemis.message.convert.ConvertedMessageReference;
 import java.util.function.BiConsumer;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.server.MessageReference;

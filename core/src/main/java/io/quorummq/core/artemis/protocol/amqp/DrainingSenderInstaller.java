@@ -5,8 +5,8 @@ import static org.apache.activemq.artemis.protocol.amqp.connect.federation.AMQPF
 import static org.apache.activemq.artemis.protocol.amqp.connect.federation.AMQPFederationConstants.FEDERATION_EVENT_LINK;
 import static org.apache.activemq.artemis.protocol.amqp.connect.federation.AMQPFederationConstants.FEDERATION_QUEUE_RECEIVER;
 
-import io.quorummq.core.artemis.feature.tenant.WrongShardException;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import io.quorummq.core.artemis.tenant.WrongShardException;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;

@@ -2,9 +2,9 @@
 package io.quorummq.core.artemis.protocol.amqp;
 
 import io.quorummq.core.artemis.extension.PrivateField;
-import io.quorummq.core.artemis.protocol.decode.AmqpEncodingValidator;
-import io.quorummq.core.artemis.protocol.decode.UnsafeEncodingException;
-import io.quorummq.core.artemis.protocol.decode.UnsafeMessageInterceptor;
+import io.quorummq.core.artemis.message.decode.AmqpEncodingValidator;
+import io.quorummq.core.artemis.message.decode.UnsafeEncodingException;
+import io.quorummq.core.artemis.message.decode.UnsafeMessageInterceptor;
 import java.lang.invoke.VarHandle;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;

@@ -4,10 +4,9 @@ package io.quorummq.core.artemis.protocol.amqp;
 import static org.apache.activemq.artemis.protocol.amqp.connect.federation.AMQPFederationConstants.FEDERATION_CONTROL_LINK;
 import static org.apache.activemq.artemis.protocol.amqp.connect.federation.AMQPFederationConstants.FEDERATION_EVENT_LINK;
 
-import io.quorummq.core.artemis.feature.tenant.SendRateLimits;
+import io.quorummq.core.artemis.tenant.SendRateLimits;
 import java.util.function.Function;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
-import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.ParameterisedAddress;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -29,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * Records on each message whether it is addressed to a queue or a topic. For an AMQP message, the producer's link can
  * determine the routing type.
  */
-public final class LinkRoutingHandler implements EventHandler {
+final class LinkRoutingHandler implements EventHandler {
     private static final Logger LOG = LoggerFactory.getLogger(LinkRoutingHandler.class);
 
     private final AMQPConnectionContext connection;
@@ -38,13 +37,6 @@ public final class LinkRoutingHandler implements EventHandler {
     LinkRoutingHandler(AMQPConnectionContext connection, Function<@Nullable SimpleString, SendRateLimits> rates) {
         this.rates = rates;
         this.connection = connection;
-    }
-
-    /** Returns the routing type of a message, or null if neither the message nor its link specifies one. */
-    public static @Nullable RoutingType of(Message message) {
-        return message.getUserContext(LinkRoutingHandler.class) instanceof RoutingType decided
-                ? decided
-                : message.getRoutingType();
     }
 
     @Override

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.amqp;
 
-import io.quorummq.core.artemis.protocol.selector.SelectorRewriter;
+import io.quorummq.core.artemis.message.selector.SelectorRewriter;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.activemq.artemis.protocol.amqp.proton.AmqpJmsSelectorFilter;

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.amqp;
 
-import io.quorummq.core.artemis.feature.tenant.SendRateLimits;
-import io.quorummq.core.artemis.protocol.flow.AmqpInput;
-import io.quorummq.core.artemis.protocol.flow.IncomingFlowControl;
+import io.quorummq.core.artemis.connection.flow.AmqpInput;
+import io.quorummq.core.artemis.connection.flow.IncomingFlowControl;
+import io.quorummq.core.artemis.message.RoutingTypes;
+import io.quorummq.core.artemis.tenant.SendRateLimits;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.util.function.Function;
 import org.apache.activemq.artemis.api.core.Message;
@@ -61,13 +62,13 @@ final class RateLimitedReceiver extends ProtonServerReceiverContext {
         super.actualDelivery(message, delivery, annotations, link, tx);
     }
 
-    /** Determines the routing type of each message and records it for {@link LinkRoutingHandler#of}. */
+    /** Determines the routing type of each message and records it for {@link RoutingTypes#of}. */
     @Override
     protected @Nullable RoutingType deduceRoutingType(Message message) {
         lastBytes = message.getWholeMessageSize();
         var decided = super.deduceRoutingType(message);
         if (decided != message.getRoutingType()) {
-            message.setUserContext(LinkRoutingHandler.class, decided);
+            RoutingTypes.decide(message, decided);
         }
         return decided;
     }

@@ -2,8 +2,8 @@
 package io.quorummq.core.artemis.protocol.amqp;
 
 import io.quorummq.core.artemis.extension.PrivateField;
-import io.quorummq.core.artemis.protocol.decode.AmqpEncodingValidator;
-import io.quorummq.core.artemis.protocol.decode.UnsafeEncodingException;
+import io.quorummq.core.artemis.message.decode.AmqpEncodingValidator;
+import io.quorummq.core.artemis.message.decode.UnsafeEncodingException;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import org.apache.qpid.proton.codec.DecodeException;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.cmq;
 
-import io.quorummq.core.artemis.feature.deadletter.QueueRules;
 import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.deadletter.QueueRules;
 import java.time.Duration;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.utils.collections.LinkedListIterator;

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.cmq;
 
-import io.quorummq.core.artemis.feature.delay.DelayEngine;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.delay.DelayEngine;
 import io.quorummq.core.delay.DelayMeter;
 import io.quorummq.core.queue.DelayHorizon;
 import io.quorummq.core.queue.TimingStatistics;

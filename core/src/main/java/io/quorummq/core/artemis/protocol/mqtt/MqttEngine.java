@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.mqtt;
 
-import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.artemis.feature.outbox.MessageRetainer;
 import io.quorummq.core.artemis.limit.TextLimits;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
@@ -24,7 +24,7 @@ import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.jspecify.annotations.Nullable;
 
 /** The part of the engine that keeps the state of MQTT clients, and installs the protocol handler that uses it. */
-public final class MqttEngine implements EnginePart {
+public final class MqttEngine implements MessageRetainer {
     /** The divisor for the share of client state memory that disconnected sessions without subscriptions may use. */
     private static final int IDLE_SESSIONS_DIVISOR = 8;
 
@@ -102,7 +102,7 @@ public final class MqttEngine implements EnginePart {
         return subscriptions.isShared(queue.toString());
     }
 
-    /** Retains a message that an MQTT client has published on another shard, if it has the retain flag. */
+    @Override
     public void retain(Message published, Transaction tx) throws Exception {
         retained.update(published, tx);
     }

@@ -6,7 +6,7 @@ import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttProperties.MqttPropertyType;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttPublishVariableHeader;
-import io.quorummq.core.artemis.protocol.convert.MqttFields;
+import io.quorummq.core.artemis.message.convert.MqttFields;
 import io.quorummq.core.artemis.storage.message.MessageMetadataReader;
 import io.quorummq.core.message.MessageMetadata;
 import io.quorummq.core.message.MessageSize;

@@ -2,8 +2,8 @@
 package io.quorummq.core.artemis.protocol.mqtt;
 
 import io.quorummq.core.LineSanitizer;
-import io.quorummq.core.artemis.feature.tenant.WrongShardException;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import io.quorummq.core.artemis.tenant.WrongShardException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;

@@ -11,7 +11,7 @@ import io.netty.handler.codec.mqtt.MqttProperties.MqttPropertyType;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttPublishVariableHeader;
 import io.netty.handler.codec.mqtt.MqttQoS;
-import io.quorummq.core.artemis.protocol.convert.MqttFields;
+import io.quorummq.core.artemis.message.convert.MqttFields;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.session;
 
-import io.quorummq.core.artemis.feature.tenant.TenantResolver;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.tenant.TenantName;
 import org.apache.activemq.artemis.api.core.ActiveMQAddressDoesNotExistException;
 import org.apache.activemq.artemis.api.core.ActiveMQException;

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.session;
 
-import io.quorummq.core.artemis.feature.tenant.TenantResolver;
-import io.quorummq.core.artemis.feature.tenant.WrongShardException;
-import io.quorummq.core.artemis.storage.message.OpenWire;
+import io.quorummq.core.artemis.message.OpenWire;
+import io.quorummq.core.artemis.tenant.TenantResolver;
+import io.quorummq.core.artemis.tenant.WrongShardException;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
 import org.apache.activemq.artemis.api.core.SimpleString;

@@ -3,7 +3,6 @@ package io.quorummq.core.artemis.protocol.session;
 
 import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.feature.half.JmsHalfMessageHandler;
-import io.quorummq.core.artemis.feature.tenant.TenantResolver;
 import io.quorummq.core.artemis.limit.LimitExceededException;
 import io.quorummq.core.artemis.limit.OpenTransaction;
 import io.quorummq.core.artemis.limit.SessionUsage;
@@ -12,6 +11,7 @@ import io.quorummq.core.artemis.limit.TransactionLimiter;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import io.quorummq.core.artemis.queue.send.SendRejectedException;
 import io.quorummq.core.artemis.security.TemporaryQueueCreationPolicy;
+import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.limit.ResourceLimit;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureExecutor;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.stomp;
 
-import io.quorummq.core.artemis.protocol.convert.ContentTypes;
-import io.quorummq.core.artemis.protocol.convert.InternalProperties;
+import io.quorummq.core.artemis.message.convert.ContentTypes;
+import io.quorummq.core.artemis.message.convert.InternalProperties;
 import io.quorummq.core.artemis.storage.message.MessageBody;
 import java.util.Base64;
 import org.apache.activemq.artemis.api.core.ActiveMQBuffer;

@@ -3,10 +3,10 @@ package io.quorummq.core.artemis.protocol.stomp;
 
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.artemis.extension.PrivateField;
-import io.quorummq.core.artemis.feature.tenant.WrongShardException;
-import io.quorummq.core.artemis.protocol.selector.SelectorDepthLimit;
+import io.quorummq.core.artemis.message.selector.SelectorDepthLimit;
 import io.quorummq.core.artemis.protocol.session.TenantSession;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import io.quorummq.core.artemis.tenant.WrongShardException;
 import java.lang.invoke.VarHandle;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@
 package io.quorummq.core.artemis.queue.catalog;
 
 import io.quorummq.core.CmqError;
-import io.quorummq.core.artemis.storage.message.OpenWire;
+import io.quorummq.core.artemis.message.OpenWire;
 import java.util.Collection;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ActiveMQException;

@@ -3,7 +3,7 @@ package io.quorummq.core.artemis.queue.catalog;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.FeatureLevel;
-import io.quorummq.core.artemis.feature.tenant.TenantResolver;
+import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.message.NameRules;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.tenant.TenantName;

@@ -3,10 +3,10 @@ package io.quorummq.core.artemis.queue.catalog;
 
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.extension.QueueAddress;
-import io.quorummq.core.artemis.feature.tenant.TenantResolver;
-import io.quorummq.core.artemis.protocol.amqp.LinkRoutingHandler;
+import io.quorummq.core.artemis.message.RoutingTypes;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.GateQueueRegistry;
+import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.queue.NonCmqQueue;
 import io.quorummq.core.queue.QueueRecord;
@@ -163,7 +163,7 @@ public final class QueueLookup {
             return Optional.empty();
         }
         var queue = bearer.get();
-        var type = LinkRoutingHandler.of(message);
+        var type = RoutingTypes.of(message);
         if (queue.getAddress().equals(CompositeAddress.extractAddressName(address))) {
             return bearer.filter(found -> type == null || type == found.getRoutingType())
                     .filter(GateQueue.class::isInstance)

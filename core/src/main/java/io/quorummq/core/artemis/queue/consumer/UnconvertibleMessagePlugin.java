@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.consumer;
 
-import io.quorummq.core.artemis.feature.deadletter.DeadLetterMover;
-import io.quorummq.core.artemis.protocol.convert.UnconvertibleMessageHandler;
+import io.quorummq.core.artemis.message.convert.UnconvertibleMessageHandler;
 import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.deadletter.DeadLetterMover;
 import java.time.InstantSource;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.SimpleString;

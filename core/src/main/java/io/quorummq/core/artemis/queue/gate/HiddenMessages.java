@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.gate;
 
-import io.quorummq.core.artemis.feature.delay.DelayEngine;
-import io.quorummq.core.artemis.feature.delay.DistantDelays;
+import io.quorummq.core.artemis.queue.delay.DelayEngine;
+import io.quorummq.core.artemis.queue.delay.DistantDelays;
 import io.quorummq.core.visibility.VisibilityTable;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.gate;
 
-import io.quorummq.core.artemis.feature.deadletter.QueueRules;
+import io.quorummq.core.artemis.queue.deadletter.QueueRules;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
 import io.quorummq.core.thread.DeadlineTimer;
 import io.quorummq.core.visibility.VisibilityTable;

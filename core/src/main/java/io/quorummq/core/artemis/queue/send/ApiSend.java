@@ -3,8 +3,8 @@ package io.quorummq.core.artemis.queue.send;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
-import io.quorummq.core.artemis.feature.tenant.TenantUsage;
 import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.tenant.TenantUsage;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.queue.QueueRecord;
 import io.quorummq.core.queue.SendRules;

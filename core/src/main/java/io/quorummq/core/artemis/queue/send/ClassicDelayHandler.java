@@ -2,8 +2,8 @@
 package io.quorummq.core.artemis.queue.send;
 
 import io.quorummq.core.artemis.extension.RelativeDelay;
+import io.quorummq.core.artemis.message.OpenWire;
 import io.quorummq.core.artemis.queue.send.DelayRules.InvalidDelayException;
-import io.quorummq.core.artemis.storage.message.OpenWire;
 import java.time.InstantSource;
 import java.util.List;
 import org.apache.activemq.artemis.api.core.ActiveMQException;

@@ -2,10 +2,10 @@
 package io.quorummq.core.artemis.queue.send;
 
 import io.quorummq.core.CmqException;
-import io.quorummq.core.artemis.feature.tenant.SendRateLimits;
-import io.quorummq.core.artemis.feature.tenant.TenantUsage;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
+import io.quorummq.core.artemis.tenant.SendRateLimits;
+import io.quorummq.core.artemis.tenant.TenantUsage;
 import io.quorummq.core.queue.QueueRecord;
 import io.quorummq.core.queue.SendRules;
 import java.time.InstantSource;

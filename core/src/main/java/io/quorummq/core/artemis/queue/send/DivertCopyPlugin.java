@@ -2,7 +2,7 @@
 package io.quorummq.core.artemis.queue.send;
 
 import io.quorummq.core.artemis.extension.PrivateField;
-import io.quorummq.core.artemis.protocol.convert.MessageCopier;
+import io.quorummq.core.artemis.message.convert.MessageCopier;
 import io.quorummq.core.artemis.storage.message.DeadLetterCopies;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationHandler;

@@ -3,7 +3,7 @@ package io.quorummq.core.artemis.queue.send;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
-import io.quorummq.core.artemis.protocol.flow.IncomingFlowControl;
+import io.quorummq.core.artemis.connection.flow.IncomingFlowControl;
 import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.tenant.Quota;
 import io.quorummq.core.tenant.RateLimiter;

@@ -2,10 +2,10 @@
 package io.quorummq.core.artemis.queue.send;
 
 import io.quorummq.core.CmqException;
-import io.quorummq.core.artemis.feature.deadletter.DeadLetterMover;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.GateQueueRegistry;
 import io.quorummq.core.artemis.queue.catalog.QueueLookup;
+import io.quorummq.core.artemis.queue.deadletter.DeadLetterMover;
 import java.time.InstantSource;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;

@@ -2,8 +2,8 @@
 package io.quorummq.core.artemis.queue.send;
 
 import io.quorummq.core.artemis.extension.InternalQueues;
-import io.quorummq.core.artemis.protocol.amqp.LinkRoutingHandler;
-import io.quorummq.core.artemis.protocol.convert.DurabilityUpgrade;
+import io.quorummq.core.artemis.message.RoutingTypes;
+import io.quorummq.core.artemis.message.convert.DurabilityUpgrade;
 import io.quorummq.core.artemis.queue.GateQueueRegistry;
 import io.quorummq.core.artemis.queue.catalog.QueueLookup;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
@@ -143,7 +143,7 @@ public final class ProducerRulesPlugin implements ActiveMQServerMessagePlugin {
         var known = server.getAddressInfo(address);
         var hasQueue = known == null
                 || (!known.isTemporary() && known.getRoutingTypes().contains(RoutingType.ANYCAST));
-        if (!hasQueue || LinkRoutingHandler.of(message) == RoutingType.MULTICAST) {
+        if (!hasQueue || RoutingTypes.of(message) == RoutingType.MULTICAST) {
             return false;
         }
         DurabilityUpgrade.makeDurable(message);

@@ -2,7 +2,7 @@
 package io.quorummq.core.artemis.queue.send;
 
 import io.quorummq.core.CmqException;
-import io.quorummq.core.artemis.feature.tenant.TenantUsage;
+import io.quorummq.core.artemis.tenant.TenantUsage;
 import io.quorummq.core.queue.SendRules;
 import java.util.List;
 import org.apache.activemq.artemis.api.core.Message;

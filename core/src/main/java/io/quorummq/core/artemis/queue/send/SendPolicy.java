@@ -3,13 +3,13 @@ package io.quorummq.core.artemis.queue.send;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
-import io.quorummq.core.artemis.feature.tenant.TenantEngine;
-import io.quorummq.core.artemis.feature.tenant.TenantUsage;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.catalog.QueueLookup;
 import io.quorummq.core.artemis.storage.DiskLimit;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
+import io.quorummq.core.artemis.tenant.TenantEngine;
+import io.quorummq.core.artemis.tenant.TenantUsage;
 import io.quorummq.core.tenant.Quota;
 import io.quorummq.core.tenant.TenantName;
 import org.apache.activemq.artemis.api.core.ActiveMQException;

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage.message;
 
-import io.quorummq.core.artemis.protocol.convert.BodySections;
-import io.quorummq.core.artemis.protocol.convert.JsonValueRenderer;
-import io.quorummq.core.artemis.protocol.decode.CoreEncodingValidator;
+import io.quorummq.core.artemis.message.convert.BodySections;
+import io.quorummq.core.artemis.message.convert.JsonValueRenderer;
+import io.quorummq.core.artemis.message.decode.CoreEncodingValidator;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage.message;
 
-import io.quorummq.core.artemis.protocol.convert.InternalProperties;
+import io.quorummq.core.artemis.message.OpenWire;
+import io.quorummq.core.artemis.message.convert.InternalProperties;
 import io.quorummq.core.message.DeadLetter;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.message.MessageId;

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage.message;
 
-import io.quorummq.core.artemis.protocol.convert.ContentTypes;
-import io.quorummq.core.artemis.protocol.convert.CoreValueConverter;
-import io.quorummq.core.artemis.protocol.convert.MqttFields;
+import io.quorummq.core.artemis.message.convert.ContentTypes;
+import io.quorummq.core.artemis.message.convert.CoreValueConverter;
+import io.quorummq.core.artemis.message.convert.MqttFields;
 import io.quorummq.core.message.MessageMetadata;
 import io.quorummq.core.message.MessageSize;
 import io.quorummq.core.message.PropertyValue;

@@ -1,0 +1,74 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.connection.flow;
+
+import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.memory.MemoryAlarm;
+import java.lang.invoke.VarHandle;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.server.ServerSession;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPSessionCallback;
+import org.apache.activemq.artemis.protocol.amqp.proton.AMQPConnectionContext;
+import org.apache.qpid.proton.engine.Delivery;
+import org.apache.qpid.proton.engine.EndpointState;
+
+/**
+ * Tells flow control where an AMQP connection buffers data that was received but not yet routed. Each of its sessions
+ * has an executor, and each of its links may hold an incomplete message.
+ */
+public final class AmqpInput implements ProtocolInput {
+    private static final VarHandle SESSION_EXECUTOR =
+            PrivateField.of(AMQPSessionCallback.class, "sessionExecutor", Executor.class);
+
+    private final AMQPConnectionContext connection;
+    private final MemoryAlarm alarm;
+    private final SessionExecutors executors = new SessionExecutors();
+    private final Set<Delivery> partial = new HashSet<>();
+
+    AmqpInput(AMQPConnectionContext connection, MemoryAlarm alarm) {
+        this.connection = connection;
+        this.alarm = alarm;
+    }
+
+    /** Records a delivery whose remaining frames have not arrived yet. */
+    public void onPartial(Delivery delivery) {
+        partial.add(delivery);
+    }
+
+    /** Records a message that is about to be queued in the executor of its session. */
+    public void onMessage(AMQPSessionCallback session, Delivery delivery, Message message) {
+        if (alarm.isRaised() && !delivery.remotelySettled()) {
+            message.setUserContext(AmqpInput.class, true);
+        }
+        executors.add(SESSION_EXECUTOR.get(session));
+    }
+
+    @Override
+    public boolean isIdle() {
+        return executors.areIdle();
+    }
+
+    @Override
+    public long partialBytes() {
+        if (partial.isEmpty()) {
+            return 0;
+        }
+        partial.removeIf(delivery -> !delivery.isPartial()
+                || delivery.isSettled()
+                || delivery.getLink().getLocalState() == EndpointState.CLOSED
+                || delivery.getLink().getSession().getLocalState() == EndpointState.CLOSED);
+        return partial.stream().mapToLong(Delivery::available).sum();
+    }
+
+    @Override
+    public boolean allowsReading() {
+        return connection.getHandler().isReadable();
+    }
+
+    @Override
+    public boolean canReject(ServerSession session, Message message, boolean isTransacted) {
+        return isTransacted || message.getUserContext(AmqpInput.class) != null;
+    }
+}

@@ -1,0 +1,89 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.connection.flow;
+
+import io.netty.channel.ChannelPipeline;
+import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.memory.MemoryAlarm;
+import java.lang.invoke.VarHandle;
+import java.util.Map;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.protocol.core.Channel;
+import org.apache.activemq.artemis.core.protocol.core.Packet;
+import org.apache.activemq.artemis.core.protocol.core.ServerSessionPacketHandler;
+import org.apache.activemq.artemis.core.protocol.core.impl.RemotingConnectionImpl;
+import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionSendContinuationMessage;
+import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionSendMessage;
+import org.apache.activemq.artemis.core.server.ServerSession;
+import org.apache.activemq.artemis.utils.actors.Actor;
+
+/**
+ * Tells flow control where a core protocol connection buffers data that was received but not yet routed. Each of its
+ * sessions queues packets in its own actor.
+ */
+final class CoreInput extends FramedInput {
+    private static final VarHandle CHANNELS = PrivateField.of(RemotingConnectionImpl.class, "channels", Map.class);
+    private static final VarHandle PACKET_ACTOR =
+            PrivateField.of(ServerSessionPacketHandler.class, "packetActor", Actor.class);
+
+    private final RemotingConnectionImpl connection;
+    private final Map<?, ?> channels;
+    private final MemoryAlarm alarm;
+    private final SessionExecutors executors = new SessionExecutors();
+
+    /**
+     * Whether the client sends large messages without waiting for a response. This is tracked per connection, because a
+     * large message is a new object by the time it is routed and cannot be marked on arrival.
+     */
+    private volatile boolean sendsLargeMessagesUnconfirmed;
+
+    CoreInput(RemotingConnectionImpl connection, ChannelPipeline pipeline, MemoryAlarm alarm) {
+        super(pipeline);
+        this.connection = connection;
+        this.channels = (Map<?, ?>) CHANNELS.get(connection);
+        this.alarm = alarm;
+    }
+
+    void onMessage(SessionSendMessage packet) {
+        if (!packet.isRequiresResponse() && packet.getPacketSize() > ORDINARY_FRAME_BYTES_MAX) {
+            sendsLargeMessagesUnconfirmed = true;
+        } else if (packet.isRequiresResponse() && alarm.isRaised()) {
+            packet.getMessage().setUserContext(CoreInput.class, true);
+        }
+        addExecutorOf(packet);
+    }
+
+    void onChunk(SessionSendContinuationMessage packet) {
+        if (!packet.isContinues() && !packet.isRequiresResponse()) {
+            sendsLargeMessagesUnconfirmed = true;
+        }
+        addExecutorOf(packet);
+    }
+
+    private void addExecutorOf(Packet packet) {
+        if (channels.get(packet.getChannelID()) instanceof Channel channel
+                && channel.getHandler() instanceof ServerSessionPacketHandler session) {
+            executors.add(PACKET_ACTOR.get(session));
+        }
+    }
+
+    @Override
+    public boolean isIdle() {
+        return executors.areIdle();
+    }
+
+    /**
+     * Keeps the connection alive. Core clients choose their own time to live, which can be as short as a few seconds.
+     */
+    @Override
+    public void keepAlive() {
+        markDataReceived(connection);
+    }
+
+    @Override
+    public boolean canReject(ServerSession session, Message message, boolean isTransacted) {
+        return isTransacted
+                || (message.isLargeMessage()
+                        ? !sendsLargeMessagesUnconfirmed
+                        : message.getUserContext(CoreInput.class) != null);
+    }
+}

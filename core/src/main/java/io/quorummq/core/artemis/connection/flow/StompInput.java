@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.connection.flow;
+
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.protocol.stomp.StompConnection;
+import org.apache.activemq.artemis.core.server.ServerSession;
+
+/**
+ * Tells flow control where a STOMP connection buffers data that was received but not yet routed. Artemis assembles its
+ * frames on the heap and routes each one on the event loop.
+ */
+record StompInput(StompConnection connection) implements ProtocolInput {
+    @Override
+    public boolean isIdle() {
+        return true;
+    }
+
+    @Override
+    public long partialBytes() {
+        return connection.getFrameHandler().getDecoder().data;
+    }
+
+    /** Allows a rejection only if the session has no consumers, because the ERROR frame closes the connection. */
+    @Override
+    public boolean canReject(ServerSession session, Message message, boolean isTransacted) {
+        return session.getConsumerCount() == 0;
+    }
+}

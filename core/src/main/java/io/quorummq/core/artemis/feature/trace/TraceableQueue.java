@@ -1,7 +1,0 @@
-/* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.core.artemis.feature.trace;
-
-/** A queue that supports message tracing. */
-public interface TraceableQueue {
-    QueueTrace trace();
-}

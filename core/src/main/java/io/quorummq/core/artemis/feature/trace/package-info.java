@@ -1,6 +1,0 @@
-/* SPDX-License-Identifier: Apache-2.0 */
-/** Records the life cycle of messages in queues and topics that have tracing enabled. */
-@NullMarked
-package io.quorummq.core.artemis.feature.trace;
-
-import org.jspecify.annotations.NullMarked;

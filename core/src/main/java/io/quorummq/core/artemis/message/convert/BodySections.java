@@ -1,0 +1,78 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.message.convert;
+
+import io.quorummq.core.artemis.message.decode.AmqpEncodingValidator;
+import io.quorummq.core.artemis.message.decode.UnsafeEncodingException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPLargeMessage;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
+import org.apache.activemq.artemis.protocol.amqp.util.NettyReadable;
+import org.apache.activemq.artemis.protocol.amqp.util.TLSEncode;
+import org.apache.qpid.proton.amqp.messaging.AmqpSequence;
+import org.apache.qpid.proton.amqp.messaging.AmqpValue;
+import org.apache.qpid.proton.amqp.messaging.Data;
+import org.apache.qpid.proton.amqp.messaging.Footer;
+import org.apache.qpid.proton.amqp.messaging.Section;
+import org.apache.qpid.proton.codec.ReadableBuffer;
+
+/** Decodes all body sections of an AMQP message. Artemis itself reads only the first. */
+public final class BodySections {
+    private BodySections() {}
+
+    /**
+     * Returns the body sections: either one value section, or any number of data or sequence sections.
+     *
+     * @throws UnsafeEncodingException if the body is nested too deeply or has too many values
+     */
+    public static List<Section> of(AMQPMessage message) {
+        return read(message, encoded -> decoded(encoded, false));
+    }
+
+    /** Returns the body sections, followed by the footer if there is one. */
+    static List<Section> withFooter(AMQPMessage message) {
+        return read(message, encoded -> decoded(encoded, true));
+    }
+
+    /**
+     * Passes the encoding of a whole message to the reader. If the message has delivery annotations, Artemis copies it
+     * to a pooled buffer, which is released afterward.
+     */
+    public static <T> T read(AMQPMessage message, Function<ReadableBuffer, T> reader) {
+        StringLengthCorrector.correct(message);
+        var encoded = message instanceof AMQPLargeMessage large ? large.getData() : message.getSendBuffer(1, null);
+        try {
+            return reader.apply(encoded);
+        } finally {
+            if (encoded instanceof NettyReadable pooled) {
+                pooled.getByteBuf().release();
+            }
+        }
+    }
+
+    private static List<Section> decoded(ReadableBuffer encoded, boolean withFooter) {
+        AmqpEncodingValidator.skipHead(encoded);
+        AmqpEncodingValidator.checkBody(encoded);
+        var decoder = TLSEncode.getDecoder();
+        var found = new ArrayList<Section>();
+        decoder.setBuffer(encoded);
+        try {
+            while (encoded.hasRemaining()) {
+                var section = decoder.readObject();
+                if (section instanceof AmqpValue value && !withFooter && found.isEmpty()) {
+                    return List.of(value);
+                }
+                if (section instanceof AmqpValue
+                        || section instanceof Data
+                        || section instanceof AmqpSequence
+                        || (withFooter && section instanceof Footer)) {
+                    found.add((Section) section);
+                }
+            }
+        } finally {
+            decoder.setBuffer(null);
+        }
+        return found;
+    }
+}

@@ -1,0 +1,175 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.message.convert;
+
+import java.util.function.Predicate;
+import org.apache.activemq.artemis.api.core.ICoreMessage;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.protocol.core.impl.CoreSessionCallback;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPSessionCallback;
+import org.apache.activemq.artemis.spi.core.protocol.SessionCallback;
+import org.apache.activemq.artemis.spi.core.remoting.ReadyListener;
+
+/**
+ * Wraps a client session's callback and converts each message to the session's protocol. Artemis itself would
+ * disconnect the client when a message cannot be converted.
+ */
+public final class ConvertingCallback implements SessionCallback {
+    private final SessionCallback session;
+    private final UnconvertibleMessageHandler setAside;
+    private final DeliveryAttemptTracker attempts;
+    private final Predicate<ServerConsumer> kept;
+    private final LargeConversionLimiter conversions;
+    private final OpenWireDuplicateBypass duplicates;
+    private final DeliveryConverter form;
+    private final BrowserEndMarkers browserEnds = new BrowserEndMarkers();
+
+    /**
+     * Wraps the callback of one session.
+     *
+     * @param kept whether a core consumer is retained without its queue, in which case the client must not be told
+     *     to close it
+     */
+    public ConvertingCallback(
+            SessionCallback session,
+            UnconvertibleMessageHandler setAside,
+            RequestIdTranslator ids,
+            DeliveryAttemptTracker attempts,
+            Predicate<ServerConsumer> kept,
+            LargeConversionLimiter conversions,
+            OpenWireDuplicateBypass duplicates) {
+        this.duplicates = duplicates;
+        this.conversions = conversions;
+        this.kept = kept;
+        this.session = session;
+        this.setAside = setAside;
+        this.attempts = attempts;
+        this.form = session instanceof AMQPSessionCallback
+                ? new AmqpDeliveryConverter()
+                : new OpenWireDeliveryConverter(new CoreDeliveryConverter(ids), ids);
+    }
+
+    @Override
+    public int sendMessage(MessageReference ref, ServerConsumer consumer, int deliveryCount) {
+        if (browserEnds.holdIfPremature(consumer, ref)) {
+            return 0;
+        }
+        var stored = ref.getMessage();
+        return stored instanceof AMQPMessage && session instanceof AMQPSessionCallback
+                ? send(ref, stored, consumer, deliveryCount)
+                : conversions.run(stored, () -> send(ref, stored, consumer, deliveryCount));
+    }
+
+    private int send(MessageReference ref, Message stored, ServerConsumer consumer, int deliveryCount) {
+        MessageReference shown;
+        try {
+            shown = duplicates.forDelivery(
+                    convertedReference(ref, stored, form.of(stored, consumer)), consumer, session);
+        } catch (Exception | StackOverflowError e) {
+            setAside.handleUnconvertible(consumer, ref, e);
+            return 0;
+        }
+        return session.sendMessage(shown, consumer, deliveryCount);
+    }
+
+    private static MessageReference convertedReference(MessageReference ref, Message stored, Message shown) {
+        return shown == stored ? ref : new ConvertedMessageReference(ref, shown);
+    }
+
+    @Override
+    public int sendLargeMessage(MessageReference ref, ServerConsumer consumer, long bodySize, int deliveryCount) {
+        // This path is used only for core messages to core consumers.
+        var stored = (ICoreMessage) ref.getMessage();
+        return session.sendLargeMessage(
+                convertedReference(ref, stored, DeliveryModes.head(stored)), consumer, bodySize, deliveryCount);
+    }
+
+    @Override
+    public boolean updateDeliveryCountAfterCancel(ServerConsumer consumer, MessageReference ref, boolean failed) {
+        // An OpenWire client reports which messages its application received, unless it disconnected abruptly. The
+        // other protocols do not report this.
+        var isTried = session.updateDeliveryCountAfterCancel(consumer, ref, failed);
+        attempts.onRelease(consumer, ref, failed || isTried);
+        return true;
+    }
+
+    // The remaining methods delegate to the wrapped callback.
+
+    @Override
+    public int sendLargeMessageContinuation(
+            ServerConsumer consumer, byte[] body, boolean continues, boolean requiresResponse) {
+        return session.sendLargeMessageContinuation(consumer, body, continues, requiresResponse);
+    }
+
+    @Override
+    public boolean supportsDirectDelivery() {
+        return session.supportsDirectDelivery();
+    }
+
+    @Override
+    public boolean hasCredits(ServerConsumer consumer) {
+        return session.hasCredits(consumer);
+    }
+
+    @Override
+    public boolean hasCredits(ServerConsumer consumer, MessageReference ref) {
+        browserEnds.offered(consumer);
+        return session.hasCredits(consumer, ref);
+    }
+
+    @Override
+    public void afterDelivery() throws Exception {
+        session.afterDelivery();
+    }
+
+    @Override
+    public void sendProducerCreditsMessage(int credits, SimpleString address) {
+        session.sendProducerCreditsMessage(credits, address);
+    }
+
+    @Override
+    public void sendProducerCreditsFailMessage(int credits, SimpleString address) {
+        session.sendProducerCreditsFailMessage(credits, address);
+    }
+
+    @Override
+    public void closed() {
+        session.closed();
+    }
+
+    /**
+     * Disconnects a consumer, unless it is a retained core consumer. A core client would close the consumer without
+     * notifying the application, which would then wait forever.
+     */
+    @Override
+    public void disconnect(ServerConsumer consumer, String errorMessage) {
+        if (!(session instanceof CoreSessionCallback) || !kept.test(consumer)) {
+            session.disconnect(consumer, errorMessage);
+        }
+    }
+
+    @Override
+    public boolean isWritable(ReadyListener callback, Object protocolContext) {
+        return session.isWritable(callback, protocolContext);
+    }
+
+    @Override
+    public void browserFinished(ServerConsumer consumer) {
+        session.browserFinished(consumer);
+        browserEnds.onEndReached(consumer).ifPresent(marker -> session.sendMessage(marker, consumer, 0));
+    }
+
+    @Override
+    public void close(boolean failed) {
+        session.close(failed);
+    }
+
+    @Override
+    public Transaction getCurrentTransaction() {
+        return session.getCurrentTransaction();
+    }
+}

@@ -1,0 +1,172 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.message.convert;
+
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.activemq.artemis.api.core.ICoreMessage;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.persistence.CoreMessageObjectPools;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessageBrokerAccessor;
+import org.apache.activemq.artemis.protocol.amqp.converter.AMQPMessageSupport;
+import org.apache.activemq.artemis.protocol.amqp.converter.AmqpCoreConverter;
+import org.apache.activemq.artemis.protocol.amqp.converter.coreWrapper.ConversionException;
+import org.apache.qpid.proton.amqp.Binary;
+import org.apache.qpid.proton.amqp.Symbol;
+import org.apache.qpid.proton.amqp.messaging.AmqpSequence;
+import org.apache.qpid.proton.amqp.messaging.AmqpValue;
+import org.apache.qpid.proton.amqp.messaging.ApplicationProperties;
+import org.apache.qpid.proton.amqp.messaging.Data;
+import org.apache.qpid.proton.amqp.messaging.Footer;
+import org.apache.qpid.proton.amqp.messaging.MessageAnnotations;
+import org.apache.qpid.proton.amqp.messaging.Properties;
+import org.apache.qpid.proton.amqp.messaging.Section;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts an AMQP message for consumers of the core protocol and of other protocols that handle only core messages.
+ * Artemis' converter throws on AMQP types that core messages lack, so such values are replaced with supported ones
+ * first.
+ */
+final class CoreDeliveryConverter implements DeliveryConverter {
+    private static final Symbol OCTET_STREAM = Symbol.valueOf("application/octet-stream");
+
+    /** The annotations that Artemis casts to numbers without checking. */
+    private static final Set<String> TIMES =
+            Set.of("x-opt-delivery-time", "x-opt-delivery-delay", AMQPMessageSupport.X_OPT_INGRESS_TIME);
+
+    private final RequestIdTranslator ids;
+    private final CoreMessageObjectPools pools = new CoreMessageObjectPools();
+
+    CoreDeliveryConverter(RequestIdTranslator ids) {
+        this.ids = ids;
+    }
+
+    @Override
+    public Message of(Message stored, ServerConsumer consumer) throws ConversionException {
+        return DeliveryModes.core(stored, stored instanceof AMQPMessage amqp ? converted(amqp) : stored);
+    }
+
+    private ICoreMessage converted(AMQPMessage message) throws ConversionException {
+        message.getPropertyNames(); // Forces the properties to be decoded.
+        var properties = AMQPMessageBrokerAccessor.getDecodedApplicationProperties(message);
+        var annotations = AMQPMessageBrokerAccessor.getDecodedMessageAnnotations(message);
+        var sections = BodySections.withFooter(message);
+        var body = body(sections.stream()
+                .filter(section -> !(section instanceof Footer))
+                .toList());
+        var footer = sections.stream()
+                .filter(Footer.class::isInstance)
+                .map(Footer.class::cast)
+                .findFirst()
+                .orElse(null);
+        var head = AMQPMessageBrokerAccessor.getCurrentProperties(message);
+        // Artemis would choose the type of the body by the content type, even if the producer stated the type.
+        var bytesType = head != null && isBytesMessage(message) ? head.getContentType() : null;
+        if (bytesType != null) {
+            head = new Properties(head);
+            head.setContentType(OCTET_STREAM);
+        }
+        var converted = AmqpCoreConverter.toCore(
+                message,
+                pools,
+                AMQPMessageBrokerAccessor.getCurrentHeader(message),
+                annotations == null ? null : new MessageAnnotations(annotations(annotations.getValue())),
+                head,
+                properties == null
+                        ? null
+                        : new ApplicationProperties(CoreValueConverter.properties(properties.getValue())),
+                body,
+                footer == null ? null : new Footer(annotations(footer.getValue())));
+        if (bytesType != null) {
+            converted.putStringProperty(ContentTypes.JMS_PROPERTY, bytesType.toString());
+        }
+        // STOMP and OpenWire consumers would otherwise see this property.
+        converted.removeProperty(InternalProperties.ENQUEUED);
+        if (head != null && head.getMessageId() != null) {
+            ids.assignSubstituteId(head.getMessageId(), head.getReplyTo() != null, converted);
+        }
+        return converted;
+    }
+
+    private static boolean isBytesMessage(AMQPMessage message) {
+        return AMQPMessageBrokerAccessor.getMessageAnnotationProperty(message, AMQPMessageSupport.JMS_MSG_TYPE)
+                        instanceof Byte type
+                && type == AMQPMessageSupport.JMS_BYTES_MESSAGE;
+    }
+
+    /**
+     * Converts annotation values where needed. Artemis itself encodes most types that core messages lack, so that an
+     * AMQP consumer gets the original value back.
+     */
+    private static Map<Symbol, Object> annotations(@Nullable Map<?, ?> values) {
+        var converted = new HashMap<Symbol, Object>();
+        if (values != null) {
+            values.forEach((name, value) -> {
+                var key = String.valueOf(name);
+                var known = annotation(value);
+                if (!TIMES.contains(key) || known instanceof Number) {
+                    converted.put(Symbol.valueOf(key), known);
+                }
+            });
+        }
+        return converted;
+    }
+
+    private static @Nullable Object annotation(@Nullable Object value) {
+        return value instanceof Binary || value instanceof Number ? CoreValueConverter.of(value) : value;
+    }
+
+    private static @Nullable Section body(List<Section> sections) {
+        if (sections.isEmpty()) {
+            return null;
+        }
+        var first = sections.get(0);
+        if (first instanceof AmqpValue value) {
+            return value(value);
+        }
+        return first instanceof Data ? joinedData(sections) : joinedSequence(sections);
+    }
+
+    private static Section value(AmqpValue section) {
+        var value = section.getValue();
+        if (value instanceof List<?> list) {
+            return new AmqpValue(items(list));
+        }
+        return value instanceof Map<?, ?> map ? new AmqpValue(CoreValueConverter.map(map)) : section;
+    }
+
+    private static Section joinedData(List<Section> sections) {
+        if (sections.size() == 1) {
+            return sections.get(0);
+        }
+        var bytes = new ByteArrayOutputStream();
+        for (var section : sections) {
+            if (section instanceof Data data && data.getValue() != null) {
+                bytes.writeBytes(CoreValueConverter.bytes(data.getValue()));
+            }
+        }
+        return new Data(new Binary(bytes.toByteArray()));
+    }
+
+    private static Section joinedSequence(List<Section> sections) {
+        var joined = new ArrayList<Object>();
+        for (var section : sections) {
+            if (section instanceof AmqpSequence sequence && sequence.getValue() != null) {
+                joined.addAll(items(sequence.getValue()));
+            }
+        }
+        return new AmqpSequence(joined);
+    }
+
+    private static List<Object> items(List<?> values) {
+        var items = new ArrayList<Object>();
+        values.forEach(value -> items.add(CoreValueConverter.of(value)));
+        return items;
+    }
+}

@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.message.convert;
+
+import org.apache.activemq.artemis.api.core.ICoreMessage;
+import org.apache.activemq.artemis.core.message.impl.CoreMessage;
+
+/** Copies stored core messages so that they can be modified for one consumer. */
+final class CoreMessageCopier {
+    private CoreMessageCopier() {}
+
+    /**
+     * Copies a message including its body, even if the body is stored in a large message file. OpenWire, STOMP and MQTT
+     * need the body in one piece.
+     */
+    static ICoreMessage of(ICoreMessage stored) {
+        if (!stored.isLargeMessage()) {
+            return stored.copy();
+        }
+        var copy = head(stored);
+        var body = stored.getReadOnlyBodyBuffer();
+        copy.getBodyBuffer().writeBytes(body, body.readableBytes());
+        return copy;
+    }
+
+    /** Copies a message, omitting the body if it is a large message. */
+    static ICoreMessage head(ICoreMessage stored) {
+        if (!stored.isLargeMessage()) {
+            return stored.copy();
+        }
+        var head = new CoreMessage(stored.getMessageID(), 0);
+        head.moveHeadersAndProperties(stored);
+        return head;
+    }
+}

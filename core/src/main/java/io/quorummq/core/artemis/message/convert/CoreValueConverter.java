@@ -1,0 +1,97 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.message.convert;
+
+import java.math.BigDecimal;
+import java.util.Date;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.apache.activemq.artemis.reader.MessageUtil;
+import org.apache.qpid.proton.amqp.Binary;
+import org.apache.qpid.proton.amqp.Symbol;
+import org.apache.qpid.proton.amqp.UnsignedByte;
+import org.apache.qpid.proton.amqp.UnsignedInteger;
+import org.apache.qpid.proton.amqp.UnsignedLong;
+import org.apache.qpid.proton.amqp.UnsignedShort;
+import org.jspecify.annotations.Nullable;
+
+/** Converts AMQP values to the closest type that a core message can hold, or to a string if there is none. */
+public final class CoreValueConverter {
+    private CoreValueConverter() {}
+
+    /** Converts application properties. A group sequence that is not a number is dropped. */
+    static Map<String, Object> properties(Map<?, ?> values) {
+        var properties = map(values);
+        if (properties.containsKey(MessageUtil.JMSXGROUPSEQ)
+                && !(properties.get(MessageUtil.JMSXGROUPSEQ) instanceof Number)) {
+            properties.remove(MessageUtil.JMSXGROUPSEQ);
+        }
+        return properties;
+    }
+
+    /** Converts the values of a map, and its keys to strings. */
+    public static Map<String, Object> map(Map<?, ?> values) {
+        var converted = new LinkedHashMap<String, Object>();
+        values.forEach((name, value) -> converted.put(String.valueOf(name), of(value)));
+        return converted;
+    }
+
+    @SuppressWarnings("JavaUtilDate") // proton-j decodes timestamps as java.util.Date.
+    static @Nullable Object of(@Nullable Object value) {
+        if (value == null
+                || value instanceof String
+                || value instanceof Boolean
+                || value instanceof Character
+                || value instanceof byte[]) {
+            return value;
+        }
+        if (value instanceof Number number) {
+            return number(number);
+        }
+        if (value instanceof Date date) {
+            return date.getTime();
+        }
+        if (value instanceof Binary binary) {
+            return bytes(binary);
+        }
+        return value instanceof UUID || value instanceof Symbol ? value.toString() : JsonValueRenderer.of(value);
+    }
+
+    static byte[] bytes(Binary binary) {
+        var bytes = new byte[binary.getLength()];
+        binary.asByteBuffer().get(bytes);
+        return bytes;
+    }
+
+    /**
+     * Converts a number. An unsigned number becomes the signed type of the same width if it fits, and the next wider
+     * type otherwise.
+     */
+    private static Object number(Number number) {
+        if (number instanceof UnsignedByte small) {
+            return fits(small.byteValue() >= 0, small.byteValue(), small.shortValue());
+        }
+        if (number instanceof UnsignedShort small) {
+            return fits(small.shortValue() >= 0, small.shortValue(), small.intValue());
+        }
+        if (number instanceof UnsignedInteger whole) {
+            return fits(whole.intValue() >= 0, whole.intValue(), whole.longValue());
+        }
+        if (number instanceof UnsignedLong whole) {
+            return fits(whole.longValue() >= 0, whole.longValue(), whole.toString());
+        }
+        return AmqpDecimals.of(number)
+                .<Object>map(BigDecimal::doubleValue)
+                .orElse(isKnown(number) ? number : Double.NaN);
+    }
+
+    private static Object fits(boolean does, Object narrow, Object wide) {
+        return does ? narrow : wide;
+    }
+
+    private static boolean isKnown(Number number) {
+        return List.of(Byte.class, Short.class, Integer.class, Long.class, Float.class, Double.class)
+                .contains(number.getClass());
+    }
+}

@@ -1,0 +1,69 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.message.convert;
+
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.protocol.amqp.proton.ProtonServerSenderContext;
+
+/**
+ * Decides which unacknowledged messages count as a delivery attempt when a consumer ends. A consumer processes messages
+ * in order, so only the first can have reached the application; the others were prefetched and do not count. Artemis
+ * counts either all of them or none.
+ */
+public final class DeliveryAttemptTracker {
+    private static final String TRIED = "quorummq-tried";
+
+    private final BooleanSupplier isNodeEnding;
+    private final Predicate<ProtonServerSenderContext> failedAtFirst;
+
+    /**
+     * Creates the tracker.
+     *
+     * @param isNodeEnding whether consumers are closing because the node is stopping, in which case no attempt is
+     *     counted
+     * @param failedAtFirst whether an AMQP client disconnected abruptly while it may have been processing its first
+     *     message
+     */
+    public DeliveryAttemptTracker(BooleanSupplier isNodeEnding, Predicate<ProtonServerSenderContext> failedAtFirst) {
+        this.isNodeEnding = isNodeEnding;
+        this.failedAtFirst = failedAtFirst;
+    }
+
+    /**
+     * Charges the delivery attempt to this message instead of the first one, because it is why the consumer is about to
+     * be disconnected.
+     */
+    public static void chargeAttempt(ServerConsumer consumer, MessageReference ref) {
+        consumer.addAttachment(TRIED, ref.getMessageID());
+    }
+
+    /**
+     * Decrements the delivery count of a released message that was only prefetched. Must be called for each message in
+     * delivery order.
+     */
+    void onRelease(ServerConsumer consumer, MessageReference ref, boolean failed) {
+        if (!countsAsAttempt(consumer, ref, failed)) {
+            ref.decrementDeliveryCount();
+        }
+    }
+
+    private boolean countsAsAttempt(ServerConsumer consumer, MessageReference ref, boolean failed) {
+        var tried = consumer.getAttachment(TRIED);
+        if (tried != null) {
+            return tried.equals(ref.getMessageID());
+        }
+        if (isNodeEnding.getAsBoolean() || !isBroken(consumer, failed)) {
+            return false;
+        }
+        chargeAttempt(consumer, ref);
+        return true;
+    }
+
+    private boolean isBroken(ServerConsumer consumer, boolean failed) {
+        return consumer.getProtocolContext() instanceof ProtonServerSenderContext link
+                ? failedAtFirst.test(link)
+                : failed;
+    }
+}

@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.message.convert;
+
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.reader.MessageUtil;
+
+/** The properties that the broker adds to stored messages for its own use. */
+public final class InternalProperties {
+    /** Artemis hides names with this prefix from core and AMQP clients, but not from those of other protocols. */
+    public static final String PREFIX = MessageUtil.CONNECTION_ID_PROPERTY_NAME + "_QMQ_";
+
+    /** The property in which the broker records when a message arrived. It is not meant for consumers. */
+    public static final SimpleString ENQUEUED = SimpleString.of(PREFIX + "ENQUEUED");
+
+    private InternalProperties() {}
+}

@@ -1,0 +1,88 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.message.convert;
+
+import io.quorummq.core.artemis.extension.PrivateField;
+import java.lang.invoke.VarHandle;
+import java.util.LinkedHashMap;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.ActiveMQIOErrorException;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPLargeMessage;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessageBrokerAccessor;
+import org.apache.activemq.artemis.utils.collections.TypedProperties;
+import org.apache.qpid.proton.amqp.messaging.ApplicationProperties;
+import org.apache.qpid.proton.amqp.messaging.Header;
+import org.apache.qpid.proton.amqp.messaging.MessageAnnotations;
+import org.apache.qpid.proton.amqp.messaging.Properties;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies a message under a new id, with everything that the broker has added to it. Artemis decodes the copy of a large
+ * AMQP message from the bytes that its producer sent, so that it loses its address, its durability and the broker's
+ * properties.
+ */
+public final class MessageCopier {
+    private static final VarHandle HEADER = PrivateField.of(AMQPMessage.class, "header", Header.class);
+    private static final VarHandle ANNOTATIONS =
+            PrivateField.of(AMQPMessage.class, "messageAnnotations", MessageAnnotations.class);
+    private static final VarHandle PROPERTIES = PrivateField.of(AMQPMessage.class, "properties", Properties.class);
+    private static final VarHandle APPLICATION_PROPERTIES =
+            PrivateField.of(AMQPMessage.class, "applicationProperties", ApplicationProperties.class);
+
+    private MessageCopier() {}
+
+    /** Returns a copy that expires when the original does. */
+    public static Message copy(Message original, long id) throws ActiveMQException {
+        var copy = complete(original, original.copy(id));
+        if (copy instanceof AMQPMessage amqp) {
+            // A time to live would otherwise start again.
+            amqp.reloadExpiration(original.getExpiration());
+        }
+        return copy;
+    }
+
+    /** Works like {@link #copy}, but the file of a large AMQP message also loses its expiry, as a dead letter must. */
+    public static Message copyForMove(Message original, long id) throws ActiveMQException {
+        var copy = complete(original, original.copy(id, true));
+        return copy instanceof AMQPLargeMessage large ? large.setExpiration(0) : copy;
+    }
+
+    private static Message complete(Message original, @Nullable Message copy) throws ActiveMQException {
+        if (copy == null) {
+            throw new ActiveMQIOErrorException("failed to copy the body of large message " + original.getMessageID());
+        }
+        if (original instanceof AMQPLargeMessage from && copy instanceof AMQPLargeMessage to) {
+            if (from.isDurable() && !to.isDurable()) {
+                DurabilityUpgrade.makeDurable(to);
+            }
+            copySections(from, to);
+            to.setDurable(from.isDurable());
+            if (from.getExtraProperties() != null) {
+                to.setExtraProperties(new TypedProperties(from.getExtraProperties()));
+            }
+            to.setAddress(from.getAddressSimpleString());
+            to.setReencoded(from.isReencoded());
+        }
+        return copy;
+    }
+
+    private static void copySections(AMQPMessage from, AMQPMessage to) {
+        var header = AMQPMessageBrokerAccessor.getCurrentHeader(from);
+        var annotations = AMQPMessageBrokerAccessor.getDecodedMessageAnnotations(from);
+        var properties = AMQPMessageBrokerAccessor.getCurrentProperties(from);
+        var application = AMQPMessageBrokerAccessor.getDecodedApplicationProperties(from);
+        if (header != null) {
+            HEADER.set(to, new Header(header));
+        }
+        if (annotations != null && annotations.getValue() != null) {
+            ANNOTATIONS.set(to, new MessageAnnotations(new LinkedHashMap<>(annotations.getValue())));
+        }
+        if (properties != null) {
+            PROPERTIES.set(to, new Properties(properties));
+        }
+        if (application != null && application.getValue() != null) {
+            APPLICATION_PROPERTIES.set(to, new ApplicationProperties(new LinkedHashMap<>(application.getValue())));
+        }
+    }
+}

@@ -1,0 +1,52 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.message.convert;
+
+import io.quorummq.core.artemis.message.OpenWire;
+import org.apache.activemq.artemis.api.core.ICoreMessage;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
+
+/**
+ * Adapts a message for ActiveMQ Classic consumers. For other consumers it returns the result of the wrapped converter
+ * unchanged.
+ */
+record OpenWireDeliveryConverter(DeliveryConverter form, RequestIdTranslator ids) implements DeliveryConverter {
+    private static final String CONSUMER = "Consumer.";
+    private static final SimpleString INTERNAL = SimpleString.of(InternalProperties.PREFIX);
+
+    @Override
+    public Message of(Message stored, ServerConsumer consumer) throws Exception {
+        var shown = form.of(stored, consumer);
+        if (!OpenWire.PROTOCOL.equals(consumer.getConnectionProtocolName())) {
+            return shown;
+        }
+        ids.rememberOpenWireId(shown);
+        for (var name : shown.getPropertyNames()) {
+            if (name.startsWith(INTERNAL)) {
+                shown = mutableCopy(stored, shown);
+                shown.removeProperty(name);
+            }
+        }
+        var queue = consumer.getQueue();
+        return queue.getRoutingType() == RoutingType.MULTICAST
+                        && queue.getName().toString().startsWith(CONSUMER)
+                ? withQueueAddress(queue.getName(), stored, shown)
+                : shown;
+    }
+
+    /**
+     * Sets the message's destination to the name of the {@code Consumer.NAME.VirtualTopic.X} queue. Artemis uses the
+     * topic name, so a client with two such queues on one connection would reject the second copy as a duplicate.
+     */
+    private static Message withQueueAddress(SimpleString queue, Message stored, Message shown) {
+        var named = mutableCopy(stored, shown);
+        named.setAddress(queue);
+        return named;
+    }
+
+    private static Message mutableCopy(Message stored, Message shown) {
+        return shown == stored ? CoreMessageCopier.of((ICoreMessage) stored) : shown;
+    }
+}

@@ -1,0 +1,93 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.message.decode;
+
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.util.Optional;
+
+/**
+ * Validates the messages among OpenWire commands. It uses reflection because this module does not depend on OpenWire.
+ */
+final class OpenWireMessageValidator {
+    private final Class<?> messageClass;
+    private final Method type;
+    private final Method isCompressed;
+    private final Method content;
+    private final Method properties;
+    private final Method data;
+    private final Method offset;
+    private final Method length;
+    private final int inflatedBytesMax;
+
+    private OpenWireMessageValidator(int inflatedBytesMax) throws ReflectiveOperationException {
+        this.inflatedBytesMax = inflatedBytesMax;
+        messageClass = Class.forName("org.apache.activemq.command.Message");
+        type = messageClass.getMethod("getDataStructureType");
+        isCompressed = messageClass.getMethod("isCompressed");
+        content = messageClass.getMethod("getContent");
+        properties = messageClass.getMethod("getMarshalledProperties");
+        data = content.getReturnType().getMethod("getData");
+        offset = content.getReturnType().getMethod("getOffset");
+        length = content.getReturnType().getMethod("getLength");
+    }
+
+    /** Returns a validator, or empty if OpenWire is not installed. */
+    static Optional<OpenWireMessageValidator> ifInstalled(int inflatedBytesMax) {
+        try {
+            return Optional.of(new OpenWireMessageValidator(inflatedBytesMax));
+        } catch (ClassNotFoundException notInstalled) {
+            return Optional.empty();
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(
+                    "this version of the OpenWire library is not supported: it lacks a member that message validation needs",
+                    e);
+        }
+    }
+
+    /** Removes the body and the properties of an unsafe message, and marks it to be rejected. */
+    void check(Object command) throws ReflectiveOperationException {
+        if (!messageClass.isInstance(command)) {
+            return;
+        }
+        try {
+            checkProperties(command);
+            checkBody(command);
+        } catch (UnsafeEncodingException e) {
+            markRejected(command, String.valueOf(e.getMessage()));
+        } catch (IOException e) {
+            markRejected(command, "the body or the properties are malformed");
+        }
+    }
+
+    private void checkProperties(Object message) throws ReflectiveOperationException, IOException {
+        var bytes = properties.invoke(message);
+        if (bytes != null) {
+            OpenWireEncodingValidator.checkProperties(
+                    (byte[]) data.invoke(bytes), (int) offset.invoke(bytes), (int) length.invoke(bytes));
+        }
+    }
+
+    private void checkBody(Object message) throws ReflectiveOperationException, IOException {
+        var bytes = content.invoke(message);
+        if (bytes == null) {
+            return;
+        }
+        var kind = (byte) type.invoke(message);
+        var array = (byte[]) data.invoke(bytes);
+        var from = (int) offset.invoke(bytes);
+        var size = (int) length.invoke(bytes);
+        if ((boolean) isCompressed.invoke(message)) {
+            OpenWireEncodingValidator.checkCompressedBody(kind, array, from, size, inflatedBytesMax);
+        } else {
+            OpenWireEncodingValidator.checkBody(kind, array, from, size);
+        }
+    }
+
+    private void markRejected(Object message, String reason) throws ReflectiveOperationException {
+        messageClass.getMethod("clearBody").invoke(message);
+        messageClass.getMethod("clearProperties").invoke(message);
+        messageClass
+                .getMethod("setProperty", String.class, Object.class)
+                .invoke(message, UnsafeMessageInterceptor.REJECTED.toString(), reason);
+    }
+}

@@ -1,0 +1,80 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.message.selector;
+
+import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.artemis.message.convert.BodySections;
+import java.io.StringReader;
+import java.lang.reflect.Field;
+import java.util.stream.Stream;
+import javax.xml.parsers.DocumentBuilder;
+import javax.xml.parsers.DocumentBuilderFactory;
+import javax.xml.parsers.ParserConfigurationException;
+import org.apache.activemq.artemis.core.filter.impl.FilterImpl;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPStandardMessage;
+import org.apache.activemq.artemis.selector.filter.FilterException;
+import org.apache.activemq.artemis.selector.filter.Filterable;
+import org.apache.activemq.artemis.selector.filter.JAXPXPathEvaluator;
+import org.apache.activemq.artemis.selector.filter.XPathExpression;
+import org.apache.qpid.proton.amqp.messaging.AmqpValue;
+import org.xml.sax.InputSource;
+import org.xml.sax.helpers.DefaultHandler;
+
+/**
+ * Evaluates an {@code XPATH} selector on an untrusted body. By default, Artemis lets the body include local files and
+ * URLs as external entities, and holds one lock for all selectors.
+ */
+public final class XPathSelector extends JAXPXPathEvaluator {
+    private static final int ELEMENT_DEPTH_MAX = 500;
+    private static final int ENTITY_CHARACTERS_MAX = 1_000_000;
+
+    private static final Class<?> FILTERABLE = Stream.of(FilterImpl.class.getDeclaredClasses())
+            .filter(nested -> nested.getSimpleName().equals("FilterableServerMessage"))
+            .findAny()
+            .orElseThrow();
+    private static final Field MESSAGE = PrivateField.writable(FILTERABLE, "message");
+
+    private XPathSelector(String expression) {
+        super(expression, newParser());
+    }
+
+    /** Must be called before the first selector is parsed. */
+    public static void install() {
+        XPathExpression.XPATH_EVALUATOR_FACTORY =
+                expression -> ManagementFilters.evaluatorOf(expression).orElseGet(() -> new XPathSelector(expression));
+    }
+
+    private static DocumentBuilder newParser() {
+        var factory = DocumentBuilderFactory.newDefaultNSInstance();
+        factory.setIgnoringComments(true);
+        factory.setIgnoringElementContentWhitespace(true);
+        factory.setAttribute("jdk.xml.maxElementDepth", ELEMENT_DEPTH_MAX);
+        factory.setAttribute("jdk.xml.totalEntitySizeLimit", ENTITY_CHARACTERS_MAX);
+        try {
+            var parser = factory.newDocumentBuilder();
+            parser.setEntityResolver((publicId, systemId) -> new InputSource(new StringReader("")));
+            // The default handler prints each error.
+            parser.setErrorHandler(new DefaultHandler());
+            return parser;
+        } catch (ParserConfigurationException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Artemis would decode an AMQP body without checking it first. */
+    @Override
+    public boolean evaluate(Filterable message) throws FilterException {
+        if (!FILTERABLE.isInstance(message)
+                || !(PrivateField.get(MESSAGE, message) instanceof AMQPStandardMessage amqp)) {
+            return super.evaluate(message);
+        }
+        try {
+            var sections = BodySections.of(amqp);
+            return !sections.isEmpty()
+                    && sections.get(0) instanceof AmqpValue value
+                    && value.getValue() instanceof String text
+                    && evaluate(text);
+        } catch (RuntimeException undecodable) {
+            return false;
+        }
+    }
+}

@@ -1,6 +1,0 @@
-/* SPDX-License-Identifier: Apache-2.0 */
-/** Adapts JMS selectors so that Artemis' parser accepts them. */
-@NullMarked
-package io.quorummq.core.artemis.protocol.selector;
-
-import org.jspecify.annotations.NullMarked;

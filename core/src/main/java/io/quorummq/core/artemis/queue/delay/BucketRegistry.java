@@ -1,0 +1,107 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.queue.delay;
+
+import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.delay.TimingWheel;
+import io.quorummq.core.delay.TimingWheel.Bucket;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.postoffice.Binding;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.settings.impl.AddressFullMessagePolicy;
+import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
+import org.apache.activemq.artemis.core.settings.impl.DiskFullMessagePolicy;
+
+/**
+ * Manages the delay buckets, which are the internal queues in which delayed messages wait on disk. Each is created on
+ * first use and never deleted, because a transaction refers to a message's queue when it sends the message and may
+ * complete much later.
+ */
+public final class BucketRegistry {
+    /** The page size of a bucket. Pages are read whole, and several can be in memory at once. */
+    private static final int PAGE_BYTES = 2 << 20;
+
+    private final ActiveMQServer server;
+    private final Map<Bucket, BucketQueue> queues = new ConcurrentHashMap<>();
+
+    BucketRegistry(ActiveMQServer server) {
+        this.server = server;
+        server.getConfiguration().addAddressSetting(InternalQueues.DELAY.match(), settings());
+    }
+
+    /** Returns the bucket whose queue has the given name. */
+    public static Optional<Bucket> bucketOf(SimpleString name) {
+        return InternalQueues.DELAY.id(name).flatMap(TimingWheel::bucket);
+    }
+
+    /** Returns the address settings for all buckets, which page every message. */
+    private static AddressSettings settings() {
+        return new AddressSettings()
+                .setAddressFullMessagePolicy(AddressFullMessagePolicy.PAGE)
+                .setMaxSizeBytes(0)
+                .setPageSizeBytes(PAGE_BYTES)
+                .setPageLimitBytes(-1L)
+                .setPageLimitMessages(-1L)
+                .setDiskFullMessagePolicy(DiskFullMessagePolicy.FAIL)
+                .setAutoDeleteAddresses(false)
+                .setAutoDeleteQueues(false)
+                .setMaxDeliveryAttempts(-1);
+    }
+
+    /** Returns the queue of a bucket. If it does not exist, creates it and waits until it is durable. */
+    BucketQueue get(Bucket bucket) throws Exception {
+        var known = queues.get(bucket);
+        if (known != null) {
+            return known;
+        }
+        var name = InternalQueues.DELAY.name(bucket.name());
+        if (server.locateQueue(name) == null) {
+            server.createQueue(
+                    QueueConfiguration.of(name)
+                            .setAddress(name)
+                            .setRoutingType(RoutingType.ANYCAST)
+                            .setDurable(true)
+                            .setInternal(true)
+                            .setAutoDelete(false)
+                            .setAutoCreateAddress(true),
+                    true);
+        }
+        if (server.locateQueue(name) instanceof BucketQueue made) {
+            opened(made);
+            return made;
+        }
+        throw new IllegalStateException(
+                "queue " + name
+                        + " is expected to be a delay bucket, but is not: the name is reserved for an internal queue of delayed messages");
+    }
+
+    /** Opens and returns all bucket queues after the engine has loaded. */
+    List<BucketQueue> open() throws Exception {
+        var names = server.getPostOffice()
+                .getAllBindings()
+                .map(Binding::getUniqueName)
+                .filter(name -> bucketOf(name).isPresent())
+                .toList();
+        for (var name : names) {
+            if (server.locateQueue(name) instanceof BucketQueue queue) {
+                opened(queue);
+            }
+        }
+        return all();
+    }
+
+    /** Returns all bucket queues. */
+    List<BucketQueue> all() {
+        return List.copyOf(queues.values());
+    }
+
+    private void opened(BucketQueue queue) throws Exception {
+        queue.getPagingStore().startPaging();
+        queues.put(queue.bucket(), queue);
+    }
+}

@@ -1,0 +1,313 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.queue.delay;
+
+import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.delay.DelayIndex;
+import io.quorummq.core.delay.DelayMeter;
+import io.quorummq.core.delay.TimingWheel.Bucket;
+import io.quorummq.core.thread.BackgroundTasks;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
+
+/**
+ * Holds delayed messages of all protocols until they are due. Messages that are due soon are kept in memory, and the
+ * others on disk, in internal queues called delay buckets.
+ */
+public final class DelayEngine implements EnginePart {
+    private final ActiveMQServer server;
+    private final DelayDestinations destinations;
+    private final DelayMeter meter = new DelayMeter();
+    private final DelayIndex index = new DelayIndex();
+    private final BucketRegistry buckets;
+    private final MirroredAcks mirroredAcks;
+    private final DeliveryPlanner planner;
+    private final DelayedMessageMover mover;
+    private final DelayRouting routing;
+    private final DelayScheduler scheduler;
+    private final InstantSource clock;
+
+    /**
+     * Creates the delay components of an engine that has not started yet.
+     *
+     * @param memoryBytes the memory for delayed messages across all queues; half is for messages held in their
+     *     queues, and the rest for messages read from buckets
+     */
+    public DelayEngine(ActiveMQServer server, DelayDestinations destinations, long memoryBytes, InstantSource clock) {
+        this.server = server;
+        this.destinations = destinations;
+        this.clock = clock;
+        this.buckets = new BucketRegistry(server);
+        this.mirroredAcks = new MirroredAcks(server);
+        this.planner = new DeliveryPlanner(destinations, mirroredAcks::contains);
+        this.mover = new DelayedMessageMover(server, destinations, buckets, index, meter, planner, clock);
+        this.scheduler = new DelayScheduler(
+                buckets, destinations, index, planner, mover, memoryBytes, clock, this::applyMirroredAcks);
+        this.routing =
+                new DelayRouting(server, destinations, buckets, index, planner, memoryBytes, clock, scheduler::wake);
+    }
+
+    @Override
+    public List<ActiveMQServerBasePlugin> plugins() {
+        return List.of(routing);
+    }
+
+    /** Starts the scheduler that moves messages. */
+    @Override
+    public void start() {
+        try {
+            var transactions = server.getResourceManager();
+            var prepared = List.copyOf(transactions.getPreparedTransactions());
+            scheduler.start(
+                    buckets.open(), () -> prepared.stream().anyMatch(xid -> transactions.getTransaction(xid) != null));
+        } catch (Exception e) {
+            throw new IllegalStateException(
+                    "failed to open the buckets of delayed messages; the broker cannot start on this node", e);
+        }
+    }
+
+    /** Returns the meter that counts delivered messages and how late they were. */
+    public DelayMeter meter() {
+        return meter;
+    }
+
+    /** Returns the number of messages in buckets for the given queue. */
+    public long count(long queueId) {
+        return index.count(queueId);
+    }
+
+    /** Returns the approximate due time of the queue's first message in a bucket, in milliseconds since the epoch. */
+    public OptionalLong firstDue(long queueId) {
+        return index.firstDueOf(queueId);
+    }
+
+    /** Returns the number of messages in buckets across all queues. A message for several queues counts once. */
+    public long count() {
+        return index.total();
+    }
+
+    /** Returns the approximate due time of the first message in any bucket, in milliseconds since the epoch. */
+    public OptionalLong firstDue() {
+        return LongStream.concat(index.firstDue().stream(), scheduler.firstDue().stream())
+                // A time of zero means that no queue needs the message any more and it is about to be deleted.
+                .filter(due -> due > 0)
+                .min();
+    }
+
+    /**
+     * Returns the number of messages in buckets that are due between the given times, in milliseconds since the epoch.
+     * The resolution is one bucket, and buckets that are being read are excluded.
+     */
+    public long countBetween(long from, long until) {
+        return index.countBetween(from, until);
+    }
+
+    /** Returns whether the messages that a previous leader left in the buckets have been counted. */
+    public boolean hasCounted() {
+        return scheduler.hasCounted();
+    }
+
+    /** Removes the messages of a purged or deleted queue from the index, and deletes them in the background. */
+    public void forget(long queueId) {
+        var held = index.clear(queueId);
+        var sweep = new BucketSearchJob(of(held), planner, this::mustBeSwept, this::settle, Long.MAX_VALUE);
+        BackgroundTasks.whenDone(sweep.found(), (swept, failure) -> {
+            // Recount, because messages sent during the purge were removed from the index along with the rest.
+            if (failure == null && destinations.find(queueId).isPresent()) {
+                scheduler.recount(held);
+            }
+        });
+        scheduler.submit(sweep);
+    }
+
+    /** Returns whether no queue needs the message any more, or a mirror must learn that one of them does not. */
+    private boolean mustBeSwept(BucketEntry waiting) {
+        var live = planner.liveQueueIds(waiting.ticket()).size();
+        return live == 0
+                || (live < waiting.ticket().queues().size()
+                        && MirrorIds.isRecorded(waiting.ref().getMessage()));
+    }
+
+    /** Waits until the messages that are currently being moved out of buckets have reached their queues. */
+    public void awaitMoves() {
+        var turn = new BucketSearchJob(List.of(), planner, waiting -> false, found -> {}, 1);
+        scheduler.submit(turn); // The empty search runs between two moves.
+        turn.found().join();
+    }
+
+    /**
+     * Runs one scheduler round. The future tells whether more messages may be due by the given time, in milliseconds
+     * since the epoch.
+     */
+    public CompletableFuture<Boolean> moveUntil(long time) {
+        return scheduler.roundUntil(time);
+    }
+
+    private List<BucketQueue> of(Collection<Bucket> named) {
+        return buckets.all().stream()
+                .filter(queue -> named.contains(queue.bucket()))
+                .toList();
+    }
+
+    private void settle(List<BucketEntry> messages) {
+        scheduler.withdraw(messages);
+        mover.move(messages);
+    }
+
+    /**
+     * Deletes messages in buckets that are destined for the given queue.
+     *
+     * @param wanted selects the messages to delete, given a message and its original id
+     * @param most the maximum number of messages to delete
+     * @return the number of deleted messages
+     */
+    public CompletableFuture<Long> delete(Queue queue, DelayedMessageFilter wanted, long most) {
+        return search(
+                queue,
+                wanted,
+                found -> {
+                    scheduler.withdraw(found);
+                    mover.withdraw(found, queue.getID());
+                },
+                most);
+    }
+
+    /**
+     * Returns the messages that were {@linkplain #postpone postponed} after a delivery to their queue, without counting
+     * that delivery. Messages that their producers have delayed stay in their buckets.
+     *
+     * @return the number of returned messages
+     */
+    public CompletableFuture<Long> redeliverNow(Queue queue) {
+        var id = queue.getID();
+        var search = new BucketSearchJob(
+                of(index.bucketsOf(id)),
+                planner,
+                waiting -> waiting.ticket().deliveries() > 0
+                        && planner.liveQueueIds(waiting.ticket()).contains(id),
+                this::deliverEarly,
+                // The search must end even if the messages are postponed again as fast as it finds them.
+                Math.max(1, index.count(id)));
+        scheduler.submit(search);
+        return search.found();
+    }
+
+    private void deliverEarly(List<BucketEntry> messages) {
+        var now = clock.millis();
+        scheduler.withdraw(messages);
+        var stuck = mover.move(messages.stream()
+                .map(waiting -> new BucketEntry(
+                        waiting.bucket(), waiting.ref(), waiting.ticket().redeliveredAt(now), now))
+                .toList());
+        if (!stuck.isEmpty()) {
+            // The failure makes the scheduler read its buckets again, and so find the withdrawn messages.
+            throw new IllegalStateException(
+                    "failed to redeliver " + stuck.size() + " delayed messages early; they keep their due times");
+        }
+    }
+
+    /**
+     * Returns up to {@code most} of the messages in buckets that are destined for the given queue, in storage order.
+     */
+    public CompletableFuture<List<MessageReference>> list(Queue queue, int most) {
+        var found = new ArrayList<MessageReference>();
+        return search(
+                        queue,
+                        (message, firstId) -> true,
+                        messages -> messages.forEach(waiting -> found.add(waiting.ref())),
+                        most)
+                .thenApply(count -> found);
+    }
+
+    private CompletableFuture<Long> search(
+            Queue queue, DelayedMessageFilter wanted, BucketSearchJob.Action action, long most) {
+        var id = queue.getID();
+        var search = new BucketSearchJob(
+                of(index.bucketsOf(id)),
+                planner,
+                waiting -> planner.liveQueueIds(waiting.ticket()).contains(id)
+                        && wanted.test(
+                                waiting.ref().getMessage(), waiting.ticket().firstId()),
+                action,
+                most);
+        scheduler.submit(search);
+        return search.found();
+    }
+
+    public MirroredAcks mirroredAcks() {
+        return mirroredAcks;
+    }
+
+    private void applyMirroredAcks() {
+        var queues = mirroredAcks.beginSearch();
+        if (queues.isEmpty()) {
+            return;
+        }
+        queues.forEach(id -> destinations
+                .find(id)
+                .ifPresent(destination -> destination.deleteDelayed(message -> mirroredAcks.contains(id, message))));
+        scheduler.submit(new BucketSearchJob(
+                of(queues.stream().flatMap(id -> index.bucketsOf(id).stream()).collect(Collectors.toSet())),
+                planner,
+                waiting -> waiting.ticket().queues().stream()
+                        .anyMatch(id -> mirroredAcks.contains(id, waiting.ref().getMessage())),
+                this::settle,
+                Long.MAX_VALUE));
+    }
+
+    /** Returns whether a message with the given due time can be held in memory. */
+    public boolean isNear(long due) {
+        return routing.isNear(due, clock.millis());
+    }
+
+    /**
+     * Moves a message that a consumer released to a bucket.
+     *
+     * @param deliveries the number of times it has been delivered
+     * @param firstReceived the time of its first delivery in milliseconds since the epoch, or 0
+     * @param shownId the message id that CMQ callers see
+     */
+    public void postpone(Queue queue, MessageReference ref, long due, int deliveries, long firstReceived, long shownId)
+            throws Exception {
+        // The message may have been sent before the queue was purged and committed afterward.
+        var cleared = destinations
+                .find(queue.getID())
+                .map(DelayDestinations.Destination::clearedBelow)
+                .orElse(0L);
+        var ticket = new DelayTicket(
+                Math.max(ref.getMessageID(), cleared), shownId, due, deliveries, firstReceived, List.of(queue.getID()));
+        mover.postpone(queue, ref, ticket);
+    }
+
+    /** Moves delayed messages that were stored by a version without buckets into buckets, in the background. */
+    public void moveToBuckets(Queue queue, DistantDelays later) {
+        scheduler.submit(new MoveToBucketsJob(queue, later, destinations, mover));
+    }
+
+    /** Returns the latest due time for which a message may be held in memory, in milliseconds since the epoch. */
+    public long nearUntil() {
+        return clock.millis() + DelayRouting.NEAR_MILLIS;
+    }
+
+    @Override
+    public void close() {
+        scheduler.close();
+    }
+
+    /** Selects delayed messages. */
+    @FunctionalInterface
+    public interface DelayedMessageFilter {
+        /** Returns whether the message is selected, given the id under which it was originally stored. */
+        boolean test(Message message, long firstId);
+    }
+}

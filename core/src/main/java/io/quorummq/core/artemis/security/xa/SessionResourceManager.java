@@ -1,0 +1,146 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.security.xa;
+
+import io.quorummq.core.artemis.storage.commit.DeferredResponses;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import javax.transaction.xa.Xid;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.core.transaction.ResourceManager;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.core.transaction.Transaction.State;
+import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The view of XA transactions that a session gets. A branch remains visible while it is being committed or rolled back,
+ * and a repeated commit or rollback gets its response only when the first one is durable. Prepared branches of other
+ * users are hidden.
+ *
+ * @param user the session's user, or null for the broker itself
+ */
+public record SessionResourceManager(
+        ResourceManager engine,
+        XaBranchTracker branches,
+        DeferredResponses answers,
+        XaOwnerRegistry owners,
+        @Nullable String user)
+        implements ResourceManager {
+    @Override
+    public List<Xid> getInDoubtTransactions() {
+        // Read these first: a branch may finish completing in the meantime, but must not start to.
+        var all = new LinkedHashSet<>(branches.completingBranches());
+        all.addAll(engine.getInDoubtTransactions());
+        return all.stream().filter(xid -> owners.mayComplete(user, xid)).toList();
+    }
+
+    /**
+     * Returns the transaction of a branch. Also holds the response to a repeated prepare, which Artemis would send
+     * immediately.
+     */
+    @Override
+    public @Nullable Transaction getTransaction(Xid xid) {
+        var tx = engine.getTransaction(xid);
+        if (isOwnedByOthers(xid, tx)) {
+            return null;
+        }
+        if (tx == null || tx.getState() == State.PREPARED) {
+            branches.find(xid).ifPresent(branch -> answers.holdUntil(tx == null ? branch.ended() : branch.prepared()));
+        }
+        return tx;
+    }
+
+    /** Removes the transaction of a branch. This is the first step of every commit or rollback. */
+    @Override
+    public @Nullable Transaction removeTransaction(Xid xid, RemotingConnection connection) throws ActiveMQException {
+        if (isOwnedByOthers(xid, engine.getTransaction(xid))) {
+            return null;
+        }
+        var branch = branches.find(xid);
+        var tx = engine.removeTransaction(xid, connection);
+        if (tx != null || branch.isEmpty()) {
+            return tx;
+        }
+        if (!branch.get().isCompleted()) {
+            // Artemis loses a branch whose completion it rejected, such as a one-phase commit after a prepare.
+            return branch.get().transaction();
+        }
+        answers.holdUntil(branch.get().ended());
+        return null;
+    }
+
+    private boolean isOwnedByOthers(Xid xid, @Nullable Transaction tx) {
+        return tx != null
+                && (tx.getState() == State.PREPARED ? !owners.mayComplete(user, xid) : owners.isForeign(user, tx));
+    }
+
+    /**
+     * Forgets a heuristic completion. A repeated request finds nothing, so its response waits until earlier writes are
+     * durable.
+     */
+    @Override
+    public long removeHeuristicCompletion(Xid xid) {
+        var id = engine.removeHeuristicCompletion(xid);
+        if (id < 0) {
+            answers.holdUntilEarlierWritesDurable();
+        }
+        return id;
+    }
+
+    @Override
+    public boolean putTransaction(Xid xid, Transaction tx, RemotingConnection connection) throws ActiveMQException {
+        owners.recordTenant(user, tx);
+        return engine.putTransaction(xid, tx, connection);
+    }
+
+    @Override
+    public int getTimeoutSeconds() {
+        return engine.getTimeoutSeconds();
+    }
+
+    @Override
+    public List<Xid> getPreparedTransactions() {
+        return engine.getPreparedTransactions();
+    }
+
+    @Override
+    public Map<Xid, Long> getPreparedTransactionsWithCreationTime() {
+        return engine.getPreparedTransactionsWithCreationTime();
+    }
+
+    @Override
+    public void putHeuristicCompletion(long recordId, Xid xid, boolean isCommit) {
+        engine.putHeuristicCompletion(recordId, xid, isCommit);
+    }
+
+    @Override
+    public List<Xid> getHeuristicCommittedTransactions() {
+        return engine.getHeuristicCommittedTransactions();
+    }
+
+    @Override
+    public List<Xid> getHeuristicRolledbackTransactions() {
+        return engine.getHeuristicRolledbackTransactions();
+    }
+
+    @Override
+    public int size() {
+        return engine.size();
+    }
+
+    @Override
+    public void start() throws Exception {
+        engine.start();
+    }
+
+    @Override
+    public void stop() throws Exception {
+        engine.stop();
+    }
+
+    @Override
+    public boolean isStarted() {
+        return engine.isStarted();
+    }
+}

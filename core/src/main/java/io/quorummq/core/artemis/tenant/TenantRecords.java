@@ -1,0 +1,160 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.tenant;
+
+import io.quorummq.core.artemis.extension.KeyValueRecords;
+import io.quorummq.core.tenant.NameRange;
+import io.quorummq.core.tenant.NameRanges;
+import io.quorummq.core.tenant.Quota;
+import io.quorummq.core.tenant.Tenant;
+import io.quorummq.core.tenant.TenantName;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.StringJoiner;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.apache.activemq.artemis.core.persistence.StorageManager;
+
+/**
+ * Stores tenants as text records. A record consists of the format number, {@code created=MILLIS} and one entry such as
+ * {@code maxQps=100} per limit, separated by spaces. It includes {@code shard=NUMBER} unless shard 0 is the tenant's
+ * home, and {@code spread=1} and {@code ranges=TEXT} if they apply.
+ */
+public final class TenantRecords {
+    /** The kind under which the records are stored, keyed by tenant name. */
+    public static final String KIND = "quorummq.tenant";
+
+    private static final String FORMAT = "1";
+    private static final String CREATED = "created";
+    private static final String SHARD = "shard";
+    private static final String SPREAD = "spread";
+    private static final String RANGES = "ranges";
+    private static final String ENDED = "ended";
+
+    /** The number of dropped tenants that a data shard remembers. */
+    private static final int DROPPED_MAX = 1000;
+
+    private final KeyValueRecords records;
+
+    TenantRecords(Supplier<StorageManager> storage) {
+        records = new KeyValueRecords(KIND, storage);
+    }
+
+    List<Tenant> all() {
+        return records.all().entrySet().stream()
+                .filter(stored -> !isTombstone(stored.getValue()))
+                .map(stored -> read(
+                        new TenantName(stored.getKey()),
+                        List.of(stored.getValue().split(" ", -1))))
+                .toList();
+    }
+
+    private static Tenant read(TenantName name, List<String> words) {
+        if (!words.get(0).equals(FORMAT)) {
+            throw new IllegalStateException("tenant " + name + " is stored in unsupported format " + words.get(0)
+                    + "; this broker supports format " + FORMAT);
+        }
+        var limits = new EnumMap<Quota, Long>(Quota.class);
+        for (var quota : Quota.values()) {
+            number(words, quota.parameter()).ifPresent(limit -> limits.put(quota, limit));
+        }
+        var shard = Math.toIntExact(number(words, SHARD).orElse(0));
+        return new Tenant(
+                name,
+                limits,
+                number(words, CREATED).orElse(0),
+                shard,
+                value(words, SPREAD).isPresent(),
+                NameRanges.parse(value(words, RANGES).orElse("")));
+    }
+
+    private static OptionalLong number(List<String> words, String key) {
+        return value(words, key).stream().mapToLong(Long::parseLong).findFirst();
+    }
+
+    private static Optional<String> value(List<String> words, String key) {
+        return words.stream()
+                .filter(word -> word.startsWith(key + "="))
+                .map(word -> word.substring(key.length() + 1))
+                .findFirst();
+    }
+
+    /** Returns whether the text of a stored record stands for a tenant that was deleted. */
+    public static boolean isTombstone(String stored) {
+        return stored.startsWith(ENDED);
+    }
+
+    /** Returns the text of the default tenant's first record, which is not stored until something is changed. */
+    public static String ofDefaultTenant() {
+        return format(new Tenant(TenantName.DEFAULT, Map.of()));
+    }
+
+    /** Returns the text of a stored record with another owner, for changing a journal that no engine is using. */
+    public static String withOwner(String stored, int shard) {
+        return changed(stored, tenant -> tenant.onShard(shard));
+    }
+
+    /** Works like {@link #withOwner(String, int)} for a range of the tenant's names. */
+    public static String withOwner(String stored, NameRange range, int shard) {
+        return changed(stored, tenant -> tenant.withRanges(tenant.ranges().with(range, shard)));
+    }
+
+    private static String changed(String stored, UnaryOperator<Tenant> change) {
+        return isTombstone(stored)
+                ? stored
+                : format(change.apply(read(TenantName.DEFAULT, List.of(stored.split(" ", -1)))));
+    }
+
+    void store(Tenant tenant) throws Exception {
+        records.store(tenant.name().value(), format(tenant));
+    }
+
+    private static String format(Tenant tenant) {
+        var words = new StringJoiner(" ").add(FORMAT).add(CREATED + "=" + tenant.createdMillis());
+        tenant.limits().forEach((quota, limit) -> words.add(quota.parameter() + "=" + limit));
+        if (tenant.shard() != 0) {
+            words.add(SHARD + "=" + tenant.shard());
+        }
+        if (tenant.isSpread()) {
+            words.add(SPREAD + "=1");
+        }
+        if (!tenant.ranges().isEmpty()) {
+            words.add(RANGES + "=" + tenant.ranges().text());
+        }
+        return words.toString();
+    }
+
+    /** Deletes a tenant durably. A tombstone is stored first, because a deletion alone is not durable on return. */
+    void delete(TenantName name) throws Exception {
+        records.store(name.value(), ENDED);
+        records.delete(name.value());
+    }
+
+    /** Replaces a tenant's record with a tombstone that stays, so that a delayed adoption can be rejected. */
+    void drop(Tenant tenant) throws Exception {
+        records.store(tenant.name().value(), ENDED + " " + CREATED + "=" + tenant.createdMillis());
+        var surplus = records.all().entrySet().stream()
+                .filter(stored -> isTombstone(stored.getValue()))
+                .filter(stored -> !stored.getKey().equals(tenant.name().value()))
+                .sorted(Comparator.comparingLong(stored -> -createdMillis(stored.getValue())))
+                .skip(DROPPED_MAX - 1)
+                .toList();
+        for (var oldest : surplus) {
+            records.delete(oldest.getKey());
+        }
+    }
+
+    /** Returns whether this tenant, or a later one of the same name, was dropped. */
+    boolean wasDropped(Tenant tenant) {
+        return records.find(tenant.name().value())
+                .filter(stored -> isTombstone(stored) && createdMillis(stored) >= tenant.createdMillis())
+                .isPresent();
+    }
+
+    private static long createdMillis(String stored) {
+        return number(List.of(stored.split(" ", -1)), CREATED).orElse(0);
+    }
+}

@@ -1,0 +1,89 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.message.selector;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.filter.impl.FilterImpl;
+import org.apache.activemq.artemis.core.message.impl.CoreMessage;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Timeout(60)
+final class XPathSelectorTest {
+    @BeforeAll
+    static void install() {
+        XPathSelector.install();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
+            /order/item[@href = 'http://a/..']/price       ; 2
+            /a/*/b[c/d = 1.5 and child::e/f]/p:*/text()    ; 2
+            //a | //b | //c or //d                         ; 3
+            /order[.//a or .//b or (.//c and .//d)]        ; 3
+            //order[.//sku = 'a' and .//qty > 1]//price    ; 4
+            /order/item[price > /order/min and x < /a/b]   ; 4
+            //item[../../@a = 1 and ../@b = 2]             ; 5
+            //item[last()]                                 ; 5
+            /a/descendant :: b                             ; 3
+            (//*//*//* | a)//*                             ; 6
+            /r/*/following::*/preceding-sibling::*         ; 6
+            //a[count(//a[count(//a) > 0]) > 0]            ; 7
+            /r/a[1*/r/a[x or/r/a]]                         ; 6
+            /r/a[not(last() = 0)][last() > 0][last() = 0]  ; 8
+            /r/a[id('x')/a[id ('x')/b]]                    ; 6
+            /r/a[current()/r]                              ; 102
+            system-property('user.home') = '/root'         ; 102
+            """)
+    void costGrowsWithEachStepThatMultipliesTheWork(String expression, int cost) {
+        var literal = "'" + expression.replace("'", "''") + "'";
+
+        assertThat(XPathCost.of("a = '//*//*//*//*' OR xpath /* ' */ " + literal))
+                .isEqualTo(cost);
+    }
+
+    @Test
+    void longLiteralsAddToTheCost() {
+        assertThat(XPathCost.of("XPATH 'contains(\"" + "a".repeat(40_000) + "\", .)'"))
+                .isEqualTo(82);
+    }
+
+    @Test
+    void largeBodyMatches() throws Exception {
+        assertThat(matches("//a[. = 2]", "<r>" + "<a>1</a>".repeat(10_000) + "<a>2</a></r>"))
+                .isTrue();
+    }
+
+    @Test
+    void bodyCannotIncludeAFile(@TempDir Path directory) throws Exception {
+        var secret = Files.writeString(directory.resolve("secret"), "key").toUri();
+        var body = "<!DOCTYPE r [<!ENTITY own 'text'><!ENTITY file SYSTEM '" + secret + "'>]><r>&own;&file;</r>";
+
+        assertThat(matches("/r[contains(., 'key')]", body)).isFalse();
+        assertThat(matches("/r[. = 'text']", body)).isTrue();
+    }
+
+    @Test
+    void deepOrExpandingBodyDoesNotMatch() throws Exception {
+        var entities = "<!DOCTYPE r [<!ENTITY e '" + "x".repeat(10_000) + "'>]><r>" + "&e;".repeat(4_000) + "</r>";
+
+        assertThat(matches("/r", entities)).isFalse();
+        assertThat(matches("/r[. = '']", "<r>".repeat(14_000) + "</r>".repeat(14_000)))
+                .isFalse();
+    }
+
+    private static boolean matches(String expression, String body) throws Exception {
+        var message = new CoreMessage().initBuffer(body.length()).setType(Message.TEXT_TYPE);
+        message.getBodyBuffer().writeNullableSimpleString(SimpleString.of(body));
+        return FilterImpl.createFilter("XPATH '" + expression.replace("'", "''") + "'")
+                .match(message);
+    }
+}

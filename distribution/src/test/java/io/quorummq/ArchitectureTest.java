@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq;
 
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.targetOwner;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -14,7 +18,11 @@ import com.tngtech.archunit.core.domain.JavaConstructor;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.quorummq.core.artemis.extension.ArtemisFields;
+import io.quorummq.core.reflect.PrivateField;
+import io.quorummq.node.Node;
 import io.quorummq.replication.identity.MemberIdentity;
+import io.quorummq.replication.ratis.RatisFields;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -220,6 +228,33 @@ final class ArchitectureTest {
                 .resideInAnyPackage(allowed.toArray(String[]::new))
                 .because("every group has a place in ENGINE_GROUPS")
                 .check(product);
+    }
+
+    /** {@code RecordComponents} reads only this project's own records. */
+    @Test
+    void privateFieldsOfLibrariesAreDeclaredInTwoClassesOnly() {
+        noClasses()
+                .that()
+                .doNotBelongToAnyOf(PrivateField.class)
+                .and()
+                .doNotHaveFullyQualifiedName("io.quorummq.control.protocol.RecordComponents")
+                .should()
+                .accessTargetWhere(target(nameMatching("setAccessible|trySetAccessible|privateLookupIn")))
+                .check(product);
+        noClasses()
+                .that()
+                .doNotBelongToAnyOf(PrivateField.class, ArtemisFields.class, RatisFields.class)
+                .should()
+                .accessTargetWhere(targetOwner(type(PrivateField.class)).and(target(nameMatching("handle|named"))))
+                .check(product);
+    }
+
+    /** Otherwise, a missing field would be noticed only when the node becomes the leader. */
+    @Test
+    void nodeResolvesPrivateFieldsBeforeItStarts() {
+        assertThat(product.get(Node.class).getReferencedClassObjects())
+                .map(reference -> reference.getValue().getName())
+                .contains(ArtemisFields.class.getName(), RatisFields.class.getName());
     }
 
     /** These classes are missing from the class path of a node, and only {@code Main} checks for that. */

@@ -3,12 +3,17 @@ package io.quorummq.upstream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.core.artemis.extension.ArtemisFields;
+import io.quorummq.core.reflect.PrivateField;
+import io.quorummq.replication.ratis.RatisFields;
 import java.io.IOException;
+import java.lang.invoke.VarHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -24,14 +29,15 @@ final class UpstreamFingerprintTest {
     private static final Path FINGERPRINTS = Path.of("src/test/resources/upstream/fingerprints.txt");
     private static final Path PAGE = Path.of("../docs/internals/upstream-dependencies.md");
     private static final List<String> MODULES = List.of("core", "ratis-replication");
-    private static final Pattern FIELD_ACCESS = Pattern.compile(
-            "(?:PrivateField\\.(?:of|ofStatic|replace|writable)|getDeclaredField|OptionalField(?:\\.read)?)"
-                    + "\\([^;\"]*\"(\\w+)\"");
+    private static final Pattern FIELD_ACCESS = Pattern.compile("(?:Artemis|Ratis)Fields\\.[A-Z]");
+
+    /** Every private field adds to the cost of an upgrade. Lower this number when one is removed, and never raise it lightly. */
+    private static final int PRIVATE_FIELDS_MAX = 78;
 
     private static final Bytecode BYTECODE = new Bytecode();
     private static final List<Entry> RECORDED = new ArrayList<>();
-    /** The names of the private fields that each of our classes accesses. */
-    private static final Map<String, List<String>> ACCESSED_FIELDS = new TreeMap<>();
+    /** Our classes that access a private field. */
+    private static final Set<String> FIELD_USERS = new TreeSet<>();
     /** The upstream methods that each of our classes replaces. */
     private static final Map<String, Set<String>> REPLACED_METHODS = new TreeMap<>();
 
@@ -59,9 +65,8 @@ final class UpstreamFingerprintTest {
 
     private static void scan(String className, String source) {
         var simpleName = Path.of(className).getFileName().toString();
-        var fields = FIELD_ACCESS.matcher(source).results().map(r -> r.group(1)).toList();
-        if (!fields.isEmpty()) {
-            ACCESSED_FIELDS.put(simpleName, fields);
+        if (FIELD_ACCESS.matcher(source).find()) {
+            FIELD_USERS.add(simpleName);
         }
         var methods = source.contains("import org.apache.") ? BYTECODE.methodsReplacedBy(className) : Set.<String>of();
         if (!methods.isEmpty()) {
@@ -104,25 +109,49 @@ final class UpstreamFingerprintTest {
     }
 
     @Test
-    void everyPrivateFieldHasFingerprint() {
-        var unrecorded = new ArrayList<String>();
-        ACCESSED_FIELDS.forEach((user, fields) -> fields.stream()
-                .filter(field -> RECORDED.stream().noneMatch(e -> e.target().endsWith("#" + field)))
-                .forEach(field -> unrecorded.add(field + " in " + user)));
+    void everyPrivateFieldHasFingerprint() throws IllegalAccessException {
+        assertThat(privateFields())
+                .as("private fields, each of which needs a line in %s", FINGERPRINTS)
+                .isSubsetOf(RECORDED.stream().map(Entry::target).toList());
+    }
 
-        assertThat(ACCESSED_FIELDS).containsKey("VoteDurability");
-        assertThat(unrecorded)
-                .as("private fields that have no line in %s", FINGERPRINTS)
-                .isEmpty();
+    @Test
+    void numberOfPrivateFieldsDoesNotGrow() throws IllegalAccessException {
+        assertThat(privateFields().size())
+                .as("private fields in use; avoid a new one, and lower the limit after removing one")
+                .isEqualTo(PRIVATE_FIELDS_MAX);
+    }
+
+    /** Returns the fields that the product accesses, as {@code a.B#count}. */
+    private static List<String> privateFields() throws IllegalAccessException {
+        var fields = new ArrayList<String>();
+        for (var table : List.of(ArtemisFields.class, RatisFields.class)) {
+            for (var constant : table.getDeclaredFields()) {
+                constant.setAccessible(true);
+                var value = constant.get(null);
+                if (value instanceof Optional<?> optional) {
+                    value = optional.orElseThrow();
+                }
+                if (value instanceof PrivateField known) {
+                    fields.add(known.field().getDeclaringClass().getName() + "#"
+                            + known.field().getName());
+                } else if (value instanceof VarHandle handle) {
+                    var name = handle.describeConstable().orElseThrow().constantName();
+                    fields.add(handle.coordinateTypes().get(0).getName() + "#" + name);
+                }
+            }
+        }
+        return fields;
     }
 
     @Test
     void pageExplainsEveryClassThatUsesInternals() throws IOException {
         var page = Files.readString(PAGE);
-        var users = new TreeSet<>(ACCESSED_FIELDS.keySet());
+        var users = new TreeSet<>(FIELD_USERS);
         users.addAll(REPLACED_METHODS.keySet());
         users.removeIf(user -> page.contains("`" + user + "`"));
 
+        assertThat(FIELD_USERS).contains("VoteDurability", "DepageLock");
         assertThat(users).as("classes that have no row in %s", PAGE).isEmpty();
     }
 }

@@ -28,13 +28,16 @@ final class ReplicationArchitectureTest {
             .importPackages("io.quorummq.replication");
 
     /**
-     * Matches the engine's classes and the given packages. The file, thread and memory utilities are excluded, because
-     * they are shared by all layers.
+     * Matches the engine's classes and the given packages. The file, thread, memory and reflection utilities are
+     * excluded, because they are shared by all layers.
      */
     private static DescribedPredicate<JavaClass> engineOr(String... packages) {
         return resideInAnyPackage("org.apache.activemq..", "io.quorummq.core..")
                 .and(not(resideInAnyPackage(
-                        "io.quorummq.core.file", "io.quorummq.core.thread", "io.quorummq.core.memory")))
+                        "io.quorummq.core.file",
+                        "io.quorummq.core.thread",
+                        "io.quorummq.core.memory",
+                        "io.quorummq.core.reflect")))
                 .or(resideInAnyPackage(packages))
                 .as("the engine or %s", String.join(", ", packages));
     }

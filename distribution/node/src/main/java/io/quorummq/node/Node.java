@@ -9,10 +9,13 @@ import io.quorummq.core.artemis.QueuePlugin;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration.Acceptor;
 import io.quorummq.core.artemis.configuration.EngineSettings;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.memory.MemoryAlarmSettings;
 import io.quorummq.core.memory.MemoryBudget;
+import io.quorummq.core.reflect.PrivateField;
+import io.quorummq.replication.ratis.RatisFields;
 import java.io.IOException;
 import java.net.URI;
 import java.security.SecureRandom;
@@ -54,6 +57,8 @@ public final class Node implements AutoCloseable {
     }
 
     private Node(InstanceDirectory home, InstantSource wall, SecureRandom random, boolean isEmbedded) {
+        PrivateField.resolveAll(ArtemisFields.class);
+        PrivateField.resolveAll(RatisFields.class);
         var lock = InstanceDirectoryLock.of(home);
         try {
             configuration = BrokerConfiguration.read(home.brokerXml(), home.directory());

@@ -98,20 +98,9 @@ public final class ElectionTimeouts implements DivisionProperties {
     /** Installs adaptive timeouts in a Ratis division that has not been started yet. */
     public static ElectionTimeouts install(String shard, RaftServer.Division division, LongSupplier nanoTicker) {
         var timeouts = new ElectionTimeouts(shard, division.properties(), division, nanoTicker);
-        try {
-            var field = division.getClass().getDeclaredField("divisionProperties");
-            field.setAccessible(true);
-            field.set(division, timeouts);
-            if (!hasOwnForFirstElection(division)) {
-                var first = division.getClass().getDeclaredField("firstElectionSinceStartup");
-                first.setAccessible(true);
-                ((AtomicBoolean) first.get(division)).set(false);
-            }
-        } catch (ReflectiveOperationException | RuntimeException e) {
-            throw new IllegalStateException(
-                    "cannot install adaptive election timeouts: this version of Ratis stores its"
-                            + " timeouts differently (no divisionProperties in " + division.getClass() + ")",
-                    e);
+        RatisFields.DIVISION_PROPERTIES.set(division, timeouts);
+        if (!hasOwnForFirstElection(division)) {
+            ((AtomicBoolean) RatisFields.IS_FIRST_ELECTION.get(division)).set(false);
         }
         return timeouts;
     }

@@ -27,17 +27,7 @@ public final class ProcessPauseMonitor {
 
     /** Replaces Ratis' pause monitor with this one. Must be called after the server has started. */
     public void start() {
-        try {
-            var field = server.getClass().getDeclaredField("pauseMonitor");
-            field.setAccessible(true);
-            ((JvmPauseMonitor) field.get(server)).stop();
-        } catch (ReflectiveOperationException | RuntimeException e) {
-            throw new IllegalStateException(
-                    "cannot replace the pause monitor: this version of Ratis detects pauses"
-                            + " differently (no pauseMonitor in " + server.getClass()
-                            + "), so a pause would make the leader step down",
-                    e);
-        }
+        ((JvmPauseMonitor) RatisFields.PAUSE_MONITOR.get(server)).stop();
         monitor.start();
     }
 

@@ -22,8 +22,6 @@ import org.apache.ratis.util.AwaitToRun;
  * hang.
  */
 public final class RaftServerCloser {
-    private static final String EVICTION = "cacheEviction";
-
     private RaftServerCloser() {}
 
     /**
@@ -57,10 +55,7 @@ public final class RaftServerCloser {
         }
     }
 
-    /**
-     * Returns the log's cache eviction thread, or empty if there is no log. The field is private in Ratis. Another
-     * version may not have it, and this workaround must then be reviewed.
-     */
+    /** Returns the log's cache eviction thread, or empty if there is no log. */
     static Optional<AwaitToRun> eviction(RaftServer.Division division) {
         RaftLog log;
         try {
@@ -69,15 +64,6 @@ public final class RaftServerCloser {
             // The server never got as far as opening the log.
             return Optional.empty();
         }
-        try {
-            var field = log.getClass().getDeclaredField(EVICTION);
-            field.setAccessible(true);
-            return Optional.of((AwaitToRun) field.get(log));
-        } catch (ReflectiveOperationException | RuntimeException e) {
-            throw new IllegalStateException(
-                    "this version of Ratis closes its log differently (no " + EVICTION + " in " + log.getClass()
-                            + "); check whether it still has the deadlock of 3.3.0",
-                    e);
-        }
+        return Optional.of((AwaitToRun) RatisFields.CACHE_EVICTION.get(log));
     }
 }

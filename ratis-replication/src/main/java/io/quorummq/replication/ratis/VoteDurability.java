@@ -44,19 +44,10 @@ public final class VoteDurability {
                 storage.getMetadataFile().getMetadata(),
                 sync,
                 failed);
-        try {
-            var holder = storage.getClass().getDeclaredField("metaFile");
-            holder.setAccessible(true);
-            var metaFile = holder.get(storage);
-            var reference = metaFile.getClass().getDeclaredField("ref");
-            reference.setAccessible(true);
-            @SuppressWarnings("unchecked")
-            var ref = (AtomicReference<RaftStorageMetadataFile>) reference.get(metaFile);
-            ref.set(durable);
-        } catch (ReflectiveOperationException | ClassCastException e) {
-            throw new IllegalStateException(
-                    "cannot make the Raft vote durable: this version of Ratis stores it differently", e);
-        }
+        @SuppressWarnings("unchecked")
+        var reference = (AtomicReference<RaftStorageMetadataFile>)
+                RatisFields.META_FILE_REFERENCE.get(RatisFields.META_FILE.get(storage));
+        reference.set(durable);
         if (storage.getMetadataFile() != durable) {
             throw new IllegalStateException(
                     "cannot make the Raft vote durable: use the version of Ratis that is shipped with QuorumMQ");

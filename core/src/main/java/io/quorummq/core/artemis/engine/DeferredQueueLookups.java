@@ -2,8 +2,8 @@
 package io.quorummq.core.artemis.engine;
 
 import io.quorummq.core.artemis.extension.AddressLookups;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.extension.DeferredQueues;
-import io.quorummq.core.artemis.extension.PrivateField;
 import io.quorummq.core.artemis.message.selector.ManagementFilters;
 import java.util.List;
 import java.util.function.Predicate;
@@ -16,7 +16,6 @@ import org.apache.activemq.artemis.core.postoffice.PostOffice;
 import org.apache.activemq.artemis.core.server.impl.AddressInfo;
 import org.apache.activemq.artemis.core.server.management.ManagementService;
 import org.apache.activemq.artemis.core.server.management.impl.ControlRegistries;
-import org.apache.activemq.artemis.core.server.management.impl.ManagementServiceImpl;
 import org.jspecify.annotations.Nullable;
 
 /** Makes Artemis' indexes of addresses, queues and management controls load {@link DeferredQueues} when they are read. */
@@ -55,7 +54,7 @@ final class DeferredQueueLookups {
      * Must be called before the first control is registered.
      */
     static void install(ManagementService management, DeferredQueues deferred, ManagementFilters.Limit limit) {
-        PrivateField.replace(ManagementServiceImpl.class, "registries", management, new Controls(deferred, limit));
+        ArtemisFields.MANAGEMENT_REGISTRIES.set(management, new Controls(deferred, limit));
     }
 
     private static final class Controls extends ControlRegistries {

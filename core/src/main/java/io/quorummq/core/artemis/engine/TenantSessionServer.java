@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
-import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.message.OpenWire;
 import io.quorummq.core.artemis.protocol.session.ClientAdmission;
 import io.quorummq.core.artemis.protocol.session.TenantSession;
@@ -10,9 +10,7 @@ import io.quorummq.core.artemis.queue.send.SendLimits;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.security.SessionSecurityStore;
-import java.lang.invoke.VarHandle;
 import java.util.Map;
-import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
 import org.apache.activemq.artemis.api.core.RoutingType;
@@ -33,14 +31,10 @@ import org.jspecify.annotations.Nullable;
  * {@link TenantSession}s instead of Artemis' own sessions.
  */
 abstract class TenantSessionServer extends ActiveMQServerImpl {
-    private static final VarHandle SESSIONS =
-            PrivateField.of(ActiveMQServerImpl.class, "sessions", ConcurrentMap.class);
-    private static final VarHandle SESSIONS_EVER =
-            PrivateField.of(ActiveMQServerImpl.class, "totalSessionCount", AtomicLong.class);
-
     private final CredentialSecurityManager security;
     private final SendPolicy sendPolicy;
     private final ClientAdmission admission;
+    private final AtomicLong sessionsCreated = new AtomicLong();
 
     /**
      * The user whose session is being created on this thread. Artemis does not pass the user when the new session looks
@@ -170,10 +164,15 @@ abstract class TenantSessionServer extends ActiveMQServerImpl {
         }
     }
 
+    @Override
+    public long getTotalSessionCount() {
+        return super.getTotalSessionCount() + sessionsCreated.get();
+    }
+
     @SuppressWarnings("unchecked") // The cast matches the field's declaration in Artemis.
     private TenantSession registerNewSession(TenantSession session) throws Exception {
-        ((Map<String, ServerSession>) SESSIONS.get(this)).put(session.getName(), session);
-        ((AtomicLong) SESSIONS_EVER.get(this)).incrementAndGet();
+        ((Map<String, ServerSession>) ArtemisFields.SERVER_SESSIONS.get(this)).put(session.getName(), session);
+        sessionsCreated.incrementAndGet();
         session.getRemotingConnection().addFailureListener(session);
         if (session.getRemotingConnection().isDestroyed()) {
             session.close(true);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
-import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.Collection;
@@ -15,7 +15,6 @@ import org.apache.activemq.artemis.core.postoffice.PostOffice;
 import org.apache.activemq.artemis.core.postoffice.impl.AddressMap;
 import org.apache.activemq.artemis.core.postoffice.impl.AddressMapVisitor;
 import org.apache.activemq.artemis.core.postoffice.impl.AddressPartNode;
-import org.apache.activemq.artemis.core.postoffice.impl.WildcardAddressManager;
 
 /**
  * Artemis' tree of addresses and patterns, with a search that visits each node once and finds the same entries. Artemis
@@ -34,11 +33,7 @@ final class WildcardIndex<T> extends AddressMap<T> {
     /** Must be called before the first binding is added, and before the post office's lookups are intercepted. */
     static void install(PostOffice postOffice, WildcardConfiguration syntax) {
         if (syntax.isRoutingEnabled()) {
-            PrivateField.replace(
-                    WildcardAddressManager.class,
-                    "addressMap",
-                    postOffice.getAddressManager(),
-                    new WildcardIndex<>(syntax));
+            ArtemisFields.WILDCARD_ADDRESS_MAP.set(postOffice.getAddressManager(), new WildcardIndex<>(syntax));
         }
     }
 

@@ -7,7 +7,6 @@ import java.lang.reflect.Proxy;
 import java.util.Objects;
 import org.apache.activemq.artemis.core.postoffice.AddressManager;
 import org.apache.activemq.artemis.core.postoffice.PostOffice;
-import org.apache.activemq.artemis.core.postoffice.impl.PostOfficeImpl;
 import org.jspecify.annotations.Nullable;
 
 /** Intercepts the post office's lookups of addresses and bindings, for which Artemis has no extension point. */
@@ -36,9 +35,7 @@ public final class AddressLookups {
                 throw Objects.requireNonNull(e.getCause());
             }
         };
-        PrivateField.replace(
-                PostOfficeImpl.class,
-                "addressManager",
+        ArtemisFields.ADDRESS_MANAGER.set(
                 postOffice,
                 Proxy.newProxyInstance(
                         AddressManager.class.getClassLoader(), new Class<?>[] {AddressManager.class}, lookup));

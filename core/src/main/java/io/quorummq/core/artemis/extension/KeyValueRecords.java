@@ -1,10 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.extension;
 
-import java.lang.invoke.VarHandle;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
@@ -17,10 +15,6 @@ import org.apache.activemq.artemis.core.persistence.impl.journal.AbstractJournal
  * records on both shards.
  */
 public final class KeyValueRecords {
-    /** Artemis' accessor copies all records of a kind, which would make loading the queues take quadratic time. */
-    private static final VarHandle RECORDS =
-            PrivateField.of(AbstractJournalStorageManager.class, "mapPersistedKeyValuePairs", ConcurrentMap.class);
-
     private final String kind;
     private final Supplier<StorageManager> storage;
 
@@ -49,7 +43,8 @@ public final class KeyValueRecords {
     private Map<String, PersistedKeyValuePair> records() {
         var manager = storage.get();
         return manager instanceof AbstractJournalStorageManager journals
-                ? ((Map<String, Map<String, PersistedKeyValuePair>>) RECORDS.get(journals)).getOrDefault(kind, Map.of())
+                ? ((Map<String, Map<String, PersistedKeyValuePair>>) ArtemisFields.KEY_VALUE_PAIRS.get(journals))
+                        .getOrDefault(kind, Map.of())
                 : manager.getPersistedKeyValuePairs(kind);
     }
 

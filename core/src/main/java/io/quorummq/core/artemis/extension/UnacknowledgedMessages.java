@@ -1,13 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.extension;
 
-import java.lang.invoke.VarHandle;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
-import org.apache.activemq.artemis.core.server.impl.ServerConsumerImpl;
 
 /**
  * Reads the messages that were delivered to a consumer and that it has not acknowledged, in delivery order.
@@ -17,26 +15,23 @@ import org.apache.activemq.artemis.core.server.impl.ServerConsumerImpl;
  * while another thread replaces it.
  */
 public final class UnacknowledgedMessages {
-    private static final VarHandle LOCK = PrivateField.of(ServerConsumerImpl.class, "lock", Object.class);
-    private static final VarHandle MESSAGES = PrivateField.of(ServerConsumerImpl.class, "deliveringRefs", Deque.class);
-
     private UnacknowledgedMessages() {}
 
     public static List<MessageReference> of(ServerConsumer consumer) {
-        synchronized (LOCK.get(consumer)) {
+        synchronized (ArtemisFields.CONSUMER_LOCK.get(consumer)) {
             return List.copyOf(messages(consumer));
         }
     }
 
     /** Returns the message that was delivered first, in constant time. */
     public static Optional<MessageReference> first(ServerConsumer consumer) {
-        synchronized (LOCK.get(consumer)) {
+        synchronized (ArtemisFields.CONSUMER_LOCK.get(consumer)) {
             return Optional.ofNullable(messages(consumer).peekFirst());
         }
     }
 
     @SuppressWarnings("unchecked") // The cast matches Artemis' declaration.
     private static Deque<MessageReference> messages(ServerConsumer consumer) {
-        return (Deque<MessageReference>) MESSAGES.get(consumer);
+        return (Deque<MessageReference>) ArtemisFields.CONSUMER_MESSAGES.get(consumer);
     }
 }

@@ -5,12 +5,11 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.gateway.login.LoginScanner;
 import io.quorummq.core.artemis.gateway.login.OpeningSettings;
 import io.quorummq.core.artemis.security.ConnectionLogins;
 import io.quorummq.core.credential.ExternalLogins;
-import java.lang.invoke.VarHandle;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -42,8 +41,6 @@ import org.jspecify.annotations.Nullable;
  * own threads, and therefore close when it stops.
  */
 final class GatewayAcceptor extends NettyAcceptor {
-    private static final VarHandle LOOPS = PrivateField.of(NettyAcceptor.class, "eventLoopGroup", EventLoopGroup.class);
-
     /** The objects that Artemis passes to each acceptor. */
     @SuppressWarnings("rawtypes") // The type is that of Artemis' constructor.
     record EngineServices(
@@ -115,7 +112,7 @@ final class GatewayAcceptor extends NettyAcceptor {
             return;
         }
         super.internalStart();
-        loops = (EventLoopGroup) LOOPS.get(this);
+        loops = (EventLoopGroup) ArtemisFields.ACCEPTOR_EVENT_LOOPS.get(this);
         onChange.run();
         if (notifications != null) {
             // Artemis sends this notification only for an acceptor that binds its own port.

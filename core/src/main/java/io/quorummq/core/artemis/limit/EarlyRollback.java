@@ -1,16 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.limit;
 
-import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.storage.StorageOperation;
-import java.lang.invoke.VarHandle;
-import java.lang.reflect.Field;
-import java.util.List;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.TransactionOperation;
 import org.apache.activemq.artemis.core.transaction.TransactionPropertyIndexes;
-import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 import org.apache.activemq.artemis.protocol.amqp.proton.transaction.ProtonTransactionImpl;
 
 /**
@@ -19,12 +15,6 @@ import org.apache.activemq.artemis.protocol.amqp.proton.transaction.ProtonTransa
  * until then, or lose the reason and even report a successful XA prepare.
  */
 final class EarlyRollback {
-    private static final VarHandle LOCK = PrivateField.of(TransactionImpl.class, "timeoutLock", Object.class);
-    private static final VarHandle OPERATIONS = PrivateField.of(TransactionImpl.class, "operations", List.class);
-    private static final VarHandle IS_STORED =
-            PrivateField.of(TransactionImpl.class, "containsPersistent", boolean.class);
-    private static final Field ID = PrivateField.writable(TransactionImpl.class, "id");
-
     private EarlyRollback() {}
 
     /**
@@ -37,7 +27,7 @@ final class EarlyRollback {
         var storageLock = storage.closeableReadLock();
         try (operation;
                 storageLock) {
-            synchronized ((Object) LOCK.get(tx)) {
+            synchronized ((Object) ArtemisFields.TRANSACTION_LOCK.get(tx)) {
                 if (tx.getState() != Transaction.State.ROLLBACK_ONLY) {
                     return; // The client has already completed the transaction.
                 }
@@ -52,7 +42,7 @@ final class EarlyRollback {
                         .filter(EarlyRollback::runsAtTransactionEnd)
                         .toList();
                 operations.removeIf(EarlyRollback::runsAtTransactionEnd);
-                OPERATIONS.set(tx, operations);
+                ArtemisFields.TRANSACTION_OPERATIONS.set(tx, operations);
                 try {
                     tx.rollback();
                 } finally {
@@ -60,8 +50,8 @@ final class EarlyRollback {
                     kept.forEach(tx::addOperation);
                 }
                 // Acknowledgements that are still in flight start a new journal transaction.
-                ID.setLong(tx, storage.generateID());
-                IS_STORED.set(tx, false);
+                ArtemisFields.TRANSACTION_ID.set(tx, storage.generateID());
+                ArtemisFields.TRANSACTION_IS_STORED.set(tx, false);
                 for (var index = 1; index <= TransactionPropertyIndexes.MIRROR_DELIVERY_ASYNC; index++) {
                     tx.putProperty(index, null);
                 }

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.limit;
 
-import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.message.OpenWire;
 import io.quorummq.core.limit.ResourceLimit;
-import java.lang.invoke.VarHandle;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -19,7 +18,6 @@ import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
 import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingConnection;
 import org.apache.activemq.artemis.protocol.amqp.proton.transaction.ProtonTransactionImpl;
-import org.apache.activemq.artemis.spi.core.protocol.AbstractRemotingConnection;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,8 +25,6 @@ import org.slf4j.LoggerFactory;
 /** Tracks the memory that one client transaction holds, from its start until it is committed or rolled back. */
 public final class OpenTransaction extends TransactionOperationAbstract {
     private static final Logger LOG = LoggerFactory.getLogger(OpenTransaction.class);
-    private static final VarHandle CONNECTION_EXECUTOR =
-            PrivateField.of(AbstractRemotingConnection.class, "executor", Executor.class);
 
     private final ActiveMQServer server;
     private final TransactionLimiter all;
@@ -153,7 +149,7 @@ public final class OpenTransaction extends TransactionOperationAbstract {
             return amqp.getAmqpConnection()::runLater;
         }
         return connection != null && OpenWire.PROTOCOL.equals(connection.getProtocolName())
-                ? (Executor) CONNECTION_EXECUTOR.get(connection)
+                ? (Executor) ArtemisFields.CONNECTION_EXECUTOR.get(connection)
                 : server.getThreadPool();
     }
 

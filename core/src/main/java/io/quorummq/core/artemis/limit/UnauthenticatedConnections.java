@@ -5,7 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.quorummq.core.artemis.connection.handshake.DisabledProtocols;
-import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.limit.ResourceLimit;
 import io.quorummq.core.limit.ResourceLimits;
 import java.time.Duration;
@@ -64,11 +64,8 @@ final class UnauthenticatedConnections {
     void watch(NettyAcceptor acceptor) {
         var protocols = acceptor.getProtocolHandler().getProtocolMap();
         var disabled = new DisabledProtocols(acceptor.getName(), protocols.keySet(), clock);
-        PrivateField.replace(
-                NettyAcceptor.class,
-                "protocolHandler",
-                acceptor,
-                new ProtocolHandler(protocols, acceptor, server.getScheduledPool()) {
+        ArtemisFields.ACCEPTOR_PROTOCOL_HANDLER.set(
+                acceptor, new ProtocolHandler(protocols, acceptor, server.getScheduledPool()) {
                     @Override
                     public ChannelHandler getProtocolDecoder() {
                         var decoder = super.getProtocolDecoder();

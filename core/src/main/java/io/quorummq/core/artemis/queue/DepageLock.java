@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
-import io.quorummq.core.artemis.extension.PrivateField;
-import java.lang.invoke.VarHandle;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.activemq.artemis.core.server.impl.QueueImpl;
 
@@ -11,8 +10,6 @@ import org.apache.activemq.artemis.core.server.impl.QueueImpl;
  * monitor.
  */
 final class DepageLock {
-    private static final VarHandle LOCK = PrivateField.of(QueueImpl.class, "depageLock", ReentrantLock.class);
-
     private DepageLock() {}
 
     /** Runs an operation while the queue reads no pages. The caller must not hold the monitor. */
@@ -27,6 +24,6 @@ final class DepageLock {
     }
 
     private static ReentrantLock lockOf(QueueImpl queue) {
-        return (ReentrantLock) LOCK.get(queue);
+        return (ReentrantLock) ArtemisFields.QUEUE_DEPAGE_LOCK.get(queue);
     }
 }

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.reload;
 
-import io.quorummq.core.artemis.extension.PrivateField;
-import java.lang.invoke.VarHandle;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,9 +21,6 @@ import org.apache.activemq.artemis.utils.SecurityFormatter;
  * the configured ones, as they do at startup.
  */
 record SettingsRepositories(ActiveMQServer server) {
-    private static final VarHandle LOCK =
-            PrivateField.of(HierarchicalObjectRepository.class, "lock", ReentrantReadWriteLock.class);
-
     /** Returns the address settings as they would be with the configuration, without changing the engine's. */
     HierarchicalRepository<AddressSettings> addressSettingsWith(Configuration next) throws Exception {
         var settings = new HierarchicalObjectRepository<AddressSettings>(
@@ -87,7 +83,9 @@ record SettingsRepositories(ActiveMQServer server) {
     /** Holds the repository's lock throughout, so that no message is routed or authorized without the additions. */
     private static <T> void replace(
             HierarchicalRepository<T> repository, Map<String, T> configured, Runnable additions) {
-        var lock = ((ReentrantReadWriteLock) LOCK.get((HierarchicalObjectRepository<T>) repository)).writeLock();
+        var lock = ((ReentrantReadWriteLock)
+                        ArtemisFields.REPOSITORY_LOCK.get((HierarchicalObjectRepository<T>) repository))
+                .writeLock();
         // The listeners take the locks of queues and paging stores, so they are called afterward.
         repository.disableListeners();
         lock.lock();

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.security;
 
-import io.quorummq.core.artemis.extension.PrivateField;
-import java.lang.invoke.VarHandle;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import javax.security.auth.Subject;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.security.CheckType;
@@ -18,10 +17,6 @@ import org.jspecify.annotations.Nullable;
  * here, so a changed credential or setting takes effect immediately.
  */
 public final class SessionSecurityStore implements SecurityStore {
-    /** Artemis' own counter, which its metrics and management API read. */
-    private static final VarHandle SUCCESSES =
-            PrivateField.of(SecurityStoreImpl.class, "authorizationSuccessCount", long.class);
-
     private final SecurityStore artemis;
     private final CredentialSecurityManager credentials;
 
@@ -36,7 +31,7 @@ public final class SessionSecurityStore implements SecurityStore {
         if (type != CheckType.SEND || queue != null || !credentials.maySend(session, address)) {
             artemis.check(address, queue, type, session);
         } else {
-            SUCCESSES.getAndAdd((SecurityStoreImpl) artemis, 1L);
+            ArtemisFields.AUTHORIZATION_SUCCESSES.getAndAdd((SecurityStoreImpl) artemis, 1L);
         }
     }
 

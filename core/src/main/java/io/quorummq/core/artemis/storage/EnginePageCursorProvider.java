@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage;
 
-import io.quorummq.core.artemis.extension.PrivateField;
-import java.lang.reflect.Field;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import java.util.List;
 import org.apache.activemq.artemis.core.filter.Filter;
 import org.apache.activemq.artemis.core.paging.PagingStore;
@@ -14,15 +13,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Tracks which paged messages the queues of one address have consumed. */
 public class EnginePageCursorProvider extends PageCursorProviderImpl {
-    private static final Field SUBSCRIPTIONS = PrivateField.writable(PageCursorProviderImpl.class, "activeCursors");
-
     private final PagingStore store;
 
     public EnginePageCursorProvider(PagingStore store, StorageManager storage) {
         super(store, storage);
         this.store = store;
         // Artemis' map takes 9 KB, although most addresses have one queue.
-        PrivateField.set(SUBSCRIPTIONS, this, new ConcurrentLongHashMap<PageSubscription>(3, 1));
+        ArtemisFields.PAGE_SUBSCRIPTIONS.set(this, new ConcurrentLongHashMap<PageSubscription>(3, 1));
     }
 
     @Override

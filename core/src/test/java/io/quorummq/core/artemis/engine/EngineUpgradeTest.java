@@ -10,7 +10,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
-import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.queue.QueueAttributes;
 import jakarta.jms.Session;
 import java.io.IOException;
@@ -103,8 +103,7 @@ final class EngineUpgradeTest {
                     .getChannel()
                     .pipeline()
                     .get(HttpAcceptorHandler.class);
-            var executor = (ExecutorService)
-                    PrivateField.get(PrivateField.writable(HttpAcceptorHandler.class, "executor"), tunnel);
+            var executor = (ExecutorService) ArtemisFields.HTTP_TUNNEL_EXECUTOR.get(tunnel);
 
             connection.close();
 

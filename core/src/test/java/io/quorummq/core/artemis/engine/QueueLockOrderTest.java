@@ -4,7 +4,7 @@ package io.quorummq.core.artemis.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -83,8 +83,7 @@ class QueueLockOrderTest {
                 request, ResourceNames.QUEUE + queue.getName(), operation, values(parameters, queue));
         var call = new FutureTask<>(() -> management.request(request, 2 * PATIENCE.toMillis()));
         var needsMonitor = new FutureTask<>(queue::isPaused);
-        var readerLock = (ReentrantLock) PrivateField.of(QueueImpl.class, "depageLock", ReentrantLock.class)
-                .get((QueueImpl) queue);
+        var readerLock = (ReentrantLock) ArtemisFields.QUEUE_DEPAGE_LOCK.get((QueueImpl) queue);
 
         readerLock.lock();
         try {

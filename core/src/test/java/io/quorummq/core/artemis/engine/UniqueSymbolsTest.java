@@ -3,7 +3,7 @@ package io.quorummq.core.artemis.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.reflect.PrivateField;
 import java.nio.file.Path;
 import java.util.Map;
 import org.apache.qpid.proton.amqp.Symbol;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 final class UniqueSymbolsTest {
     @Test
     void uniqueSymbolsOfClientsDoNotAccumulate(@TempDir Path home) throws Exception {
-        var table = (Map<?, ?>) PrivateField.ofStatic(Symbol.class, "_symbols");
+        var table = (Map<?, ?>) PrivateField.named(Symbol.class, "_symbols").get(Symbol.class);
         try (var engine = TestEngine.inMemory(home);
                 var client = new AmqpClient(engine)) {
             engine.create();

@@ -1,12 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.connection.flow;
 
-import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.memory.MemoryAlarm;
-import java.lang.invoke.VarHandle;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.concurrent.Executor;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPSessionCallback;
@@ -19,9 +17,6 @@ import org.apache.qpid.proton.engine.EndpointState;
  * has an executor, and each of its links may hold an incomplete message.
  */
 public final class AmqpInput implements ProtocolInput {
-    private static final VarHandle SESSION_EXECUTOR =
-            PrivateField.of(AMQPSessionCallback.class, "sessionExecutor", Executor.class);
-
     private final AMQPConnectionContext connection;
     private final MemoryAlarm alarm;
     private final SessionExecutors executors = new SessionExecutors();
@@ -42,7 +37,7 @@ public final class AmqpInput implements ProtocolInput {
         if (alarm.isRaised() && !delivery.remotelySettled()) {
             message.setUserContext(AmqpInput.class, true);
         }
-        executors.add(SESSION_EXECUTOR.get(session));
+        executors.add(ArtemisFields.AMQP_SESSION_EXECUTOR.get(session));
     }
 
     @Override

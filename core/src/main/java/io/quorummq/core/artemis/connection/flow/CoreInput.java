@@ -2,9 +2,8 @@
 package io.quorummq.core.artemis.connection.flow;
 
 import io.netty.channel.ChannelPipeline;
-import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.memory.MemoryAlarm;
-import java.lang.invoke.VarHandle;
 import java.util.Map;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.protocol.core.Channel;
@@ -14,17 +13,12 @@ import org.apache.activemq.artemis.core.protocol.core.impl.RemotingConnectionImp
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionSendContinuationMessage;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionSendMessage;
 import org.apache.activemq.artemis.core.server.ServerSession;
-import org.apache.activemq.artemis.utils.actors.Actor;
 
 /**
  * Tells flow control where a core protocol connection buffers data that was received but not yet routed. Each of its
  * sessions queues packets in its own actor.
  */
 final class CoreInput extends FramedInput {
-    private static final VarHandle CHANNELS = PrivateField.of(RemotingConnectionImpl.class, "channels", Map.class);
-    private static final VarHandle PACKET_ACTOR =
-            PrivateField.of(ServerSessionPacketHandler.class, "packetActor", Actor.class);
-
     private final RemotingConnectionImpl connection;
     private final Map<?, ?> channels;
     private final MemoryAlarm alarm;
@@ -39,7 +33,7 @@ final class CoreInput extends FramedInput {
     CoreInput(RemotingConnectionImpl connection, ChannelPipeline pipeline, MemoryAlarm alarm) {
         super(pipeline);
         this.connection = connection;
-        this.channels = (Map<?, ?>) CHANNELS.get(connection);
+        this.channels = (Map<?, ?>) ArtemisFields.CORE_CHANNELS.get(connection);
         this.alarm = alarm;
     }
 
@@ -62,7 +56,7 @@ final class CoreInput extends FramedInput {
     private void addExecutorOf(Packet packet) {
         if (channels.get(packet.getChannelID()) instanceof Channel channel
                 && channel.getHandler() instanceof ServerSessionPacketHandler session) {
-            executors.add(PACKET_ACTOR.get(session));
+            executors.add(ArtemisFields.CORE_PACKET_ACTOR.get(session));
         }
     }
 

@@ -5,8 +5,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import io.quorummq.core.artemis.extension.PrivateField;
-import java.lang.invoke.VarHandle;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import org.apache.activemq.artemis.spi.core.protocol.AbstractRemotingConnection;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 
@@ -15,9 +14,6 @@ import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
  * memory, with no useful limit on their size.
  */
 abstract class FramedInput implements ProtocolInput {
-    private static final VarHandle DATA_RECEIVED =
-            PrivateField.of(AbstractRemotingConnection.class, "dataReceived", boolean.class);
-
     private long bytesSinceLastFrame;
 
     /**
@@ -51,6 +47,6 @@ abstract class FramedInput implements ProtocolInput {
 
     /** Makes Artemis' next check of the time to live count the connection as active. */
     static void markDataReceived(RemotingConnection connection) {
-        DATA_RECEIVED.setVolatile((AbstractRemotingConnection) connection, true);
+        ArtemisFields.CONNECTION_DATA_RECEIVED.setVolatile((AbstractRemotingConnection) connection, true);
     }
 }

@@ -2,28 +2,24 @@
 package io.quorummq.core.artemis.connection.flow;
 
 import io.netty.channel.ChannelPipeline;
-import io.quorummq.core.artemis.extension.PrivateField;
-import java.lang.invoke.VarHandle;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTProtocolHandler;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
-import org.apache.activemq.artemis.utils.actors.Actor;
 
 /**
  * Tells flow control where an MQTT connection buffers data that was received but not yet routed. Artemis queues its
  * packets in one actor.
  */
 final class MqttInput extends FramedInput {
-    private static final VarHandle ACTOR = PrivateField.of(MQTTProtocolHandler.class, "mqttMessageActor", Actor.class);
-
     private final RemotingConnection connection;
     private final Object actor;
 
     MqttInput(RemotingConnection connection, ChannelPipeline pipeline) {
         super(pipeline);
         this.connection = connection;
-        this.actor = ACTOR.get(pipeline.get(MQTTProtocolHandler.class));
+        this.actor = ArtemisFields.MQTT_ACTOR.get(pipeline.get(MQTTProtocolHandler.class));
     }
 
     /**

@@ -2,10 +2,13 @@
 package io.quorummq.core.artemis.connection.flow;
 
 import io.netty.channel.ChannelPipeline;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.message.OpenWire;
+import io.quorummq.core.reflect.PrivateField;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tells flow control where an OpenWire connection buffers data that was received but not yet routed. Artemis queues its
@@ -14,14 +17,12 @@ import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 final class OpenWireInput extends FramedInput {
 
     private final RemotingConnection connection;
-    private final OptionalField actor;
-    private final OptionalField autoRead;
+    private final PrivateField actor = ArtemisFields.OPENWIRE_ACTOR.orElseThrow();
+    private final PrivateField autoRead = ArtemisFields.OPENWIRE_AUTO_READ.orElseThrow();
 
     OpenWireInput(RemotingConnection connection, ChannelPipeline pipeline) {
         super(pipeline);
         this.connection = connection;
-        actor = new OptionalField(connection.getClass(), "openWireActor");
-        autoRead = new OptionalField(connection.getClass(), "autoRead");
     }
 
     @Override
@@ -40,7 +41,15 @@ final class OpenWireInput extends FramedInput {
         if (message.getAddress().startsWith(OpenWire.ADVISORY_PREFIX)) {
             return false;
         }
-        var command = OptionalField.read(OptionalField.read(connection, "context"), "lastCommand");
-        return isTransacted || Boolean.TRUE.equals(OptionalField.read(command, "responseRequired"));
+        var command = call(call(connection, "getContext"), "getLastCommand");
+        return isTransacted || Boolean.TRUE.equals(call(command, "isResponseRequired"));
+    }
+
+    private static @Nullable Object call(@Nullable Object target, String getter) {
+        try {
+            return target == null ? null : target.getClass().getMethod(getter).invoke(target);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("Failed to call " + getter + " of an OpenWire class", e);
+        }
     }
 }

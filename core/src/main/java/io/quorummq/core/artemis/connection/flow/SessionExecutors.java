@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.connection.flow;
 
-import io.quorummq.core.artemis.extension.PrivateField;
-import java.lang.invoke.VarHandle;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -11,8 +10,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The executors in which messages of one connection wait to be routed. Artemis does not limit their queues. */
 final class SessionExecutors {
-    private static final VarHandle TASKS = PrivateField.of(ProcessorBase.class, "tasks", Queue.class);
-
     private final List<ProcessorBase<?>> busy = new ArrayList<>(1);
 
     /** Tracks an executor that has been given a message, until it becomes idle. */
@@ -33,6 +30,7 @@ final class SessionExecutors {
      */
     static boolean isIdle(@Nullable Object executor) {
         return !(executor instanceof ProcessorBase<?> processor)
-                || (((Queue<?>) TASKS.get(processor)).isEmpty() && processor.status() != ProcessorBase.STATE_RUNNING);
+                || (((Queue<?>) ArtemisFields.EXECUTOR_TASKS.get(processor)).isEmpty()
+                        && processor.status() != ProcessorBase.STATE_RUNNING);
     }
 }

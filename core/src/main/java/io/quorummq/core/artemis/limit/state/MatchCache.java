@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.limit.state;
 
-import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.artemis.core.settings.HierarchicalRepository;
-import org.apache.activemq.artemis.core.settings.impl.HierarchicalObjectRepository;
 
 /**
  * Caches the settings or roles that match an address, and clears itself when it is full. Artemis' own cache keeps every
@@ -25,7 +24,7 @@ final class MatchCache<T> extends ConcurrentHashMap<String, T> {
 
     /** Replaces the repository's cache. Must be called before the server starts. */
     static void install(HierarchicalRepository<?> repository, long bytesMax) {
-        PrivateField.replace(HierarchicalObjectRepository.class, "cache", repository, new MatchCache<>(bytesMax));
+        ArtemisFields.REPOSITORY_CACHE.set(repository, new MatchCache<>(bytesMax));
     }
 
     @Override

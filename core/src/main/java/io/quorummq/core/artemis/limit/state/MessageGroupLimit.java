@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.limit.state;
 
-import io.quorummq.core.artemis.extension.PrivateField;
-import java.lang.invoke.VarHandle;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.postoffice.QueueBinding;
@@ -24,8 +23,6 @@ final class MessageGroupLimit implements ActiveMQServerConsumerPlugin {
      */
     private static final int CONFIGURED_BUCKETS_MAX = 4096;
 
-    private static final VarHandle GROUPS = PrivateField.of(QueueImpl.class, "groups", MessageGroups.class);
-
     private final AtomicLong freeBytes;
 
     /**
@@ -46,13 +43,13 @@ final class MessageGroupLimit implements ActiveMQServerConsumerPlugin {
             boolean supportLargeMessage) {
         if (binding.getQueue() instanceof QueueImpl queue) {
             synchronized (queue) {
-                var groups = (MessageGroups<?>) GROUPS.get(queue);
+                var groups = (MessageGroups<?>) ArtemisFields.QUEUE_GROUPS.get(queue);
                 if (groups instanceof SimpleMessageGroups
                         || (queue.getGroupBuckets() > CONFIGURED_BUCKETS_MAX
                                 && !(groups instanceof LimitedMessageGroups))) {
                     MessageGroups<Consumer> limited = new LimitedMessageGroups<>(freeBytes);
                     queue.getGroups().forEach(limited::put);
-                    GROUPS.set(queue, limited);
+                    ArtemisFields.QUEUE_GROUPS.set(queue, limited);
                 }
             }
         }

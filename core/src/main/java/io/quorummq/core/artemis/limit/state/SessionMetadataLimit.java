@@ -1,9 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.limit.state;
 
-import io.quorummq.core.artemis.extension.PrivateField;
-import java.lang.invoke.VarHandle;
-import java.util.Map;
 import java.util.Objects;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQIllegalStateException;
@@ -16,14 +13,13 @@ import org.jspecify.annotations.Nullable;
 final class SessionMetadataLimit implements ActiveMQServerSessionPlugin {
     private static final int ENTRIES_MAX = 64;
     private static final int CHARACTERS_MAX = 8192;
-    private static final VarHandle METADATA = PrivateField.of(ServerSessionImpl.class, "metaData", Map.class);
 
     @Override
     public void beforeSessionMetadataAdded(ServerSession session, String key, @Nullable String value)
             throws ActiveMQException {
         var entries = 1;
         var characters = length(key, value);
-        var existing = (Map<?, ?>) METADATA.get((ServerSessionImpl) session);
+        var existing = ((ServerSessionImpl) session).getMetaData();
         if (existing != null) {
             for (var entry : existing.entrySet()) {
                 if (!Objects.equals(entry.getKey(), key)) {

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message.convert;
 
-import io.quorummq.core.artemis.extension.PrivateField;
-import java.lang.invoke.VarHandle;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import java.util.LinkedHashMap;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQIOErrorException;
@@ -23,13 +22,6 @@ import org.jspecify.annotations.Nullable;
  * properties.
  */
 public final class MessageCopier {
-    private static final VarHandle HEADER = PrivateField.of(AMQPMessage.class, "header", Header.class);
-    private static final VarHandle ANNOTATIONS =
-            PrivateField.of(AMQPMessage.class, "messageAnnotations", MessageAnnotations.class);
-    private static final VarHandle PROPERTIES = PrivateField.of(AMQPMessage.class, "properties", Properties.class);
-    private static final VarHandle APPLICATION_PROPERTIES =
-            PrivateField.of(AMQPMessage.class, "applicationProperties", ApplicationProperties.class);
-
     private MessageCopier() {}
 
     /** Returns a copy that expires when the original does. */
@@ -73,16 +65,17 @@ public final class MessageCopier {
         var properties = AMQPMessageBrokerAccessor.getCurrentProperties(from);
         var application = AMQPMessageBrokerAccessor.getDecodedApplicationProperties(from);
         if (header != null) {
-            HEADER.set(to, new Header(header));
+            ArtemisFields.AMQP_HEADER.set(to, new Header(header));
         }
         if (annotations != null && annotations.getValue() != null) {
-            ANNOTATIONS.set(to, new MessageAnnotations(new LinkedHashMap<>(annotations.getValue())));
+            ArtemisFields.AMQP_ANNOTATIONS.set(to, new MessageAnnotations(new LinkedHashMap<>(annotations.getValue())));
         }
         if (properties != null) {
-            PROPERTIES.set(to, new Properties(properties));
+            ArtemisFields.AMQP_PROPERTIES.set(to, new Properties(properties));
         }
         if (application != null && application.getValue() != null) {
-            APPLICATION_PROPERTIES.set(to, new ApplicationProperties(new LinkedHashMap<>(application.getValue())));
+            ArtemisFields.AMQP_APPLICATION_PROPERTIES.set(
+                    to, new ApplicationProperties(new LinkedHashMap<>(application.getValue())));
         }
     }
 }

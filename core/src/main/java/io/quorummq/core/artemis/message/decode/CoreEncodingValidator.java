@@ -2,8 +2,7 @@
 package io.quorummq.core.artemis.message.decode;
 
 import io.netty.buffer.ByteBuf;
-import io.quorummq.core.artemis.extension.PrivateField;
-import java.lang.invoke.VarHandle;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.message.impl.CoreMessage;
@@ -17,14 +16,12 @@ import org.apache.activemq.artemis.utils.DataConstants;
 public final class CoreEncodingValidator {
     private static final int VALUES_MAX = 500_000;
     private static final String BODY = "the body";
-    private static final VarHandle PROPERTIES_POSITION =
-            PrivateField.of(CoreMessage.class, "propertiesLocation", int.class);
 
     private CoreEncodingValidator() {}
 
     /** Checks the properties of a message that was just received, before their first use decodes them. */
     static void checkProperties(CoreMessage message) {
-        var position = (int) PROPERTIES_POSITION.get(message);
+        var position = (int) ArtemisFields.CORE_PROPERTIES_POSITION.get(message);
         if (position >= 0 && message.getBuffer() != null) {
             map(message.getBuffer().duplicate().readerIndex(position), "the properties");
         }

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message.decode;
 
-import io.quorummq.core.artemis.extension.PrivateField;
-import java.lang.invoke.VarHandle;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
@@ -27,8 +26,6 @@ import org.jspecify.annotations.Nullable;
 public final class UnsafeMessageInterceptor implements Interceptor, ActiveMQServerMessagePlugin {
     /** The property that holds the reason. */
     static final SimpleString REJECTED = SimpleString.of("QMQ_UNSAFE_ENCODING");
-
-    private static final VarHandle PROPERTIES = PrivateField.of(CoreMessage.class, "properties", TypedProperties.class);
 
     private final Optional<OpenWireMessageValidator> openWire;
 
@@ -56,7 +53,7 @@ public final class UnsafeMessageInterceptor implements Interceptor, ActiveMQServ
     }
 
     private static void markRejected(CoreMessage message, String reason) {
-        PROPERTIES.setVolatile(message, new TypedProperties());
+        ArtemisFields.CORE_PROPERTIES.setVolatile(message, new TypedProperties());
         message.putStringProperty(REJECTED, reason);
     }
 

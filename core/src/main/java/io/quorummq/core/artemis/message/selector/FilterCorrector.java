@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message.selector;
 
-import io.quorummq.core.artemis.extension.PrivateField;
-import java.lang.invoke.VarHandle;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -12,7 +11,6 @@ import org.apache.activemq.artemis.core.filter.impl.FilterImpl;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerConsumerPlugin;
 import org.apache.activemq.artemis.selector.filter.BinaryExpression;
-import org.apache.activemq.artemis.selector.filter.BooleanExpression;
 import org.apache.activemq.artemis.selector.filter.Expression;
 import org.apache.activemq.artemis.selector.filter.LogicExpression;
 import org.apache.activemq.artemis.selector.filter.UnaryExpression;
@@ -20,10 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Corrects the comparisons of a filter after Artemis has parsed it. The filter's text stays as the client sent it. */
 public final class FilterCorrector implements ActiveMQServerConsumerPlugin {
-    private static final VarHandle ROOT =
-            PrivateField.of(FilterImpl.class, "booleanExpression", BooleanExpression.class);
-    private static final VarHandle TERMS = PrivateField.of(LogicExpression.class, "expressions", List.class);
-
     /** Covers browsers, which are not added to their queue. They read nothing before this call. */
     @Override
     public void afterCreateConsumer(ServerConsumer consumer) {
@@ -35,7 +29,7 @@ public final class FilterCorrector implements ActiveMQServerConsumerPlugin {
         if (filter instanceof FilterImpl parsed) {
             // The filter holds its monitor while it matches.
             synchronized (parsed) {
-                visit((Expression) ROOT.get(parsed));
+                visit((Expression) ArtemisFields.FILTER_EXPRESSION.get(parsed));
             }
         }
     }
@@ -50,7 +44,7 @@ public final class FilterCorrector implements ActiveMQServerConsumerPlugin {
                 continue;
             }
             if (next instanceof LogicExpression logic) {
-                ((List<?>) TERMS.get(logic)).forEach(term -> pending.push((Expression) term));
+                ((List<?>) ArtemisFields.LOGIC_TERMS.get(logic)).forEach(term -> pending.push((Expression) term));
             } else if (next instanceof BinaryExpression binary) {
                 pending.push(binary.getLeft());
                 pending.push(binary.getRight());

@@ -1,11 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message.selector;
 
-import io.quorummq.core.artemis.extension.PrivateField;
-import java.lang.reflect.Field;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import java.util.regex.Pattern;
-import org.apache.activemq.artemis.selector.filter.ComparisonExpression;
-import org.apache.activemq.artemis.selector.filter.ConstantExpression;
 import org.apache.activemq.artemis.selector.filter.Expression;
 import org.apache.activemq.artemis.selector.filter.FilterException;
 import org.apache.activemq.artemis.selector.filter.Filterable;
@@ -19,18 +16,15 @@ import org.jspecify.annotations.Nullable;
 final class LinearLike {
     private static final String MATCH = "match";
     private static final Pattern ONLY_MATCH = Pattern.compile(MATCH);
-    private static final Class<?> LIKE =
-            ComparisonExpression.createLike(ConstantExpression.NULL, "", null).getClass();
-    private static final Field REGEX = PrivateField.writable(LIKE, "likePattern");
 
     private LinearLike() {}
 
     /** Does nothing for another operator, or if the comparison is already corrected. */
     static void correct(UnaryExpression unary) {
-        if (LIKE.isInstance(unary) && !(unary.getRight() instanceof Verdict)) {
-            var pattern = LikePattern.ofRegex(((Pattern) PrivateField.get(REGEX, unary)).pattern());
+        if (ArtemisFields.LIKE_REGEX.existsIn(unary) && !(unary.getRight() instanceof Verdict)) {
+            var pattern = LikePattern.ofRegex(((Pattern) ArtemisFields.LIKE_REGEX.get(unary)).pattern());
             unary.setRight(new Verdict(unary.getRight(), pattern));
-            PrivateField.set(REGEX, unary, ONLY_MATCH);
+            ArtemisFields.LIKE_REGEX.set(unary, ONLY_MATCH);
         }
     }
 

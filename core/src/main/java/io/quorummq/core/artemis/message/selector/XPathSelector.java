@@ -1,15 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message.selector;
 
-import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.message.convert.BodySections;
 import java.io.StringReader;
-import java.lang.reflect.Field;
-import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilder;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
-import org.apache.activemq.artemis.core.filter.impl.FilterImpl;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPStandardMessage;
 import org.apache.activemq.artemis.selector.filter.FilterException;
 import org.apache.activemq.artemis.selector.filter.Filterable;
@@ -26,12 +23,6 @@ import org.xml.sax.helpers.DefaultHandler;
 public final class XPathSelector extends JAXPXPathEvaluator {
     private static final int ELEMENT_DEPTH_MAX = 500;
     private static final int ENTITY_CHARACTERS_MAX = 1_000_000;
-
-    private static final Class<?> FILTERABLE = Stream.of(FilterImpl.class.getDeclaredClasses())
-            .filter(nested -> nested.getSimpleName().equals("FilterableServerMessage"))
-            .findAny()
-            .orElseThrow();
-    private static final Field MESSAGE = PrivateField.writable(FILTERABLE, "message");
 
     private XPathSelector(String expression) {
         super(expression, newParser());
@@ -63,8 +54,8 @@ public final class XPathSelector extends JAXPXPathEvaluator {
     /** Artemis would decode an AMQP body without checking it first. */
     @Override
     public boolean evaluate(Filterable message) throws FilterException {
-        if (!FILTERABLE.isInstance(message)
-                || !(PrivateField.get(MESSAGE, message) instanceof AMQPStandardMessage amqp)) {
+        if (!ArtemisFields.FILTERED_MESSAGE.existsIn(message)
+                || !(ArtemisFields.FILTERED_MESSAGE.get(message) instanceof AMQPStandardMessage amqp)) {
             return super.evaluate(message);
         }
         try {

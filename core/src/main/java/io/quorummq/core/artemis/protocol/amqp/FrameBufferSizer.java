@@ -3,11 +3,9 @@ package io.quorummq.core.artemis.protocol.amqp;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.thread.BackgroundTasks;
-import java.lang.invoke.VarHandle;
-import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
@@ -15,7 +13,6 @@ import org.apache.activemq.artemis.protocol.amqp.proton.handler.EventHandler;
 import org.apache.qpid.proton.engine.Delivery;
 import org.apache.qpid.proton.engine.Transport;
 import org.apache.qpid.proton.engine.impl.FrameWriterBuffer;
-import org.apache.qpid.proton.engine.impl.TransportImpl;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,19 +32,11 @@ final class FrameBufferSizer implements EventHandler {
 
     private static final Duration INTERVAL = Duration.ofSeconds(5);
 
-    private static final Field PARSER = PrivateField.writable(TransportImpl.class, "_frameParser");
-    private static final Field OUTPUT = PrivateField.writable(TransportImpl.class, "_outputProcessor");
-    private static final Field WRITER = PrivateField.writable(TransportImpl.class, "_frameWriter");
-    private static final Field WRITER_BUFFER = PrivateField.writable(WRITER.getType(), "frameBuffer");
-    private static final VarHandle ARRAY = PrivateField.of(FrameWriterBuffer.class, "array", byte[].class);
-    private static final VarHandle INPUT_BUFFER = PrivateField.of(PARSER.getType(), "_inputBuffer", ByteBuffer.class);
-
     private final Channel channel;
     private final Semaphore busyConnections;
     private final Object parser;
     private final Object output;
     private final FrameWriterBuffer encoded;
-    private final Field outputBuffer;
     private boolean isBusy;
     private int events;
 
@@ -56,10 +45,10 @@ final class FrameBufferSizer implements EventHandler {
         this.channel = channel;
         this.busyConnections = busyConnections;
         transport.capacity(); // Creates the parser and the output processor without allocating their buffers.
-        this.parser = PrivateField.get(PARSER, transport);
-        this.output = PrivateField.get(OUTPUT, transport);
-        this.encoded = (FrameWriterBuffer) PrivateField.get(WRITER_BUFFER, PrivateField.get(WRITER, transport));
-        this.outputBuffer = PrivateField.writable(output.getClass(), "_outputBuffer");
+        this.parser = ArtemisFields.PROTON_FRAME_PARSER.get(transport);
+        this.output = ArtemisFields.PROTON_OUTPUT.get(transport);
+        this.encoded = (FrameWriterBuffer)
+                ArtemisFields.PROTON_FRAME_BUFFER.get(ArtemisFields.PROTON_FRAME_WRITER.get(transport));
         resize(SMALL_BYTES);
     }
 
@@ -107,15 +96,14 @@ final class FrameBufferSizer implements EventHandler {
 
     /** Replaces the input and output buffers. Returns false and changes nothing if a buffer holds data. */
     private boolean resize(int bytes) {
-        if (holdsData((ByteBuffer) INPUT_BUFFER.get(parser))
-                || holdsData((ByteBuffer) PrivateField.get(outputBuffer, output))) {
+        if (holdsData((ByteBuffer) ArtemisFields.PROTON_INPUT_BUFFER.get(parser))
+                || holdsData((ByteBuffer) ArtemisFields.PROTON_OUTPUT_BUFFER.get(output))) {
             return false;
         }
         var buffer = ByteBuffer.allocate(bytes);
-        PrivateField.replace(output.getClass(), "_outputBuffer", output, buffer);
-        PrivateField.replace(
-                output.getClass(), "_head", output, buffer.duplicate().limit(0));
-        INPUT_BUFFER.set(parser, ByteBuffer.allocate(bytes));
+        ArtemisFields.PROTON_OUTPUT_BUFFER.set(output, buffer);
+        ArtemisFields.PROTON_OUTPUT_HEAD.set(output, buffer.duplicate().limit(0));
+        ArtemisFields.PROTON_INPUT_BUFFER.set(parser, ByteBuffer.allocate(bytes));
         return true;
     }
 
@@ -126,7 +114,7 @@ final class FrameBufferSizer implements EventHandler {
     /** Shrinks the encoding buffer, which grows to the largest burst of frames and which Proton never shrinks. */
     private void trimEncoded() {
         if (encoded.position() == 0 && encoded.array().length > SMALL_BYTES) {
-            ARRAY.set(encoded, new byte[FrameWriterBuffer.DEFAULT_CAPACITY]);
+            ArtemisFields.PROTON_FRAME_ARRAY.set(encoded, new byte[FrameWriterBuffer.DEFAULT_CAPACITY]);
         }
     }
 }

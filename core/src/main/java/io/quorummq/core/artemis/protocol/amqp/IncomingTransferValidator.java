@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.amqp;
 
-import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.message.decode.AmqpEncodingValidator;
 import io.quorummq.core.artemis.message.decode.UnsafeEncodingException;
 import io.quorummq.core.artemis.message.decode.UnsafeMessageInterceptor;
-import java.lang.invoke.VarHandle;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPLargeMessageReader;
@@ -28,9 +27,6 @@ final class IncomingTransferValidator {
      * buffer size.
      */
     private static final int HEAD_BYTES_MAX = 1 << 20;
-
-    private static final VarHandle RECEIVED =
-            PrivateField.of(DeliveryImpl.class, "_dataBuffer", CompositeReadableBuffer.class);
 
     private IncomingTransferValidator() {}
 
@@ -66,7 +62,7 @@ final class IncomingTransferValidator {
 
     /** Returns a view of the bytes received so far. Proton has no method that reads them without consuming them. */
     private static ReadableBuffer received(Delivery delivery) {
-        var received = (CompositeReadableBuffer) RECEIVED.get((DeliveryImpl) delivery);
+        var received = (CompositeReadableBuffer) ArtemisFields.PROTON_DELIVERY_DATA.get((DeliveryImpl) delivery);
         return received == null ? ReadableBuffer.ByteBufferReader.allocate(0) : received.duplicate();
     }
 

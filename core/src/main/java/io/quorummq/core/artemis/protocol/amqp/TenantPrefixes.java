@@ -1,12 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.amqp;
 
-import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.tenant.TenantName;
-import java.lang.invoke.VarHandle;
 import java.util.Map;
 import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingConnection;
-import org.apache.activemq.artemis.protocol.amqp.proton.AMQPConnectionContext;
 import org.apache.qpid.proton.amqp.Symbol;
 import org.apache.qpid.proton.engine.impl.ConnectionImpl;
 
@@ -15,10 +13,6 @@ import org.apache.qpid.proton.engine.impl.ConnectionImpl;
  * and topic names.
  */
 public final class TenantPrefixes {
-    private static final VarHandle CONTAINER = PrivateField.of(ConnectionImpl.class, "_remoteContainer", String.class);
-    private static final VarHandle PROPERTIES =
-            PrivateField.of(AMQPConnectionContext.class, "connectionProperties", Map.class);
-
     private TenantPrefixes() {}
 
     /**
@@ -29,8 +23,8 @@ public final class TenantPrefixes {
     public static void applyTo(ActiveMQProtonRemotingConnection amqp, TenantName tenant) {
         var context = amqp.getAmqpConnection();
         var connection = (ConnectionImpl) context.getHandler().getConnection();
-        CONTAINER.set(connection, tenant.addressOf(connection.getRemoteContainer()));
-        var properties = (Map<Symbol, Object>) PROPERTIES.get(context);
+        ArtemisFields.PROTON_REMOTE_CONTAINER.set(connection, tenant.addressOf(connection.getRemoteContainer()));
+        var properties = (Map<Symbol, Object>) ArtemisFields.AMQP_CONNECTION_PROPERTIES.get(context);
         properties.put(Symbol.valueOf("queue-prefix"), tenant.addressOf(""));
         properties.put(Symbol.valueOf("topic-prefix"), tenant.addressOf(""));
     }

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.amqp;
 
-import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.message.decode.AmqpEncodingValidator;
 import io.quorummq.core.artemis.message.decode.UnsafeEncodingException;
-import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import org.apache.qpid.proton.codec.DecodeException;
 import org.apache.qpid.proton.codec.DecoderImpl;
@@ -14,8 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 /** An AMQP decoder that validates each frame before Proton decodes it. An unsafe frame closes the connection. */
 final class ValidatingFrameDecoder extends DecoderImpl {
-    private static final VarHandle DECODER = PrivateField.of(TransportImpl.class, "_decoder", DecoderImpl.class);
-
     private final DecoderImpl decoder;
 
     private ValidatingFrameDecoder(DecoderImpl decoder) {
@@ -29,8 +26,8 @@ final class ValidatingFrameDecoder extends DecoderImpl {
      * decoder to the frame parser.
      */
     static void install(Transport transport) {
-        DECODER.set((TransportImpl) transport, new ValidatingFrameDecoder((DecoderImpl)
-                DECODER.get((TransportImpl) transport)));
+        ArtemisFields.PROTON_DECODER.set((TransportImpl) transport, new ValidatingFrameDecoder((DecoderImpl)
+                ArtemisFields.PROTON_DECODER.get((TransportImpl) transport)));
     }
 
     @Override

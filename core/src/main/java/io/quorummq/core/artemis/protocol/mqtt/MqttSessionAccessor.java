@@ -2,8 +2,7 @@
 package io.quorummq.core.artemis.protocol.mqtt;
 
 import io.netty.handler.codec.mqtt.MqttMessage;
-import io.quorummq.core.artemis.extension.PrivateField;
-import java.lang.invoke.VarHandle;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import java.util.List;
 import org.apache.activemq.artemis.api.core.ActiveMQRemoteDisconnectException;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTConnection;
@@ -23,14 +22,6 @@ final class MqttSessionAccessor {
     /** The expiry interval with which Artemis keeps a session when its connection ends. */
     static final int NEVER_EXPIRES = -1;
 
-    private static final VarHandle SESSION = PrivateField.of(MQTTProtocolHandler.class, "session", MQTTSession.class);
-    private static final VarHandle ACTOR = PrivateField.of(MQTTProtocolHandler.class, "mqttMessageActor", Actor.class);
-    private static final VarHandle STATE = PrivateField.of(MQTTSession.class, "state", MQTTSessionState.class);
-    private static final VarHandle SERVER_SESSION =
-            PrivateField.of(MQTTSession.class, "serverSession", ServerSessionImpl.class);
-    private static final VarHandle CALLBACK =
-            PrivateField.of(MQTTSession.class, "sessionCallback", MQTTSessionCallback.class);
-
     private final MQTTSession session;
     private final MQTTConnection connection;
     private final Actor<MqttMessage> actor;
@@ -39,15 +30,15 @@ final class MqttSessionAccessor {
     /** Wraps a connection that has just been created and takes over its cleanup. */
     @SuppressWarnings("unchecked") // The cast matches the field's declaration in Artemis.
     MqttSessionAccessor(MQTTProtocolHandler handler, MQTTConnection connection) {
-        this.session = (MQTTSession) SESSION.get(handler);
-        this.actor = (Actor<MqttMessage>) ACTOR.get(handler);
+        this.session = (MQTTSession) ArtemisFields.MQTT_SESSION.get(handler);
+        this.actor = (Actor<MqttMessage>) ArtemisFields.MQTT_ACTOR.get(handler);
         this.connection = connection;
         this.cleanup = connection.removeFailureListeners();
         // When a login fails, Artemis deletes the session of that client id unless this state says that it never
         // expires.
         var beforeLogin = new MQTTSessionState((String) null);
         beforeLogin.setClientSessionExpiryInterval(NEVER_EXPIRES);
-        STATE.set(session, beforeLogin);
+        ArtemisFields.MQTT_STATE.set(session, beforeLogin);
     }
 
     MQTTSession session() {
@@ -59,12 +50,12 @@ final class MqttSessionAccessor {
     }
 
     MQTTSessionState state() {
-        return (MQTTSessionState) STATE.get(session);
+        return (MQTTSessionState) ArtemisFields.MQTT_STATE.get(session);
     }
 
     /** Returns the server session, which exists once Artemis has accepted CONNECT. */
     ServerSessionImpl serverSession() {
-        return (ServerSessionImpl) SERVER_SESSION.get(session);
+        return (ServerSessionImpl) ArtemisFields.MQTT_SERVER_SESSION.get(session);
     }
 
     boolean isMqtt5() {
@@ -73,7 +64,7 @@ final class MqttSessionAccessor {
 
     /** Replaces the delivery callback. Must be called before Artemis processes CONNECT. */
     void deliverThrough(MQTTSessionCallback callback) {
-        CALLBACK.set(session, callback);
+        ArtemisFields.MQTT_CALLBACK.set(session, callback);
     }
 
     /** Queues the packet to be processed after all packets received so far. */

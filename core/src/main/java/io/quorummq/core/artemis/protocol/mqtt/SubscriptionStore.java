@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.mqtt;
 
-import io.quorummq.core.artemis.extension.PrivateField;
-import java.lang.invoke.VarHandle;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -33,9 +32,6 @@ final class SubscriptionStore {
     /** Precedes the client id in the name of the queue in which Artemis 2.55 keeps a session's QoS 2 state. */
     private static final String QOS2_QUEUE_PREFIX = "$sys.mqtt.queue.qos2.";
 
-    private static final VarHandle PACKET_IDS =
-            PrivateField.of(MQTTStateManager.class, "journalHashMapProvider", JournalHashMapProvider.class);
-
     private final ActiveMQServer server;
     private volatile @Nullable MQTTStateManager states;
 
@@ -51,7 +47,7 @@ final class SubscriptionStore {
 
     /** Takes over writing the subscriptions after Artemis has loaded them. */
     void open(MQTTStateManager loaded) {
-        PrivateField.replace(MQTTStateManager.class, "subscriptionPersistenceEnabled", loaded, false);
+        ArtemisFields.MQTT_STORES_SUBSCRIPTIONS.set(loaded, false);
         if (server.getConfiguration().isMqttSubscriptionPersistenceEnabled()) {
             store = server.locateQueue(MQTTUtil.MQTT_SESSION_STORE);
         }
@@ -150,7 +146,7 @@ final class SubscriptionStore {
 
     /** Artemis creates a map for each client id whose session it cleans, and never removes it. All of them are empty. */
     private void forgetPacketIdMaps() {
-        var maps = (JournalHashMapProvider<?, ?, ?, ?>) PACKET_IDS.get(states());
+        var maps = (JournalHashMapProvider<?, ?, ?, ?>) ArtemisFields.MQTT_PACKET_IDS.get(states());
         synchronized (maps) {
             maps.clear();
         }

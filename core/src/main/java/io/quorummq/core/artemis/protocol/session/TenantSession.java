@@ -10,6 +10,7 @@ import io.quorummq.core.artemis.limit.TextLimits;
 import io.quorummq.core.artemis.limit.TransactionLimiter;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import io.quorummq.core.artemis.queue.send.SendRejectedException;
+import io.quorummq.core.artemis.queue.send.SendTransaction;
 import io.quorummq.core.artemis.security.TemporaryQueueCreationPolicy;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.limit.ResourceLimit;
@@ -59,7 +60,7 @@ import org.jspecify.annotations.Nullable;
  * An Artemis session that hides the addresses of other tenants. Permissions already prevent their use, but Artemis
  * answers queries without a permission check, and its errors reveal whether an address exists.
  */
-public final class TenantSession extends ServerSessionImpl {
+public final class TenantSession extends ServerSessionImpl implements SendTransaction.CommitMode {
     private final ClientAdmission admission;
     private final SessionNameResolver names;
     private final SessionShardRules shardRules;
@@ -123,6 +124,11 @@ public final class TenantSession extends ServerSessionImpl {
         this.names = new SessionNameResolver(
                 server, admission.security(), username, admission.security().tenantOf(username));
         this.shardRules = new SessionShardRules(server, names, connection);
+    }
+
+    @Override
+    public boolean commitsEachSend() {
+        return autoCommitSends;
     }
 
     /** Returns the limits for a protocol that works on a text before it passes it to the session. */

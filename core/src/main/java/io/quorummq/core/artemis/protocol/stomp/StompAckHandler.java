@@ -2,9 +2,8 @@
 package io.quorummq.core.artemis.protocol.stomp;
 
 import io.quorummq.core.LineSanitizer;
-import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
-import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Handles ACK and NACK frames. Artemis treats a NACK as an ACK, and performs both at once even if they belong to a transaction. */
 final class StompAckHandler {
-    private static final VarHandle UNSETTLED = PrivateField.of(StompSession.class, "messagesToAck", Map.class);
     private static final int ID_CHARACTERS_MAX = 64;
 
     private final StompConnection connection;
@@ -41,7 +39,7 @@ final class StompAckHandler {
         this.connection = connection;
         this.session = session;
         this.limits = limits;
-        this.unsettled = (Map<Pair<Long, Long>, Integer>) UNSETTLED.get(session);
+        this.unsettled = (Map<Pair<Long, Long>, Integer>) ArtemisFields.STOMP_UNACKNOWLEDGED.get(session);
     }
 
     /** Returns the ID with which a client acknowledges the message. */

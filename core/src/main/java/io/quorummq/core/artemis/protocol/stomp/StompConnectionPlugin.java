@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.stomp;
 
-import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import java.util.HashMap;
 import java.util.Map;
@@ -42,7 +42,7 @@ public final class StompConnectionPlugin implements ActiveMQServerConnectionPlug
     private synchronized StompOptions prepare(StompConnection connection) {
         return prepared.computeIfAbsent(connection.getManager(), manager -> {
             // Artemis shares a plain HashMap among the threads of all connections.
-            PrivateField.replace(StompProtocolManager.class, "sessions", manager, new ConcurrentHashMap<>());
+            ArtemisFields.STOMP_SESSIONS.set(manager, new ConcurrentHashMap<>());
             var hasPrefixes = manager.getServer().getConfiguration().getAcceptorConfigurations().stream()
                     .filter(acceptor -> acceptor.getName()
                             .equals(connection.getAcceptorUsed().getName()))

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.stomp;
 
-import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import io.quorummq.core.thread.BackgroundTasks;
-import java.lang.invoke.VarHandle;
 import java.time.Duration;
 import java.util.Objects;
 import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
@@ -27,9 +26,6 @@ import org.jspecify.annotations.Nullable;
  * the event loop.
  */
 final class StompFrameHandler extends VersionedStompFrameHandler {
-    private static final VarHandle HANDLER =
-            PrivateField.of(StompConnection.class, "frameHandler", VersionedStompFrameHandler.class);
-
     /** Lets a client finish writing an oversized frame. Closing earlier would reset the connection before it has read the error. */
     private static final Duration CLOSE_DELAY = Duration.ofSeconds(5);
 
@@ -57,7 +53,7 @@ final class StompFrameHandler extends VersionedStompFrameHandler {
 
     void install() {
         decoder = artemis.getDecoder();
-        HANDLER.set(connection, this);
+        ArtemisFields.STOMP_FRAME_HANDLER.set(connection, this);
     }
 
     @Override

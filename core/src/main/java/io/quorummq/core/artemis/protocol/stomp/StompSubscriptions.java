@@ -2,12 +2,11 @@
 package io.quorummq.core.artemis.protocol.stomp;
 
 import io.quorummq.core.LineSanitizer;
-import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.message.selector.SelectorDepthLimit;
 import io.quorummq.core.artemis.protocol.session.TenantSession;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.tenant.WrongShardException;
-import java.lang.invoke.VarHandle;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -35,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  * routing type, with which it may never get a message, and would consume from a queue that has the topic's name.
  */
 final class StompSubscriptions {
-    private static final VarHandle SUBSCRIPTIONS = PrivateField.of(StompSession.class, "subscriptions", Map.class);
     private static final List<String> DURABLE_NAME_HEADERS = List.of(
             Subscribe.DURABLE_SUBSCRIPTION_NAME,
             "durable-subscriber-name",
@@ -66,7 +64,7 @@ final class StompSubscriptions {
     /** Returns the subscriptions of a session, keyed by consumer ID. */
     @SuppressWarnings("unchecked") // The cast matches Artemis' declaration.
     static Map<Long, StompSubscription> of(StompSession session) {
-        return (Map<Long, StompSubscription>) SUBSCRIPTIONS.get(session);
+        return (Map<Long, StompSubscription>) ArtemisFields.STOMP_SUBSCRIPTIONS.get(session);
     }
 
     /** Handles a SUBSCRIBE frame and returns the function that starts delivery. */

@@ -2,7 +2,7 @@
 package io.quorummq.core.artemis.protocol.stomp;
 
 import io.quorummq.core.LineSanitizer;
-import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.protocol.session.TenantSession;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
@@ -44,7 +44,7 @@ final class StompTransactions {
         var session = openSession(request);
         if (session != null) {
             // If the transaction had its own context, its receipts and those of other frames could overtake each other.
-            PrivateField.replace(StompSession.class, "sessionContext", session, context);
+            ArtemisFields.STOMP_SESSION_CONTEXT.set(session, context);
         }
         return error;
     }

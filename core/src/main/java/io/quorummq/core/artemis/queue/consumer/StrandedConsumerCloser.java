@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.consumer;
 
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.extension.ClientConnections;
-import io.quorummq.core.artemis.extension.PrivateField;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.thread.BackgroundTasks;
-import java.lang.invoke.VarHandle;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -24,8 +23,6 @@ import org.slf4j.LoggerFactory;
  */
 record StrandedConsumerCloser(ActiveMQServer server) {
     private static final Logger LOG = LoggerFactory.getLogger(StrandedConsumerCloser.class);
-    private static final VarHandle PACKET_EXECUTOR =
-            PrivateField.of(ServerSessionPacketHandler.class, "callExecutor", ArtemisExecutor.class);
 
     /** A client that is still restoring its sessions overlooks a close. */
     private static final Duration DELAY = Duration.ofSeconds(1);
@@ -43,7 +40,7 @@ record StrandedConsumerCloser(ActiveMQServer server) {
                 && !(owners.hasRanges(owners.of(queue.toString())) && security.isVisibleTo(user, queue))) {
             return;
         }
-        var executor = (ArtemisExecutor) PACKET_EXECUTOR.get(handler);
+        var executor = (ArtemisExecutor) ArtemisFields.CORE_CALL_EXECUTOR.get(handler);
         BackgroundTasks.after(
                 server.getScheduledPool(),
                 DELAY,

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.delay;
 
-import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.message.convert.MessageCopier;
 import java.util.List;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
@@ -21,7 +21,6 @@ import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 import org.apache.activemq.artemis.protocol.amqp.connect.mirror.AMQPMirrorControllerAggregation;
 import org.apache.activemq.artemis.protocol.amqp.connect.mirror.AMQPMirrorControllerSource;
-import org.apache.activemq.artemis.protocol.amqp.connect.mirror.AckManager;
 import org.apache.activemq.artemis.protocol.amqp.connect.mirror.AckManagerProvider;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +44,7 @@ public final class DelayAwareMirror implements MirrorController {
         var ids = new MirrorIds(server);
         server.getPostOffice().setMirrorControlSource(new DelayAwareMirror(mirrors, ids));
         // In a dual mirror, the other broker acknowledges this broker's messages by the same ids.
-        PrivateField.replace(AckManager.class, "referenceIDSupplier", AckManagerProvider.getManager(server), ids);
+        ArtemisFields.MIRROR_ID_SUPPLIER.set(AckManagerProvider.getManager(server), ids);
     }
 
     @Override

@@ -1,11 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.group;
 
-import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.group.GroupSchedule;
 import io.quorummq.core.visibility.VisibilityTable;
-import java.lang.invoke.VarHandle;
-import java.lang.reflect.Field;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
@@ -22,9 +20,6 @@ import org.apache.activemq.artemis.utils.collections.PriorityLinkedList;
  * It is guarded by the queue's monitor.
  */
 public final class OrderedGroups {
-    private static final Field MESSAGES = PrivateField.writable(QueueImpl.class, "messageReferences");
-    private static final VarHandle DELIVER_LOCK = PrivateField.of(QueueImpl.class, "deliverLock", ReentrantLock.class);
-
     /** The memory of a paged message that waits for redelivery, as a multiple of that of a plain reference. */
     private static final int REFERENCES_PER_REDELIVERY = 4;
 
@@ -44,10 +39,10 @@ public final class OrderedGroups {
             QueueImpl queue, PriorityLinkedList<MessageReference> plain, VisibilityTable<MessageReference> table) {
         this.queue = queue;
         this.table = table;
-        var deliverLock = (ReentrantLock) DELIVER_LOCK.get(queue);
+        var deliverLock = (ReentrantLock) ArtemisFields.QUEUE_DELIVER_LOCK.get(queue);
         this.messages =
                 new SwitchableMessageList(plain, queue, () -> deliverLock.isHeldByCurrentThread() && !isListingAll);
-        PrivateField.set(MESSAGES, queue, messages);
+        ArtemisFields.QUEUE_MESSAGES.set(queue, messages);
     }
 
     /** Returns whether groups are ordered. This needs no lock. */

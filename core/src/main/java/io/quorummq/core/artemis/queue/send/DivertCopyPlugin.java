@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.send;
 
-import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.message.convert.MessageCopier;
 import io.quorummq.core.artemis.storage.message.DeadLetterCopies;
-import java.lang.reflect.Field;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -26,12 +25,10 @@ import org.jspecify.annotations.Nullable;
  * hook for the copy that a divert makes.
  */
 public final class DivertCopyPlugin implements ActiveMQServerBindingPlugin {
-    private static final Field DIVERT = PrivateField.writable(DivertBinding.class, "divert");
-
     @Override
     public void beforeAddBinding(Binding binding) {
         if (binding instanceof DivertBinding bound && bound.getDivert() instanceof DivertImpl divert) {
-            PrivateField.set(DIVERT, bound, proxy(Divert.class, (proxy, method, arguments) -> {
+            ArtemisFields.BINDING_DIVERT.set(bound, proxy(Divert.class, (proxy, method, arguments) -> {
                 // Only the methods that route have these parameters.
                 if (arguments == null
                         || !(arguments[0] instanceof Message message)

@@ -1,11 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.send;
 
-import io.quorummq.core.artemis.extension.PrivateField;
-import java.lang.invoke.VarHandle;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.core.server.ServerSession;
-import org.apache.activemq.artemis.core.server.impl.ServerSessionImpl;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.jspecify.annotations.Nullable;
 
@@ -14,14 +11,11 @@ import org.jspecify.annotations.Nullable;
  * transaction holds only the acknowledgements of the session's consumers, and the send is not part of it.
  */
 public final class SendTransaction {
-    private static final VarHandle AUTO_COMMIT_SENDS =
-            PrivateField.of(ServerSessionImpl.class, "autoCommitSends", boolean.class);
-
     private SendTransaction() {}
 
     /** Returns whether the send is part of the transaction. */
     static boolean includesSend(ServerSession session, @Nullable Transaction tx) {
-        return tx != null && !(session instanceof ServerSessionImpl known && (boolean) AUTO_COMMIT_SENDS.get(known));
+        return tx != null && !(session instanceof CommitMode mode && mode.commitsEachSend());
     }
 
     /**
@@ -32,5 +26,10 @@ public final class SendTransaction {
         if (tx != null && includesSend(session, tx)) {
             tx.markAsRollbackOnly(rejection);
         }
+    }
+
+    /** Implemented by sessions, because Artemis shows this setting only to subclasses. */
+    public interface CommitMode {
+        boolean commitsEachSend();
     }
 }

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage.paging;
 
-import io.quorummq.core.artemis.extension.PrivateField;
-import java.lang.invoke.VarHandle;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -19,9 +18,6 @@ import org.jspecify.annotations.Nullable;
  * messages in the {@link PageCache} use memory. {@link Page} is final and offers no way to supply the list.
  */
 public final class LazyMessageList implements LinkedList<PagedMessage> {
-    private static final VarHandle MESSAGES = PrivateField.of(Page.class, "messages", LinkedList.class);
-    private static final VarHandle MESSAGE_COUNT = PrivateField.of(Page.class, "numberOfMessages", int.class);
-
     private final Supplier<PageContent> content;
 
     private LazyMessageList(Supplier<PageContent> content) {
@@ -32,14 +28,14 @@ public final class LazyMessageList implements LinkedList<PagedMessage> {
      * Makes a new page object take its messages from the given content, which is not requested until they are needed.
      */
     public static void install(Page page, Supplier<PageContent> content) {
-        MESSAGES.setVolatile(page, new LazyMessageList(content));
+        ArtemisFields.PAGE_MESSAGES.setVolatile(page, new LazyMessageList(content));
     }
 
     /** Sets the message count of a page object, which Artemis would otherwise determine by reading all messages. */
     public static void initializeCount(Page page, PageContent content) {
         var count = content.count();
         if (count > 0) {
-            var unused = MESSAGE_COUNT.compareAndSet(page, 0, count);
+            var unused = ArtemisFields.PAGE_MESSAGE_COUNT.compareAndSet(page, 0, count);
         }
     }
 

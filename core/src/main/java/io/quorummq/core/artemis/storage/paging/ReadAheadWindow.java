@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage.paging;
 
-import io.quorummq.core.artemis.extension.PrivateField;
-import java.lang.invoke.VarHandle;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.impl.QueueImpl;
 import org.apache.activemq.artemis.utils.SizeAwareMetric;
@@ -12,12 +11,6 @@ import org.apache.activemq.artemis.utils.SizeAwareMetric;
  * counters, so no way of removing a message can leak budget. The budget's lock guards the mutable state; nothing here locks the queue.
  */
 final class ReadAheadWindow {
-    /**
-     * The size of the waiting messages. Unlike the queue's public counters, it includes messages that were read but not
-     * yet added to its list.
-     */
-    private static final VarHandle WAITING = PrivateField.of(QueueImpl.class, "queueMemorySize", SizeAwareMetric.class);
-
     private final Queue queue;
 
     /** How many references the budget's total includes for this queue. */
@@ -50,7 +43,7 @@ final class ReadAheadWindow {
 
     /** Returns the count and size of the messages that no consumer has taken yet. */
     SizeAwareMetric waiting() {
-        return (SizeAwareMetric) WAITING.get((QueueImpl) queue);
+        return (SizeAwareMetric) ArtemisFields.QUEUE_MEMORY_SIZE.get((QueueImpl) queue);
     }
 
     /** Returns the number of messages that are waiting, prefetched or not yet acknowledged, plus any overhead. */

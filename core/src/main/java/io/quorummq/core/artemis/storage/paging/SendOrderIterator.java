@@ -1,9 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage.paging;
 
-import io.quorummq.core.artemis.extension.PrivateField;
-import java.lang.invoke.VarHandle;
-import java.util.Arrays;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Queue;
@@ -11,7 +9,6 @@ import org.apache.activemq.artemis.core.paging.PagedMessage;
 import org.apache.activemq.artemis.core.paging.cursor.PageIterator;
 import org.apache.activemq.artemis.core.paging.cursor.PageSubscription;
 import org.apache.activemq.artemis.core.paging.cursor.PagedReference;
-import org.apache.activemq.artemis.core.paging.cursor.impl.PageSubscriptionImpl;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,20 +18,6 @@ import org.jspecify.annotations.Nullable;
  * open transactions and returns to them after their commit: a message that it is reading during that commit would overtake them.
  */
 public final class SendOrderIterator implements PageIterator {
-    private static final Class<?> CURSOR = Arrays.stream(PageSubscriptionImpl.class.getDeclaredClasses())
-            .filter(PageIterator.class::isAssignableFrom)
-            .findFirst()
-            .orElseThrow();
-
-    /** The message that {@code tryNext} has found. */
-    private static final VarHandle FOUND = PrivateField.of(CURSOR, "cachedNext", PagedReference.class);
-
-    /**
-     * The skipped messages whose transactions have since been committed. The collection is a list and serves as its own
-     * lock.
-     */
-    private static final VarHandle SKIPPED = PrivateField.of(CURSOR, "redeliveries", Queue.class);
-
     private static final Comparator<PagedReference> PAGE_ORDER = Comparator.comparing(
             PagedReference::getPagedMessage,
             Comparator.comparingLong(PagedMessage::getPageNumber).thenComparingInt(PagedMessage::getMessageNumber));
@@ -46,7 +29,7 @@ public final class SendOrderIterator implements PageIterator {
     @SuppressWarnings("unchecked") // The cast matches the field's declaration in Artemis.
     private SendOrderIterator(PageIterator cursor, HeldPagedMessages sends) {
         this.cursor = cursor;
-        this.skipped = (List<PagedReference>) (Queue<PagedReference>) SKIPPED.get(cursor);
+        this.skipped = (List<PagedReference>) (Queue<PagedReference>) ArtemisFields.PAGE_ITERATOR_SKIPPED.get(cursor);
         this.sends = sends;
     }
 
@@ -56,7 +39,8 @@ public final class SendOrderIterator implements PageIterator {
      */
     public static PageIterator open(PageSubscription pages) {
         var cursor = pages.iterator();
-        return CURSOR.isInstance(cursor) && pages.getPagingStore() instanceof HeldPagedMessages.Source store
+        return ArtemisFields.PAGE_ITERATOR.isInstance(cursor)
+                        && pages.getPagingStore() instanceof HeldPagedMessages.Source store
                 ? new SendOrderIterator(cursor, store.pagedSends())
                 : cursor;
     }
@@ -87,7 +71,7 @@ public final class SendOrderIterator implements PageIterator {
     }
 
     private @Nullable PagedReference found() {
-        return (PagedReference) FOUND.getVolatile(cursor);
+        return (PagedReference) ArtemisFields.PAGE_ITERATOR_NEXT.getVolatile(cursor);
     }
 
     /**
@@ -104,7 +88,7 @@ public final class SendOrderIterator implements PageIterator {
             }
             if (earlier > 0) {
                 skipped.add(earlier, next);
-                FOUND.setVolatile(cursor, (PagedReference) null);
+                ArtemisFields.PAGE_ITERATOR_NEXT.setVolatile(cursor, (PagedReference) null);
             }
             return earlier > 0;
         }

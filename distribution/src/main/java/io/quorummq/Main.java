@@ -34,7 +34,7 @@ import io.quorummq.cli.topic.TopicCommand;
 import io.quorummq.cluster.PeerConnector;
 import io.quorummq.cmqclient.LoginOptions;
 import io.quorummq.control.protocol.ClusterClient;
-import io.quorummq.replication.identity.RetrySleeper;
+import io.quorummq.core.thread.Poller;
 import io.quorummq.torture.TortureCommand;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
@@ -94,8 +94,8 @@ public final class Main {
         all.put("connections", () -> new ConnectionsCommand(cmq()));
         all.put("definitions", () -> new DefinitionsCommand(cmq(), connector(), System.in, RANDOM));
         all.put("credential", () -> new CredentialCommand(connector(), RANDOM));
-        all.put("cluster", () -> new ClusterCommand(connector(), CLOCK, RANDOM, RetrySleeper.real(), System::nanoTime));
-        all.put("shard", () -> new ShardCommand(connector(), RetrySleeper.real()));
+        all.put("cluster", () -> new ClusterCommand(connector(), CLOCK, RANDOM, Poller.SYSTEM));
+        all.put("shard", () -> new ShardCommand(connector(), Poller.SYSTEM));
         all.put("config", () -> new ConfigCommand(connector(), ConfirmationPrompt.ofTerminal()));
         if (hasLoadTools()) {
             all.put("bench", () -> new BenchCommand(login(), CLOCK, RANDOM));

@@ -21,9 +21,9 @@ import io.quorummq.cluster.PeerConnector;
 import io.quorummq.cmqclient.ResponseRow;
 import io.quorummq.config.Port;
 import io.quorummq.core.json.Json;
+import io.quorummq.core.thread.Poller;
 import io.quorummq.localcluster.NodeCommandResult;
 import io.quorummq.queues.TestNode;
-import io.quorummq.replication.identity.RetrySleeper;
 import jakarta.jms.JMSContext;
 import java.io.ByteArrayInputStream;
 import java.io.OutputStream;
@@ -42,23 +42,24 @@ import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 record CliRunner(TestNode node, Terminal terminal, ConfirmationPrompt consent, byte[] input) {
     /** Creates a runner that behaves like a script: output is piped, and prompts are not answered. */
     CliRunner(TestNode node) {
-        this(node, new Terminal(false, RetrySleeper.real()), question -> Optional.empty(), new byte[0]);
+        this(node, new Terminal(false, Poller.SYSTEM), question -> Optional.empty(), new byte[0]);
     }
 
     CliRunner atTerminal(boolean answer) {
-        return new CliRunner(node, new Terminal(true, terminal.pause()), question -> Optional.of(answer), input);
+        return new CliRunner(node, new Terminal(true, terminal.poller()), question -> Optional.of(answer), input);
     }
 
     /** Returns a copy that runs the given action the first time a command waits. */
     CliRunner onFirstWait(Runnable event) {
         var isDone = new AtomicBoolean();
-        RetrySleeper pause = time -> {
+        Poller.Sleeper pause = time -> {
             if (!isDone.getAndSet(true)) {
                 event.run();
             }
-            terminal.pause().sleep(time);
+            terminal.poller().sleep(time);
         };
-        return new CliRunner(node, new Terminal(terminal.isPresent(), pause), consent, input);
+        return new CliRunner(
+                node, new Terminal(terminal.isPresent(), new Poller(System::nanoTime, pause)), consent, input);
     }
 
     CliRunner withInput(String text) {

@@ -24,8 +24,8 @@ import io.quorummq.cli.topic.TopicCommand;
 import io.quorummq.cluster.PeerConnector;
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqErrorResponseException;
+import io.quorummq.core.thread.Poller;
 import io.quorummq.queues.MatrixAction.ExpectedOutcome;
-import io.quorummq.replication.identity.RetrySleeper;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -70,7 +70,7 @@ final class SimulatedOperator {
         all.put("topic", () -> new TopicCommand(commands()));
         all.put("trace", () -> new TraceCommand(commands()));
         all.put("tenant", () -> new TenantCommand(commands()));
-        all.put("shard", () -> new ShardCommand(new PeerConnector(), RetrySleeper.real()));
+        all.put("shard", () -> new ShardCommand(new PeerConnector(), Poller.SYSTEM));
         all.put("connections", () -> new ConnectionsCommand(commands()));
         all.put(
                 "definitions",
@@ -78,9 +78,7 @@ final class SimulatedOperator {
         all.put("subscription", () -> new SubscriptionCommand(commands()));
         all.put("publish", () -> new PublishCommand(commands(), InputStream.nullInputStream()));
         all.put("credential", () -> new CredentialCommand(new PeerConnector(), random));
-        all.put(
-                "cluster",
-                () -> new ClusterCommand(new PeerConnector(), node, random, RetrySleeper.real(), System::nanoTime));
+        all.put("cluster", () -> new ClusterCommand(new PeerConnector(), node, random, Poller.SYSTEM));
         all.put("config", () -> new ConfigCommand(new PeerConnector(), question -> Optional.empty()));
         all.put("backup", () -> new BackupCommand(new PeerConnector()));
         return RootCommand.commandLine(words, all)

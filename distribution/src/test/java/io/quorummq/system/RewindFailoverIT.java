@@ -8,9 +8,9 @@ import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqReply;
 import io.quorummq.cmqclient.ReceivedMessage;
 import io.quorummq.config.Port;
+import io.quorummq.core.thread.Poller;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.openwire.ClassicClient;
-import io.quorummq.replication.identity.RetrySleeper;
 import io.quorummq.testing.TestSeed;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
@@ -152,7 +152,7 @@ final class RewindFailoverIT {
         try (var cmq = cluster.cmq(leader)) {
             cmq.queueAttributes(QUEUE).join();
             var answered = rewind(cmq).handle((reply, failure) -> failure == null);
-            RetrySleeper.real().sleep(after);
+            Poller.SYSTEM.sleep(after);
             leader.kill();
             heal();
             LOG.error("killed {} after asking for a rewind; answered: {}", after, answered.join());

@@ -8,8 +8,8 @@ import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqClientSettings;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialFile;
+import io.quorummq.core.thread.Poller;
 import io.quorummq.localcluster.NodeProcess;
-import io.quorummq.replication.identity.RetrySleeper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -121,7 +121,7 @@ final class RunningNode implements AutoCloseable {
     /** Suspends the process for the given time, as if its machine had been suspended. */
     void pause(Duration time) throws IOException, InterruptedException {
         process.pause();
-        RetrySleeper.real().sleep(time);
+        Poller.SYSTEM.sleep(time);
         process.resume();
     }
 

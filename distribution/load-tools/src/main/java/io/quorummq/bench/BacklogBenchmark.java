@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.bench;
 
+import io.quorummq.core.thread.Poller;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.probe.DirectorySize;
 import io.quorummq.probe.JavaHeap;
-import io.quorummq.replication.identity.RetrySleeper;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -102,13 +102,10 @@ final class BacklogBenchmark {
 
     /** The broker recounts paged messages in the background after a start. */
     private static void awaitCount(BenchBacklog backlog, long messages) throws Exception {
-        var begun = System.nanoTime();
-        for (var count = backlog.count(); count != messages; count = backlog.count()) {
-            if (since(begun).compareTo(WAIT_MAX) > 0) {
-                throw new IOException("%d s after its restart, the node counts %d messages, but %d were confirmed"
-                        .formatted(WAIT_MAX.toSeconds(), count, messages));
-            }
-            RetrySleeper.real().sleep(POLL);
+        long count = Poller.SYSTEM.poll(WAIT_MAX, POLL, backlog::count, counted -> counted == messages);
+        if (count != messages) {
+            throw new IOException("%d s after its restart, the node counts %d messages, but %d were confirmed"
+                    .formatted(WAIT_MAX.toSeconds(), count, messages));
         }
     }
 

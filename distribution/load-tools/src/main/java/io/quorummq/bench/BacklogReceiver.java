@@ -3,8 +3,8 @@ package io.quorummq.bench;
 
 import io.quorummq.config.Port;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.thread.Poller;
 import io.quorummq.localcluster.LocalNode;
-import io.quorummq.replication.identity.RetrySleeper;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -63,7 +63,7 @@ final class BacklogReceiver {
                 }
                 lastFailure = FailureFormatter.text(e);
             }
-            RetrySleeper.real().sleep(RETRY_PAUSE);
+            Poller.SYSTEM.sleep(RETRY_PAUSE);
         }
         throw new IOException("queue %s delivered no message for %d s; last failure: %s"
                 .formatted(queue, WAIT_MAX.toSeconds(), lastFailure));
@@ -90,7 +90,7 @@ final class BacklogReceiver {
                 var before = ledger.balance().received();
                 // The broker is asked before the pause, so that a surplus message in transit is still recorded.
                 var isDone = before >= ledger.balance().sent() && areEmpty.call();
-                RetrySleeper.real().sleep(POLL);
+                Poller.SYSTEM.sleep(POLL);
                 var now = ledger.balance();
                 var cause = failure.get();
                 if (cause != null) {

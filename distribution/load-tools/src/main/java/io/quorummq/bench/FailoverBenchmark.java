@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.bench;
 
+import io.quorummq.core.thread.Poller;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.probe.JavaHeap;
 import io.quorummq.probe.SendProbe;
-import io.quorummq.replication.identity.RetrySleeper;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -128,14 +128,11 @@ final class FailoverBenchmark {
 
     /** A node that is still in its warm-up would take longer to become the leader, whatever it stores. */
     private void settle(LocalCluster cluster) throws IOException, InterruptedException {
-        RetrySleeper.real().sleep(settings.settle());
+        Poller.SYSTEM.sleep(settings.settle());
         var begun = System.nanoTime();
         for (var node : cluster.nodes()) {
-            while (node.isWarmingUp()) {
-                if (System.nanoTime() - begun > WAIT_MAX.toNanos()) {
-                    throw new IOException(node + " is still warming up after " + WAIT_MAX.toSeconds() + " s");
-                }
-                RetrySleeper.real().sleep(POLL);
+            if (!Poller.SYSTEM.until(WAIT_MAX.minus(Poller.SYSTEM.since(begun)), POLL, () -> !node.isWarmingUp())) {
+                throw new IOException(node + " is still warming up after " + WAIT_MAX.toSeconds() + " s");
             }
         }
     }

@@ -6,8 +6,8 @@ import io.quorummq.cmqclient.CmqErrorResponseException;
 import io.quorummq.cmqclient.QueueEntry;
 import io.quorummq.cmqclient.ReceivedMessage;
 import io.quorummq.core.CmqError;
+import io.quorummq.core.thread.Poller;
 import io.quorummq.core.thread.Threads;
-import io.quorummq.replication.identity.RetrySleeper;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -128,17 +128,11 @@ final class ManyQueues {
     }
 
     private static <T> T call(Supplier<CompletableFuture<T>> action) throws InterruptedException {
-        var begun = System.nanoTime();
-        while (true) {
-            try {
-                return action.get().join();
-            } catch (CompletionException e) {
-                if (!CmqErrorResponseException.isTransient(e) || System.nanoTime() - begun > CALL_MAX.toNanos()) {
-                    throw e;
-                }
-            }
-            RetrySleeper.real().sleep(RETRY_PAUSE);
-        }
+        return Poller.SYSTEM.retry(
+                CALL_MAX,
+                RETRY_PAUSE,
+                () -> action.get().join(),
+                e -> e instanceof CompletionException failure && CmqErrorResponseException.isTransient(failure));
     }
 
     private static void inParallel(List<String> queues, QueueTask task) throws Exception {

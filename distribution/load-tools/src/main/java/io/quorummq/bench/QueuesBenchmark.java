@@ -2,12 +2,12 @@
 package io.quorummq.bench;
 
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.thread.Poller;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.LocalNode;
 import io.quorummq.localcluster.NodeMetrics;
 import io.quorummq.probe.JavaHeap;
 import io.quorummq.replication.ReplicationSettings;
-import io.quorummq.replication.identity.RetrySleeper;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,15 +82,18 @@ final class QueuesBenchmark {
 
     /** Waits until no shard is above the threshold, and then keeps the shards as they are. */
     private void awaitSplits(LocalCluster cluster) throws IOException, InterruptedException {
-        var begun = System.nanoTime();
-        for (var counts = queuesByShard(cluster); !isSpread(counts); counts = queuesByShard(cluster)) {
-            if (System.nanoTime() - begun > WAIT_MAX.toNanos()) {
-                throw new IOException("after " + WAIT_MAX.toSeconds() + " s the shards still have " + counts
-                        + " queues; automatic splits: "
-                        + cluster.placement().snapshot().status().autoSplit());
-            }
-            cluster.requireAlive();
-            RetrySleeper.real().sleep(POLL);
+        var counts = Poller.SYSTEM.poll(
+                WAIT_MAX,
+                POLL,
+                () -> {
+                    cluster.requireAlive();
+                    return queuesByShard(cluster);
+                },
+                this::isSpread);
+        if (!isSpread(counts)) {
+            throw new IOException("after " + WAIT_MAX.toSeconds() + " s the shards still have " + counts
+                    + " queues; automatic splits: "
+                    + cluster.placement().snapshot().status().autoSplit());
         }
         cluster.shards().endAutomaticSplits();
         cluster.awaitHealthy(WAIT_MAX);

@@ -4,10 +4,10 @@ package io.quorummq.probe;
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.config.Port;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.thread.Poller;
 import io.quorummq.core.thread.Threads;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.LocalNode;
-import io.quorummq.replication.identity.RetrySleeper;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -90,12 +90,9 @@ public final class SendProbe implements AutoCloseable {
     /** Waits until every producer has had a send confirmed that began after this call. */
     public void awaitService(Duration max) throws InterruptedException, TimeoutException {
         var since = System.nanoTime();
-        while (!producers.stream().allMatch(gaps -> gaps.isServedSince(since))) {
-            if (System.nanoTime() - since > max.toNanos()) {
-                throw new TimeoutException("tenant %s could not send for %d s; last failure: %s"
-                        .formatted(login.tenant(), max.toSeconds(), lastFailure));
-            }
-            RetrySleeper.real().sleep(PAUSE);
+        if (!Poller.SYSTEM.until(max, PAUSE, () -> producers.stream().allMatch(gaps -> gaps.isServedSince(since)))) {
+            throw new TimeoutException("tenant %s could not send for %d s; last failure: %s"
+                    .formatted(login.tenant(), max.toSeconds(), lastFailure));
         }
     }
 

@@ -2,9 +2,9 @@
 package io.quorummq.torture;
 
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.thread.Poller;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.LocalNode;
-import io.quorummq.replication.identity.RetrySleeper;
 import io.quorummq.torture.fault.Fault;
 import io.quorummq.torture.fault.FaultContext;
 import io.quorummq.torture.fault.FaultFailure;
@@ -30,7 +30,7 @@ final class ClusterUnderTest implements FaultContext {
     private final boolean allowsLongOutages;
     private final Consumer<String> notes;
     private final LongSupplier nanoTime;
-    private final RetrySleeper pause = RetrySleeper.real();
+    private final Poller poller = Poller.SYSTEM;
     private volatile String fault = "";
     private volatile int shard;
     private volatile long brokenAt;
@@ -212,7 +212,7 @@ final class ClusterUnderTest implements FaultContext {
 
     @Override
     public void pause(Duration time) throws InterruptedException {
-        pause.sleep(time);
+        poller.sleep(time);
     }
 
     @Override

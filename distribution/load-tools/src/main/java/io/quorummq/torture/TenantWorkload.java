@@ -2,7 +2,7 @@
 package io.quorummq.torture;
 
 import io.quorummq.core.credential.Credential;
-import io.quorummq.replication.identity.RetrySleeper;
+import io.quorummq.core.thread.Poller;
 import io.quorummq.torture.fault.FaultFailure;
 import io.quorummq.torture.history.ClientHistory;
 import io.quorummq.torture.history.GroupHistory;
@@ -68,7 +68,7 @@ final class TenantWorkload implements AutoCloseable {
         var own = new ClientHistory(nanoTime);
         try (var brief = loads.create(own, settings.withDelaysTo(1))) {
             brief.start();
-            RetrySleeper.real().sleep(time);
+            Poller.SYSTEM.sleep(time);
             brief.stopSending();
             brief.drain(DRAIN_MAX);
         }

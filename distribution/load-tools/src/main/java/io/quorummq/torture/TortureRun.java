@@ -4,13 +4,13 @@ package io.quorummq.torture;
 import io.quorummq.config.InstallationDirectory;
 import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.control.protocol.VerifyReport;
+import io.quorummq.core.thread.Poller;
 import io.quorummq.localcluster.ClusterFailure;
 import io.quorummq.localcluster.ClusterSettings;
 import io.quorummq.localcluster.FaultPrerequisite;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.LocalNode;
 import io.quorummq.localcluster.PlacementSnapshot;
-import io.quorummq.replication.identity.RetrySleeper;
 import io.quorummq.torture.fault.Fault;
 import io.quorummq.torture.fault.FaultFailure;
 import io.quorummq.torture.load.LoadFailure;
@@ -241,9 +241,9 @@ public final class TortureRun {
 
     private void start(Workloads workloads) throws Exception {
         workloads.inParallel(TenantWorkload::start);
-        RetrySleeper.real().sleep(BEGINNING);
+        Poller.SYSTEM.sleep(BEGINNING);
         var before = workloads.sum(TortureLoad::messages);
-        RetrySleeper.real().sleep(WARM_UP);
+        Poller.SYSTEM.sleep(WARM_UP);
         print("%d messages per second are acknowledged"
                 .formatted((workloads.sum(TortureLoad::messages) - before) / WARM_UP.toSeconds()));
     }
@@ -313,12 +313,11 @@ public final class TortureRun {
                 ? measured.highestFor(
                         cluster.nodes().stream().map(LocalNode::label).toList())
                 : measured;
-        var end = nanoTime.getAsLong() + DISK_BACK_MAX.toNanos();
-        var now = ResourceBaseline.of(cluster.nodes());
-        while (!baseline.excess(now, cluster.shardCount()).isEmpty() && nanoTime.getAsLong() < end) {
-            RetrySleeper.real().sleep(POLL);
-            now = ResourceBaseline.of(cluster.nodes());
-        }
+        var now = Poller.SYSTEM.poll(
+                DISK_BACK_MAX,
+                POLL,
+                () -> ResourceBaseline.of(cluster.nodes()),
+                used -> baseline.excess(used, cluster.shardCount()).isEmpty());
         var excess = baseline.excess(now, cluster.shardCount());
         print("drained: " + now);
         excess.forEach(what -> print("FAILED: " + what));

@@ -12,13 +12,13 @@ import io.quorummq.config.InstallationDirectory;
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.PortSettings;
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.thread.Poller;
 import io.quorummq.replication.identity.BootstrapToken;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.identity.FormationService;
 import io.quorummq.replication.identity.IdentityFiles;
 import io.quorummq.replication.identity.IdentityResolver;
 import io.quorummq.replication.identity.MemberIdentity;
-import io.quorummq.replication.identity.RetrySleeper;
 import io.quorummq.replication.peer.GrpcPeerClient;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.PeerPort;
@@ -109,8 +109,7 @@ final class FormationOverTlsTest {
         var calls =
                 new GrpcPeerClient(cluster.clusterId(), TlsFiles.in(home.tls()).orElseThrow(), threads);
         closeAfterTest(calls);
-        return new IdentityResolver(
-                        cluster, new IdentityFiles(home.data()), calls, RetrySleeper.real(), new SecureRandom())
+        return new IdentityResolver(cluster, new IdentityFiles(home.data()), calls, Poller.SYSTEM, new SecureRandom())
                 .identify();
     }
 

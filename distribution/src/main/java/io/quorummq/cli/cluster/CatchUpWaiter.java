@@ -10,11 +10,10 @@ import io.quorummq.control.protocol.ClusterException;
 import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
 import io.quorummq.control.protocol.ClusterStatus.ShardStatus;
-import io.quorummq.replication.identity.RetrySleeper;
+import io.quorummq.core.thread.Poller;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 
 /** Waits until an admitted node has caught up and become a voting member, and prints its progress. */
 final class CatchUpWaiter {
@@ -22,37 +21,29 @@ final class CatchUpWaiter {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
 
     private final ClusterClient client;
-    private final RetrySleeper pause;
-    private final LongSupplier nanoTime;
+    private final Poller poller;
     private final PrintWriter out;
+    private String printed = "";
 
-    CatchUpWaiter(ClusterClient client, RetrySleeper pause, LongSupplier nanoTime, PrintWriter out) {
+    CatchUpWaiter(ClusterClient client, Poller poller, PrintWriter out) {
         this.client = client;
-        this.pause = pause;
-        this.nanoTime = nanoTime;
+        this.poller = poller;
         this.out = out;
     }
 
     /** Returns whether the node caught up within the time limit. */
     boolean await(AdmissionResponse admitted, Duration limit) throws InterruptedException {
-        var begun = nanoTime.getAsLong();
-        var told = "";
-        while (true) {
+        return poller.until(limit, PAUSE, () -> {
             var line = progress(admitted);
             if (line.isEmpty()) {
                 out.println(admitted.node() + " has caught up");
-                return true;
-            }
-            if (!line.equals(told)) {
+            } else if (!line.equals(printed)) {
                 out.println(admitted.node() + ": " + line);
                 out.flush();
-                told = line;
+                printed = line;
             }
-            if (nanoTime.getAsLong() - begun >= limit.toNanos()) {
-                return false;
-            }
-            pause.sleep(PAUSE);
-        }
+            return line.isEmpty();
+        });
     }
 
     /** Returns a progress description, or an empty string once the node has caught up. */

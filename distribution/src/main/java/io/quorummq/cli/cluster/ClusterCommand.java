@@ -34,8 +34,8 @@ import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.control.protocol.PlacementStatus;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.json.Json;
+import io.quorummq.core.thread.Poller;
 import io.quorummq.replication.identity.ClusterConfiguration;
-import io.quorummq.replication.identity.RetrySleeper;
 import io.quorummq.replication.peer.NodeAddress;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -44,7 +44,6 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -75,8 +74,7 @@ public final class ClusterCommand implements Runnable {
     private final ClusterConnector connector;
     private final InstantSource clock;
     private final SecureRandom random;
-    private final RetrySleeper pause;
-    private final LongSupplier nanoTime;
+    private final Poller poller;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -85,19 +83,12 @@ public final class ClusterCommand implements Runnable {
      * Creates the command, which reaches the cluster through the given connector.
      *
      * @param random generates the keys for certificates, which are valid from the clock's current time
-     * @param nanoTime a monotonic clock in nanoseconds
      */
-    public ClusterCommand(
-            ClusterConnector connector,
-            InstantSource clock,
-            SecureRandom random,
-            RetrySleeper pause,
-            LongSupplier nanoTime) {
+    public ClusterCommand(ClusterConnector connector, InstantSource clock, SecureRandom random, Poller poller) {
         this.connector = connector;
         this.clock = clock;
         this.random = random;
-        this.pause = pause;
-        this.nanoTime = nanoTime;
+        this.poller = poller;
     }
 
     @Override
@@ -187,7 +178,7 @@ public final class ClusterCommand implements Runnable {
             throws InterruptedException {
         try (var session = connector.open(home.home())) {
             var placement = isWaiting
-                    ? new PlacementWaiter(session.client(), pause, nanoTime, isJson ? err() : out())
+                    ? new PlacementWaiter(session.client(), poller, isJson ? err() : out())
                             .awaitSettled(Duration.ofSeconds(seconds))
                     : session.client().call(Call.of(AdminCommands.PLAN));
             if (isJson) {
@@ -266,7 +257,7 @@ public final class ClusterCommand implements Runnable {
             if (isDetached) {
                 return 0;
             }
-            var failure = new PlacementWaiter(session.client(), pause, nanoTime, out()).awaitDrained(label);
+            var failure = new PlacementWaiter(session.client(), poller, out()).awaitDrained(label);
             if (failure.isPresent()) {
                 return fail(failure.get());
             }
@@ -388,7 +379,7 @@ public final class ClusterCommand implements Runnable {
             var admitted = admit(home.home(), session, request, node);
             out().println("Admitted " + label + " as member " + admitted.member());
             printStartInstructions(label, bundle);
-            var wait = new CatchUpWaiter(session.client(), pause, nanoTime, out());
+            var wait = new CatchUpWaiter(session.client(), poller, out());
             if (wait.await(admitted, Duration.ofSeconds(seconds))) {
                 return 0;
             }

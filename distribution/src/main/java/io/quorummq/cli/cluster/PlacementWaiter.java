@@ -8,13 +8,12 @@ import io.quorummq.control.protocol.ClusterClient;
 import io.quorummq.control.protocol.ClusterException;
 import io.quorummq.control.protocol.PlacementStatus;
 import io.quorummq.control.protocol.PlacementStatus.NodeEntry;
-import io.quorummq.replication.identity.RetrySleeper;
+import io.quorummq.core.thread.Poller;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 
 /** Waits for the planner and prints its progress. The moves do not depend on this process. */
 final class PlacementWaiter {
@@ -30,35 +29,33 @@ final class PlacementWaiter {
     private static final int PERCENT_STEP = 10;
 
     private final ClusterClient client;
-    private final RetrySleeper pause;
-    private final LongSupplier nanoTime;
+    private final Poller poller;
     private final PrintWriter out;
     private List<String> printed = List.of();
 
-    PlacementWaiter(ClusterClient client, RetrySleeper pause, LongSupplier nanoTime, PrintWriter out) {
+    PlacementWaiter(ClusterClient client, Poller poller, PrintWriter out) {
         this.client = client;
-        this.pause = pause;
-        this.nanoTime = nanoTime;
+        this.poller = poller;
         this.out = out;
     }
 
     /** Returns the first placement that is settled, or the last one that was seen within the time limit. */
     PlacementStatus awaitSettled(Duration limit) throws InterruptedException {
-        var begun = nanoTime.getAsLong();
+        var begun = poller.nanoTicker().getAsLong();
         while (true) {
-            var left = limit.minus(since(begun));
+            var left = limit.minus(poller.since(begun));
             var placement = poll(left.compareTo(OUTAGE_MAX) < 0 ? left : OUTAGE_MAX);
-            if (placement.isSettled() || since(begun).compareTo(limit) >= 0) {
+            if (placement.isSettled() || poller.since(begun).compareTo(limit) >= 0) {
                 return placement;
             }
             printChanges(progress(placement));
-            pause.sleep(POLL_PERIOD);
+            poller.sleep(POLL_PERIOD);
         }
     }
 
     /** Waits until the node has no data shards and leads no shard, or returns why that does not happen. */
     Optional<String> awaitDrained(String label) throws InterruptedException {
-        var lastActive = nanoTime.getAsLong();
+        var lastActive = poller.nanoTicker().getAsLong();
         var wasDraining = false;
         while (true) {
             var placement = poll(OUTAGE_MAX);
@@ -76,31 +73,29 @@ final class PlacementWaiter {
             lines.addAll(progress(placement));
             printChanges(lines);
             if (isActive(placement)) {
-                lastActive = nanoTime.getAsLong();
+                lastActive = poller.nanoTicker().getAsLong();
             }
             var blockers = blockers(placement);
-            if (since(lastActive).compareTo(blockers.isEmpty() ? IDLE_MAX : BLOCKED_MAX) >= 0) {
+            if (poller.since(lastActive).compareTo(blockers.isEmpty() ? IDLE_MAX : BLOCKED_MAX) >= 0) {
                 return Optional.of("the drain of " + label + " is making no progress"
                         + (blockers.isEmpty() ? "" : " (" + String.join("; ", blockers) + ")")
                         + "; it stays in effect until you run 'quorummq cluster drain " + label + " --cancel'");
             }
-            pause.sleep(POLL_PERIOD);
+            poller.sleep(POLL_PERIOD);
         }
     }
 
     private PlacementStatus poll(Duration outageMax) throws InterruptedException {
-        var begun = nanoTime.getAsLong();
-        while (true) {
-            try {
-                return client.call(Call.of(AdminCommands.PLAN).withTimeout(RESPONSE_MAX));
-            } catch (ClusterException e) {
-                if (since(begun).compareTo(outageMax) >= 0) {
-                    throw e;
-                }
-                printChanges(List.of("status unavailable, retrying: " + e.getMessage()));
-            }
-            pause.sleep(POLL_PERIOD);
-        }
+        return poller.retry(
+                outageMax,
+                POLL_PERIOD,
+                () -> client.call(Call.of(AdminCommands.PLAN).withTimeout(RESPONSE_MAX)),
+                e -> {
+                    if (e instanceof ClusterException) {
+                        printChanges(List.of("status unavailable, retrying: " + e.getMessage()));
+                    }
+                    return e instanceof ClusterException;
+                });
     }
 
     private static boolean isDrained(NodeEntry node, PlacementStatus placement) {
@@ -145,9 +140,5 @@ final class PlacementWaiter {
         lines.stream().filter(line -> !printed.contains(line)).forEach(out::println);
         out.flush();
         printed = lines;
-    }
-
-    private Duration since(long nanos) {
-        return Duration.ofNanos(nanoTime.getAsLong() - nanos);
     }
 }

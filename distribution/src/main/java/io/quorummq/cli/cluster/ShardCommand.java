@@ -15,7 +15,7 @@ import io.quorummq.control.protocol.ShardListing;
 import io.quorummq.control.protocol.SplitStep;
 import io.quorummq.core.tenant.NameRange;
 import io.quorummq.core.tenant.TenantName;
-import io.quorummq.replication.identity.RetrySleeper;
+import io.quorummq.core.thread.Poller;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,14 +41,14 @@ public final class ShardCommand implements Runnable {
     private static final int TENANTS_SHOWN_MAX = 8;
 
     private final ClusterConnector connector;
-    private final RetrySleeper pause;
+    private final Poller poller;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    public ShardCommand(ClusterConnector connector, RetrySleeper pause) {
+    public ShardCommand(ClusterConnector connector, Poller poller) {
         this.connector = connector;
-        this.pause = pause;
+        this.poller = poller;
     }
 
     @Override
@@ -204,12 +204,12 @@ public final class ShardCommand implements Runnable {
         try (var session = connector.open(home.home())) {
             var added = session.client().call(Call.of(AdminCommands.SHARD_ADD)).shard();
             spec.commandLine().getOut().println("Added shard " + added);
-            for (var polls = ELECTION_MAX.dividedBy(POLL_PERIOD); polls > 0; polls--) {
-                if (list(session.client()).shards().stream()
-                        .anyMatch(shard -> shard.shard() == added && shard.leader() != null)) {
-                    return 0;
-                }
-                pause.sleep(POLL_PERIOD);
+            if (poller.until(
+                    ELECTION_MAX,
+                    POLL_PERIOD,
+                    () -> list(session.client()).shards().stream()
+                            .anyMatch(shard -> shard.shard() == added && shard.leader() != null))) {
+                return 0;
             }
             spec.commandLine()
                     .getErr()
@@ -246,7 +246,7 @@ public final class ShardCommand implements Runnable {
             if (isDryRun) {
                 return 0;
             }
-            var ended = new SplitFollower(session.client(), pause, out).follow(started);
+            var ended = new SplitFollower(session.client(), poller, out).follow(started);
             if (ended.isPresent() && ended.get().step() == SplitStep.FINISHED) {
                 out.println("Tenant " + started.subject() + " is on shard " + started.target());
                 return 0;

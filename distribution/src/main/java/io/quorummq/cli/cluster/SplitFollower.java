@@ -8,14 +8,14 @@ import io.quorummq.control.protocol.ClusterException;
 import io.quorummq.control.protocol.SplitCopyReport;
 import io.quorummq.control.protocol.SplitStatus;
 import io.quorummq.control.protocol.SplitStep;
-import io.quorummq.replication.identity.RetrySleeper;
+import io.quorummq.core.thread.Poller;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Prints the progress of a shard split until it has ended. The split does not depend on this process. */
-record SplitFollower(ClusterClient client, RetrySleeper pause, PrintWriter out) {
+record SplitFollower(ClusterClient client, Poller poller, PrintWriter out) {
 
     private static final Duration POLL_PERIOD = Duration.ofMillis(200);
     private static final int FAILED_POLLS_MAX = 300;
@@ -56,7 +56,7 @@ record SplitFollower(ClusterClient client, RetrySleeper pause, PrintWriter out) 
 
     private SplitStatus poll() throws InterruptedException {
         for (var failures = 1; ; failures++) {
-            pause.sleep(POLL_PERIOD);
+            poller.sleep(POLL_PERIOD);
             try {
                 return client.call(Call.of(AdminCommands.SHARD_SPLIT_STATUS));
             } catch (ClusterException e) {

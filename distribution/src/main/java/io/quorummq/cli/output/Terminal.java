@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.output;
 
-import io.quorummq.replication.identity.RetrySleeper;
+import io.quorummq.core.thread.Poller;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.regex.Matcher;
@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  *
  * @param isPresent whether the output goes to an interactive terminal rather than to a pipe or a file
  */
-public record Terminal(boolean isPresent, RetrySleeper pause) {
+public record Terminal(boolean isPresent, Poller poller) {
     public static final String CLEAR_SCREEN = "\033[H\033[2J";
     public static final String CLEAR_LINE = "\r\033[K";
 
@@ -22,7 +22,7 @@ public record Terminal(boolean isPresent, RetrySleeper pause) {
     // The launcher selects the console implementation that is null when there is no terminal.
     @SuppressWarnings("SystemConsoleNull")
     public static Terminal ofThisProcess() {
-        return new Terminal(System.console() != null, RetrySleeper.real());
+        return new Terminal(System.console() != null, Poller.SYSTEM);
     }
 
     /**
@@ -57,7 +57,7 @@ public record Terminal(boolean isPresent, RetrySleeper pause) {
 
     public void await(Duration time) {
         try {
-            pause.sleep(time);
+            poller.sleep(time);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted", e);

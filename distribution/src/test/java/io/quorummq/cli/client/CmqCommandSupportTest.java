@@ -12,7 +12,7 @@ import io.quorummq.cli.queue.SendCommand;
 import io.quorummq.cmqclient.FakeCmqServer;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialFile;
-import io.quorummq.replication.identity.RetrySleeper;
+import io.quorummq.core.thread.Poller;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -486,7 +486,7 @@ class CmqCommandSupportTest {
                 directory,
                 InstantSource.fixed(NOON),
                 new Random(1),
-                new Terminal(isTerminal, RetrySleeper.real()));
+                new Terminal(isTerminal, Poller.SYSTEM));
         return switch (name) {
             case "queue" ->
                 new QueueCommand(commands, question -> {

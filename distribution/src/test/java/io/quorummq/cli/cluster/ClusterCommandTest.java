@@ -21,6 +21,7 @@ import io.quorummq.control.protocol.VerifyReport.ReplicaReport;
 import io.quorummq.control.protocol.VerifyReport.ShardReport;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialFile;
+import io.quorummq.core.thread.Poller;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.identity.IdentityFiles;
 import io.quorummq.replication.identity.MemberIdentity;
@@ -39,7 +40,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -408,8 +408,7 @@ final class ClusterCommandTest {
                                 nodes,
                                 InstantSource.system(),
                                 new SecureRandom(),
-                                time -> nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(time.toMillis())),
-                                nanos::get),
+                                new Poller(nanos::get, time -> nanos.addAndGet(time.toNanos()))),
                         new CredentialCommand(nodes, new SecureRandom()))
                 .setOut(new PrintWriter(out, true))
                 .setErr(new PrintWriter(err, true));

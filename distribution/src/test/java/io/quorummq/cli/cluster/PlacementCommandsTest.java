@@ -14,6 +14,7 @@ import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.control.protocol.PlacementStatus;
 import io.quorummq.control.protocol.PlacementStatus.MoveEntry;
 import io.quorummq.control.protocol.PlacementStatus.NodeEntry;
+import io.quorummq.core.thread.Poller;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.PeerRejectedException;
@@ -323,7 +324,10 @@ final class PlacementCommandsTest {
         var arguments = new ArrayList<>(List.of(("cluster " + words).split(" ", -1)));
         arguments.add("--home=" + directory);
         var command = new ClusterCommand(
-                nodes, InstantSource.system(), new SecureRandom(), time -> nanos.addAndGet(time.toNanos()), nanos::get);
+                nodes,
+                InstantSource.system(),
+                new SecureRandom(),
+                new Poller(nanos::get, time -> nanos.addAndGet(time.toNanos())));
         return RootCommand.commandLine(command)
                 .setOut(new PrintWriter(out, true))
                 .setErr(new PrintWriter(err, true))

@@ -16,6 +16,7 @@ import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.PortSettings;
 import io.quorummq.control.protocol.AdminRequests.RenewalRequest;
 import io.quorummq.control.protocol.JsonCodec;
+import io.quorummq.core.thread.Poller;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.TlsFiles;
@@ -148,7 +149,8 @@ final class CertificateRenewalHandlerTest {
                 "--home",
                 homes.get(0).directory().toString()));
         words.addAll(List.of(more));
-        var command = new ClusterCommand(nodes, InstantSource.system(), random, time -> {}, System::nanoTime);
+        var command =
+                new ClusterCommand(nodes, InstantSource.system(), random, new Poller(System::nanoTime, time -> {}));
         return RootCommand.commandLine(command)
                 .setOut(new PrintWriter(out, true))
                 .setErr(new PrintWriter(err, true))

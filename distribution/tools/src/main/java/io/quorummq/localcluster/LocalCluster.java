@@ -7,6 +7,7 @@ import io.quorummq.config.InitialCredentialProvider;
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.Port;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.thread.Poller;
 import io.quorummq.endpoints.ClusterEndpoints;
 import java.io.IOException;
 import java.net.URI;
@@ -37,6 +38,7 @@ import org.slf4j.LoggerFactory;
  * namespaces, mounts and files are cleaned up.
  */
 public final class LocalCluster implements AutoCloseable {
+    private static final Duration POLL_PERIOD = Duration.ofMillis(20);
     private static final Logger LOG = LoggerFactory.getLogger(LocalCluster.class);
     private static final String LOOPBACK = "127.0.0.1";
     private static final Duration LEADER_MAX = Duration.ofMinutes(1);
@@ -49,7 +51,7 @@ public final class LocalCluster implements AutoCloseable {
     private final ClusterSettings settings;
     private final Credential credential;
     private final SecureRandom random;
-    private final ConditionPoller waiting;
+    private final Poller poller;
     private final NodeCommands commands;
     private final LocalPlacement placement;
     private final List<NodeSlot> slots = new ArrayList<>();
@@ -69,9 +71,9 @@ public final class LocalCluster implements AutoCloseable {
         this.settings = settings;
         this.credential = InitialCredentialProvider.generate(random);
         this.random = random;
-        this.waiting = new ConditionPoller(nanoTime);
+        this.poller = new Poller(nanoTime, Poller.SYSTEM.sleeper());
         this.commands = new NodeCommands(settings, credential);
-        this.placement = new LocalPlacement(this, nanoTime);
+        this.placement = new LocalPlacement(this, poller);
     }
 
     /** Creates the instance directories and the system resources that they need, without starting any node. */
@@ -386,7 +388,8 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     private LocalNode await(Duration max, Predicate<LocalNode> isMeant, String otherwise) throws InterruptedException {
-        return waiting.untilPresent(max, () -> nodes.stream().filter(isMeant).findFirst())
+        return poller.poll(
+                        max, POLL_PERIOD, () -> nodes.stream().filter(isMeant).findFirst(), Optional::isPresent)
                 .orElseThrow(() -> failure(otherwise + " after " + max.toSeconds() + " s"));
     }
 
@@ -395,7 +398,7 @@ public final class LocalCluster implements AutoCloseable {
      * process has exited.
      */
     public void awaitHealthy(Duration max) throws InterruptedException {
-        if (!waiting.until(max, () -> !areAlive() || isHealthy())) {
+        if (!poller.until(max, POLL_PERIOD, () -> !areAlive() || isHealthy())) {
             throw failure("the cluster is not healthy after " + max.toSeconds() + " s");
         }
         if (!areAlive()) {
@@ -408,7 +411,7 @@ public final class LocalCluster implements AutoCloseable {
      * Suitable for a machine of unknown speed.
      */
     public void awaitStarted(Duration stillMax) throws InterruptedException {
-        if (!waiting.whileChanging(stillMax, this::stages, () -> !areAlive() || isHealthy())) {
+        if (!poller.whileChanging(stillMax, POLL_PERIOD, this::stages, () -> !areAlive() || isHealthy())) {
             throw failure("no node made progress for " + stillMax.toSeconds() + " s");
         }
         if (!areAlive()) {

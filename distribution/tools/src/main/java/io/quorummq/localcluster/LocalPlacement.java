@@ -8,11 +8,11 @@ import io.quorummq.control.protocol.AdminCommands;
 import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ClusterException;
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.thread.Poller;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,13 +31,13 @@ public final class LocalPlacement {
     private static final int COMMAND_ATTEMPTS_MAX = 3;
 
     private final LocalCluster cluster;
-    private final ConditionPoller waiting;
+    private final Poller poller;
     private @Nullable Connection connection;
     private volatile String lastProblem = "";
 
-    LocalPlacement(LocalCluster cluster, LongSupplier nanoTime) {
+    LocalPlacement(LocalCluster cluster, Poller poller) {
         this.cluster = cluster;
-        this.waiting = new ConditionPoller(nanoTime, POLL_PERIOD);
+        this.poller = poller;
     }
 
     /** Returns whether there are shards of which only some nodes have a replica. */
@@ -54,7 +54,7 @@ public final class LocalPlacement {
 
     /** Returns the current placement. Waits if shard 0 has no leader. */
     public PlacementSnapshot snapshot() throws InterruptedException {
-        return waiting.untilPresent(PLANNER_OUTAGE_MAX, this::trySnapshot)
+        return poller.poll(PLANNER_OUTAGE_MAX, POLL_PERIOD, this::trySnapshot, Optional::isPresent)
                 .orElseThrow(() -> new ClusterFailure("the placement is still unknown after "
                         + PLANNER_OUTAGE_MAX.toSeconds() + " s: " + lastProblem));
     }
@@ -108,10 +108,14 @@ public final class LocalPlacement {
      * draining, and until these nodes have deleted their former replicas. Fails immediately if one of them has exited.
      */
     public PlacementSnapshot awaitSettled(List<LocalNode> running) throws InterruptedException {
-        return waiting.untilPresent(SETTLING_MAX, () -> {
-                    running.forEach(LocalNode::requireAlive);
-                    return trySnapshot().filter(snapshot -> isSettled(snapshot, running));
-                })
+        return poller.poll(
+                        SETTLING_MAX,
+                        POLL_PERIOD,
+                        () -> {
+                            running.forEach(LocalNode::requireAlive);
+                            return trySnapshot().filter(snapshot -> isSettled(snapshot, running));
+                        },
+                        Optional::isPresent)
                 .orElseThrow(() -> new ClusterFailure(
                         "the placement has not settled after " + SETTLING_MAX.toSeconds() + " s: " + lastProblem));
     }

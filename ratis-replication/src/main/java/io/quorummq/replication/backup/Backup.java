@@ -4,7 +4,7 @@ package io.quorummq.replication.backup;
 import io.quorummq.core.file.OwnerOnlyFiles;
 import io.quorummq.core.file.SyncedFiles;
 import io.quorummq.core.thread.FutureFailure;
-import io.quorummq.replication.identity.RetrySleeper;
+import io.quorummq.core.thread.Poller;
 import io.quorummq.replication.store.DamageException;
 import io.quorummq.replication.store.StoreFailureException;
 import io.quorummq.replication.store.TableHash;
@@ -157,7 +157,7 @@ public final class Backup {
                 disks.add(files);
                 var remote = source.remote(shard);
                 if (remote.isPresent()) {
-                    copies.add(new RemoteShardCopy(remote.get(), files, applyTimeMax, RetrySleeper.real()));
+                    copies.add(new RemoteShardCopy(remote.get(), files, applyTimeMax, Poller.SYSTEM));
                 } else {
                     localShards.add(shard);
                     copies.add(new ReplicaCopy(source.state(shard).store(), source.log(shard), files));

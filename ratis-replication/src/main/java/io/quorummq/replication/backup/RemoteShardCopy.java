@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.backup;
 
+import io.quorummq.core.thread.Poller;
 import io.quorummq.replication.consensus.RemoteCommittedLog;
-import io.quorummq.replication.identity.RetrySleeper;
 import io.quorummq.replication.installation.SnapshotFetcher;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.store.Disk;
@@ -27,7 +27,7 @@ final class RemoteShardCopy implements ShardCopy {
 
     private final RemoteShard shard;
     private final long roundsMax;
-    private final RetrySleeper sleeper;
+    private final Poller poller;
     private final Disk disk;
     private final RemoteCommittedLog log;
     private final SnapshotFetcher snapshots;
@@ -41,9 +41,9 @@ final class RemoteShardCopy implements ShardCopy {
      *
      * @param retryTimeMax the total pause between the rounds in which all replicas are tried
      */
-    RemoteShardCopy(RemoteShard shard, Disk disk, Duration retryTimeMax, RetrySleeper sleeper) {
+    RemoteShardCopy(RemoteShard shard, Disk disk, Duration retryTimeMax, Poller poller) {
         this.shard = shard;
-        this.sleeper = sleeper;
+        this.poller = poller;
         roundsMax = 1 + retryTimeMax.dividedBy(RETRY_PAUSE);
         this.disk = disk;
         log = new RemoteCommittedLog(shard.name(), shard.peers());
@@ -84,7 +84,7 @@ final class RemoteShardCopy implements ShardCopy {
                 throw new IOException("no node sent the " + what + " of shard " + shard.name() + ": "
                         + (failures.isEmpty() ? "its leader is unknown or unreachable" : String.join("; ", failures)));
             }
-            sleeper.sleep(RETRY_PAUSE);
+            poller.sleep(RETRY_PAUSE);
         }
     }
 

@@ -2,6 +2,7 @@
 package io.quorummq.replication.identity;
 
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.thread.Poller;
 import io.quorummq.replication.identity.AdmissionLookup.AdmissionResult;
 import io.quorummq.replication.identity.PeerBroadcaster.Outcome;
 import java.time.Duration;
@@ -25,14 +26,14 @@ final class AdmissionClient {
     private final ClusterConfiguration cluster;
     private final IdentityFiles files;
     private final PeerBroadcaster others;
-    private final RetrySleeper pause;
+    private final Poller poller;
     private volatile boolean isWaiting;
 
-    AdmissionClient(ClusterConfiguration cluster, IdentityFiles files, PeerBroadcaster others, RetrySleeper pause) {
+    AdmissionClient(ClusterConfiguration cluster, IdentityFiles files, PeerBroadcaster others, Poller poller) {
         this.cluster = cluster;
         this.files = files;
         this.others = others;
-        this.pause = pause;
+        this.poller = poller;
     }
 
     /**
@@ -65,7 +66,7 @@ final class AdmissionClient {
                         unknown);
                 isWaiting = true;
             }
-            pause.sleep(PAUSE);
+            poller.sleep(PAUSE);
         }
     }
 

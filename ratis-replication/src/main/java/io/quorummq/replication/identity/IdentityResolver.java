@@ -2,6 +2,7 @@
 package io.quorummq.replication.identity;
 
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.thread.Poller;
 import io.quorummq.replication.peer.PeerClient;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -32,13 +33,13 @@ public final class IdentityResolver {
             ClusterConfiguration cluster,
             IdentityFiles files,
             PeerClient peers,
-            RetrySleeper pause,
+            Poller poller,
             RandomGenerator random) {
         this.cluster = cluster;
         this.files = files;
         var others = new PeerBroadcaster(peers);
-        formation = new MemberFormation(cluster, files, others, pause, random);
-        admission = new AdmissionClient(cluster, files, others, pause);
+        formation = new MemberFormation(cluster, files, others, poller, random);
+        admission = new AdmissionClient(cluster, files, others, poller);
     }
 
     /**

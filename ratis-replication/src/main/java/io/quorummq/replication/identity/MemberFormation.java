@@ -2,6 +2,7 @@
 package io.quorummq.replication.identity;
 
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.thread.Poller;
 import io.quorummq.replication.identity.IdentityFiles.FormationNonce;
 import io.quorummq.replication.identity.PeerBroadcaster.Outcome;
 import io.quorummq.replication.peer.NodeAddress;
@@ -27,7 +28,7 @@ final class MemberFormation {
     private final ClusterConfiguration cluster;
     private final IdentityFiles files;
     private final PeerBroadcaster others;
-    private final RetrySleeper pause;
+    private final Poller poller;
     private final RandomGenerator random;
     private volatile String waitingFor = "";
 
@@ -35,12 +36,12 @@ final class MemberFormation {
             ClusterConfiguration cluster,
             IdentityFiles files,
             PeerBroadcaster others,
-            RetrySleeper pause,
+            Poller poller,
             RandomGenerator random) {
         this.cluster = cluster;
         this.files = files;
         this.others = others;
-        this.pause = pause;
+        this.poller = poller;
         this.random = random;
     }
 
@@ -117,7 +118,7 @@ final class MemberFormation {
                 LOG.info("The cluster will be formed once all its nodes are up; waiting for {}: {}", line, silent);
                 waitingFor = line;
             }
-            pause.sleep(PAUSE);
+            poller.sleep(PAUSE);
         }
     }
 

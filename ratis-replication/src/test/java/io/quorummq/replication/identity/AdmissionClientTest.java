@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.thread.Poller;
 import io.quorummq.replication.identity.AdmissionLookup.AdmissionResult;
 import io.quorummq.replication.identity.MemberIdentity.State;
 import io.quorummq.replication.peer.NodeAddress;
@@ -82,8 +83,8 @@ final class AdmissionClientTest {
     @Test
     void failsInSingleNodeClusterWithNoOtherNodeToAsk() {
         var alone = new ClusterConfiguration(FormationFixture.CLUSTER, "n2", Map.of("n2", machines.address("n2")));
-        var identification =
-                new IdentityResolver(alone, machines.files("n2"), machines.network, time -> {}, new Random(1));
+        var identification = new IdentityResolver(
+                alone, machines.files("n2"), machines.network, new Poller(System::nanoTime, time -> {}), new Random(1));
 
         assertThatThrownBy(identification::identify)
                 .isInstanceOf(ConfigurationException.class)

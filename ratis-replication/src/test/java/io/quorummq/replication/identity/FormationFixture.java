@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.identity;
 
+import io.quorummq.core.thread.Poller;
 import io.quorummq.replication.peer.NodeAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -81,12 +82,12 @@ final class FormationFixture {
                         cluster(label),
                         files(label),
                         network,
-                        time -> {
+                        new Poller(System::nanoTime, time -> {
                             if (!left.hasNext()) {
                                 throw new InterruptedException("waits for ever");
                             }
                             left.next().run();
-                        },
+                        }),
                         random)
                 .identify();
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.thread.Poller;
 import io.quorummq.replication.identity.MemberIdentity.State;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -189,7 +190,9 @@ final class MemberFormationTest {
         files.write(new BootstrapToken(FormationFixture.CLUSTER, "n1", Map.of("n1", machines.member("n1"))));
         var alone = new ClusterConfiguration(FormationFixture.CLUSTER, "n1", Map.of("n1", machines.address("n1")));
 
-        var identity = new IdentityResolver(alone, files, machines.network, time -> {}, new Random(1)).identify();
+        var identity = new IdentityResolver(
+                        alone, files, machines.network, new Poller(System::nanoTime, time -> {}), new Random(1))
+                .identify();
 
         assertThat(identity.member()).isEqualTo(machines.member("n1"));
     }

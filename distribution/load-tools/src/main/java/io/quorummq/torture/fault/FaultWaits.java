@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.fault;
 
+import io.quorummq.core.thread.Poller;
 import io.quorummq.localcluster.LocalNode;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
@@ -46,14 +47,7 @@ final class FaultWaits {
 
     /** Returns whether the condition became true within the given time. */
     static boolean holdsWithin(FaultContext ground, Duration max, Condition condition) throws Exception {
-        var end = System.nanoTime() + max.toNanos();
-        while (!condition.holds()) {
-            if (System.nanoTime() > end) {
-                return false;
-            }
-            ground.pause(POLL);
-        }
-        return true;
+        return new Poller(System::nanoTime, ground::pause).until(max, POLL, condition::holds);
     }
 
     /** Waits for a node to exit on its own, and returns its exit code. */

@@ -3,11 +3,11 @@ package io.quorummq.node.monitoring;
 
 import io.quorummq.core.memory.HeapTooSmallException;
 import io.quorummq.core.memory.MemoryBudget;
+import io.quorummq.core.thread.Poller;
 import io.quorummq.replication.artemis.RecoveryHeapCheck;
 import io.quorummq.replication.leadership.LeaderFiles;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,8 +57,10 @@ public final class LeaderHeapCheck {
     }
 
     private static void pause(LeaderFiles files) {
-        for (var left = RETRY_PAUSE.dividedBy(POLL_PERIOD); left > 0 && !files.isFenced(); left--) {
-            LockSupport.parkNanos(POLL_PERIOD.toNanos());
+        try {
+            Poller.SYSTEM.until(RETRY_PAUSE, POLL_PERIOD, files::isFenced);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 

@@ -2,6 +2,7 @@
 package io.quorummq.control.membership;
 
 import io.quorummq.control.service.NodeService;
+import io.quorummq.core.thread.Poller;
 import io.quorummq.replication.consensus.RaftMember.StartupMode;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.identity.FormationService;
@@ -9,7 +10,6 @@ import io.quorummq.replication.identity.IdentityFiles;
 import io.quorummq.replication.identity.IdentityResolver;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.identity.MemberIdentity;
-import io.quorummq.replication.identity.RetrySleeper;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerPort;
@@ -56,7 +56,7 @@ public final class LocalNodeIdentity implements NodeService {
         this.files = files;
         this.port = port;
         port.services().add(new FormationService(cluster, files, threads)).add(new IdentityService(this::uuid));
-        identification = new IdentityResolver(cluster, files, peers, RetrySleeper.real(), random);
+        identification = new IdentityResolver(cluster, files, peers, Poller.SYSTEM, random);
     }
 
     /** Determines this node's identity, waiting indefinitely for other nodes if necessary. */

@@ -8,8 +8,8 @@ import io.quorummq.control.shard.Shard;
 import io.quorummq.core.artemis.split.JournalPruner;
 import io.quorummq.core.artemis.split.SplitSide;
 import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.thread.Poller;
 import io.quorummq.replication.artemis.SplitFiles;
-import io.quorummq.replication.identity.RetrySleeper;
 import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.peer.PeerClient;
 import java.time.Duration;
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * that is done it deletes the other side's data. Its successor repeats whatever was interrupted.
  */
 record SplitActivation(
-        ReplicatedLayout layout, PeerClient peers, int journalFileBytes, LongSupplier nanoTicker, RetrySleeper pause) {
+        ReplicatedLayout layout, PeerClient peers, int journalFileBytes, LongSupplier nanoTicker, Poller pause) {
     private static final Logger LOG = LoggerFactory.getLogger(SplitActivation.class);
 
     /** How long the source shard's clients wait for a majority of complete copies. */

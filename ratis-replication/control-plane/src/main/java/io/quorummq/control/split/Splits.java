@@ -11,7 +11,7 @@ import io.quorummq.control.service.PeriodicTask;
 import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.control.shard.Shards;
-import io.quorummq.replication.identity.RetrySleeper;
+import io.quorummq.core.thread.Poller;
 import io.quorummq.replication.installation.DiskSpace;
 import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.peer.PeerClient;
@@ -81,7 +81,7 @@ public final class Splits implements NodeService {
         this.data = data;
         this.nanoTicker = nanoTicker;
         copies = new NodeCopies(node, shards, layout, data, space, nanoTicker);
-        activation = new SplitActivation(layout, peers, journalFileBytes, nanoTicker, RetrySleeper.real());
+        activation = new SplitActivation(layout, peers, journalFileBytes, nanoTicker, Poller.SYSTEM);
         coordinator = new SplitCoordinator(shards, layout);
         copying = new SplitLoop("split-copy", this::copy);
     }

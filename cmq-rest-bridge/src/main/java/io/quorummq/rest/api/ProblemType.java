@@ -2,6 +2,7 @@
 package io.quorummq.rest.api;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.rest.transport.LoginThrottle;
 import java.util.Locale;
 
 /** The kinds of errors that the REST API reports. The names are part of the API. */
@@ -27,7 +28,7 @@ enum ProblemType {
     URI_TOO_LONG(414, "URI too long"),
     UNSUPPORTED_ENCODING(415, "Unsupported content encoding"),
     THROTTLED(429, "Request throttled", 1),
-    TOO_MANY_FAILED_LOGINS(429, "Too many failed logins", FailedLogins.WINDOW.toSeconds()),
+    TOO_MANY_FAILED_LOGINS(429, "Too many failed logins", LoginThrottle.WINDOW.toSeconds()),
     HEADERS_TOO_LARGE(431, "Request headers too large"),
     INTERNAL_ERROR(500, "Internal error; outcome unknown"),
     NOT_IMPLEMENTED(501, "Not implemented"),

@@ -8,6 +8,7 @@ import io.quorummq.core.credential.LoginResult;
 import io.quorummq.core.credential.PasswordVerifier;
 import io.quorummq.core.credential.RejectionLog;
 import io.quorummq.rest.transport.HttpLogins;
+import io.quorummq.rest.transport.LoginThrottle;
 import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
@@ -28,10 +29,10 @@ final class RestAuthenticator {
     private final Credentials credentials;
     private final boolean allowsPlaintext;
     private final PasswordVerifier passwords;
-    private final FailedLogins failedLogins;
+    private final LoginThrottle failedLogins;
 
     /** A separate table, because any name may be an external user, and invented names must not evict real entries. */
-    private final FailedLogins failedExternalLogins;
+    private final LoginThrottle failedExternalLogins;
 
     private final RejectionLog rejections;
     private final Function<Duration, Executor> delays;
@@ -46,8 +47,8 @@ final class RestAuthenticator {
         this.credentials = credentials;
         this.allowsPlaintext = allowsPlaintext;
         this.passwords = new PasswordVerifier(random);
-        this.failedLogins = new FailedLogins(clock);
-        this.failedExternalLogins = new FailedLogins(clock);
+        this.failedLogins = new LoginThrottle(clock);
+        this.failedExternalLogins = new LoginThrottle(clock);
         this.rejections = new RejectionLog("REST API login", clock);
     }
 
@@ -113,7 +114,7 @@ final class RestAuthenticator {
     }
 
     /** Completes when the key may be verified. */
-    private CompletableFuture<Void> turnOf(FailedLogins failures, String user, String key, InetAddress client) {
+    private CompletableFuture<Void> turnOf(LoginThrottle failures, String user, String key, InetAddress client) {
         var wait = failures.reserveTurn(client, user, key).orElseThrow(() -> tooManyFailures(user, client));
         return wait.isZero()
                 ? CompletableFuture.completedFuture(null)

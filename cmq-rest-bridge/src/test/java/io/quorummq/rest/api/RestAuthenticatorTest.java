@@ -8,6 +8,7 @@ import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.HashedKey;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.rest.http.FakeDirectory;
+import io.quorummq.rest.transport.LoginThrottle;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.SecureRandom;
@@ -107,13 +108,13 @@ final class RestAuthenticatorTest {
 
     @Test
     void failuresFromManyAddressesUseBoundedMemoryAndBlockNobodyElse() throws Exception {
-        var failures = new FailedLogins(() -> now);
+        var failures = new LoginThrottle(() -> now);
 
-        for (var i = 0; i < FailedLogins.ENTRIES_MAX; i++) {
+        for (var i = 0; i < LoginThrottle.ENTRIES_MAX; i++) {
             failures.failed(InetAddress.getByAddress(new byte[] {10, 0, (byte) (i >> 8), (byte) i}), "shop", "x", true);
         }
 
-        assertThat(failures.size()).isEqualTo(FailedLogins.ENTRIES_MAX);
+        assertThat(failures.size()).isEqualTo(LoginThrottle.ENTRIES_MAX);
         assertThat(failures.reserveTurn(address(REMOTE), "shop", "older")).contains(Duration.ZERO);
     }
 

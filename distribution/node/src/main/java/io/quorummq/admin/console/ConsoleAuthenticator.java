@@ -11,6 +11,7 @@ import io.quorummq.core.credential.PasswordVerifier;
 import io.quorummq.core.credential.RejectionLog;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.rest.transport.HttpLogins;
+import io.quorummq.rest.transport.LoginThrottle;
 import io.quorummq.rest.transport.RecentLogins;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
@@ -121,7 +122,7 @@ public final class ConsoleAuthenticator {
             if (result instanceof LoginResult.Rejected) {
                 recent.remove(fingerprint);
             } else {
-                counted.ifPresent(name -> throttle.succeeded(address, name));
+                counted.ifPresent(name -> throttle.forgive(address, name));
             }
             if (result instanceof LoginResult.Accepted) {
                 recent.add(fingerprint);
@@ -169,7 +170,7 @@ public final class ConsoleAuthenticator {
             throw invalidLogin();
         }
         if (isCounted) {
-            throttle.succeeded(address, user);
+            throttle.forgive(address, user);
         }
         recent.add(fingerprint);
         return key.get();

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.admin.console;
+package io.quorummq.rest.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,9 +23,20 @@ final class LoginThrottleTest {
     }
 
     @Test
+    void addressesBeyondAThousandShareOneLimitForExistingUsersUntilTheOthersExpire() {
+        assertThat(IntStream.range(0, 1100).filter(n -> throttle.allows("address" + n, "shop")))
+                .hasSize(1000);
+        assertThat(IntStream.range(1000, 1100).filter(n -> throttle.allowsExisting("address" + n, "shop")))
+                .hasSize(5);
+
+        now = now.plusSeconds(60);
+        assertThat(throttle.allows("new", "shop")).isTrue();
+    }
+
+    @Test
     void addressIsLimitedToThirtyFailuresDespiteSuccesses() {
         throttle.allows("here", "shop");
-        throttle.succeeded("here", "shop");
+        throttle.forgive("here", "shop");
 
         assertThat(IntStream.range(0, 99).filter(n -> throttle.allows("here", "user" + n)))
                 .hasSize(30);

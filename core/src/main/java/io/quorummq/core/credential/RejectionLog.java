@@ -2,8 +2,8 @@
 package io.quorummq.core.credential;
 
 import io.quorummq.core.LineSanitizer;
+import io.quorummq.core.LogLimiter;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.Locale;
@@ -20,14 +20,12 @@ import org.slf4j.LoggerFactory;
 public final class RejectionLog {
     private static final Logger LOG = LoggerFactory.getLogger(RejectionLog.class);
     private static final int LINES_MAX = 20;
-    private static final Duration WINDOW = Duration.ofMinutes(1);
     private static final int NAME_CHARACTERS_MAX = 64;
     private static final int LOGGED_REASONS_MAX = 1000;
     private static final int REASON_CHARACTERS_MAX = 1000;
 
     private final String refused;
-    private final InstantSource clock;
-    private Instant windowEnd = Instant.MIN;
+    private final LogLimiter summaries;
     private int lines;
     private long unlogged;
     private final Set<String> loggedReasons = new HashSet<>();
@@ -39,7 +37,7 @@ public final class RejectionLog {
      */
     public RejectionLog(String refused, InstantSource clock) {
         this.refused = refused;
-        this.clock = clock;
+        this.summaries = new LogLimiter(Duration.ofMinutes(1), clock);
     }
 
     /**
@@ -49,18 +47,7 @@ public final class RejectionLog {
      * @param reason evaluated only if the line is logged; may contain client input, but never a key
      */
     public synchronized void add(@Nullable String user, @Nullable String remoteAddress, Supplier<String> reason) {
-        var now = clock.instant();
-        if (!now.isBefore(windowEnd)) {
-            if (unlogged > 0) {
-                LOG.warn(
-                        "{} more {}s were rejected in the previous minute but not logged",
-                        unlogged,
-                        refused.toLowerCase(Locale.ROOT));
-            }
-            windowEnd = now.plus(WINDOW);
-            lines = 0;
-            unlogged = 0;
-        }
+        startMinuteIfDue();
         if (lines < LINES_MAX) {
             lines++;
             LOG.warn(
@@ -76,11 +63,23 @@ public final class RejectionLog {
 
     /** Works like {@link #add}, but logs the same reason for the same user only once per minute. */
     public synchronized void addOnce(String user, @Nullable String remoteAddress, String reason) {
-        if (!clock.instant().isBefore(windowEnd)) {
-            loggedReasons.clear();
-        }
+        startMinuteIfDue();
         if (loggedReasons.size() >= LOGGED_REASONS_MAX || loggedReasons.add(user + ' ' + reason)) {
             add(user, remoteAddress, () -> reason);
+        }
+    }
+
+    private void startMinuteIfDue() {
+        if (summaries.allows()) {
+            if (unlogged > 0) {
+                LOG.warn(
+                        "{} more {}s were rejected in the previous minute but not logged",
+                        unlogged,
+                        refused.toLowerCase(Locale.ROOT));
+            }
+            lines = 0;
+            unlogged = 0;
+            loggedReasons.clear();
         }
     }
 }

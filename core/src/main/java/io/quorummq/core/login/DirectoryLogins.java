@@ -4,6 +4,7 @@ package io.quorummq.core.login;
 import io.quorummq.core.Audit;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.LineSanitizer;
+import io.quorummq.core.LogLimiter;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.credential.ExternalAccount;
@@ -34,7 +35,6 @@ public final class DirectoryLogins implements ExternalLogins, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryLogins.class);
     private static final int PASSWORD_CHARACTERS_MAX = 16 << 10;
     private static final int REASON_CHARACTERS_MAX = 1000;
-    private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
 
     private final LoginSettings settings;
     private final Directory directory;
@@ -46,7 +46,7 @@ public final class DirectoryLogins implements ExternalLogins, AutoCloseable {
     private final LoginCache cache;
     private final LoginThreads threads;
     private final Map<String, CompletableFuture<LoginResult>> running = new ConcurrentHashMap<>();
-    private Instant nextWarning = Instant.MIN;
+    private final LogLimiter warnings;
 
     /**
      * Creates the logins. Threads are started when they are needed.
@@ -69,6 +69,7 @@ public final class DirectoryLogins implements ExternalLogins, AutoCloseable {
         this.builtIn = builtIn;
         this.level = level;
         this.clock = clock;
+        this.warnings = new LogLimiter(Duration.ofMinutes(1), clock);
         this.counters = counters;
         this.cache = new LoginCache(random);
         this.threads = new LoginThreads(directory, settings.threads(), settings.timeout());
@@ -232,21 +233,13 @@ public final class DirectoryLogins implements ExternalLogins, AutoCloseable {
         if (result instanceof LoginResult.Accepted login && !before.equals(Optional.of(login.credential()))) {
             var user = login.credential();
             Audit.log(user.secretId(), "external login from " + from + " with the roles " + user.roles());
-        } else if (result instanceof LoginResult.Unavailable outage && mayWarn(now)) {
+        } else if (result instanceof LoginResult.Unavailable outage && warnings.allows()) {
             LOG.warn(
                     "Failed to verify an external login: {}. Cached logins stay valid for up to {} s. Built-in"
                             + " credentials are not affected",
                     LineSanitizer.of(outage.reason(), REASON_CHARACTERS_MAX),
                     cacheTime().toSeconds());
         }
-    }
-
-    private synchronized boolean mayWarn(Instant now) {
-        if (now.isBefore(nextWarning)) {
-            return false;
-        }
-        nextWarning = now.plus(WARNING_INTERVAL);
-        return true;
     }
 
     @Override

@@ -2,9 +2,8 @@
 package io.quorummq.core.artemis.gateway;
 
 import io.quorummq.core.LineSanitizer;
+import io.quorummq.core.LogLimiter;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -14,14 +13,12 @@ import org.slf4j.LoggerFactory;
 /** Logs each kind of warning at most once a minute, so that clients cannot flood the log. */
 final class ThrottledLog {
     private static final Logger LOG = LoggerFactory.getLogger(ThrottledLog.class.getPackageName() + ".Gateway");
-    private static final Duration INTERVAL = Duration.ofMinutes(1);
     private static final int ARGUMENT_CHARACTERS_MAX = 300;
 
-    private final LongSupplier nanoTicker;
-    private final Map<String, Long> loggedNanos = new HashMap<>();
+    private final LogLimiter limiter;
 
     ThrottledLog(LongSupplier nanoTicker) {
-        this.nanoTicker = nanoTicker;
+        this.limiter = new LogLimiter(Duration.ofMinutes(1), nanoTicker);
     }
 
     /**
@@ -31,7 +28,7 @@ final class ThrottledLog {
      * @param arguments values that may come from a client
      */
     void warn(String format, @Nullable Object... arguments) {
-        var isDue = isDue(format);
+        var isDue = limiter.allows(format);
         if (isDue || LOG.isDebugEnabled()) {
             var texts = Stream.of(arguments)
                     .map(argument -> LineSanitizer.of(String.valueOf(argument), ARGUMENT_CHARACTERS_MAX))
@@ -42,15 +39,5 @@ final class ThrottledLog {
                 LOG.debug(format, texts);
             }
         }
-    }
-
-    private synchronized boolean isDue(String format) {
-        var now = nanoTicker.getAsLong();
-        var last = loggedNanos.get(format);
-        if (last != null && now - last < INTERVAL.toNanos()) {
-            return false;
-        }
-        loggedNanos.put(format, now);
-        return true;
     }
 }

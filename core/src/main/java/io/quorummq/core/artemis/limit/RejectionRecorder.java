@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.limit;
 
+import io.quorummq.core.LogLimiter;
 import io.quorummq.core.limit.ResourceLimit;
 import io.quorummq.core.limit.ResourceLimits;
 import java.time.Duration;
@@ -16,16 +17,14 @@ import org.slf4j.LoggerFactory;
  */
 final class RejectionRecorder {
     private static final Logger LOG = LoggerFactory.getLogger(RejectionRecorder.class);
-    private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
 
     private final ResourceLimits limits;
-    private final InstantSource clock;
+    private final LogLimiter warnings;
     private final Map<ResourceLimit, Long> counts = new EnumMap<>(ResourceLimit.class);
-    private final Map<ResourceLimit, Long> nextWarningMillis = new EnumMap<>(ResourceLimit.class);
 
     RejectionRecorder(ResourceLimits limits, InstantSource clock) {
         this.limits = limits;
-        this.clock = clock;
+        this.warnings = new LogLimiter(Duration.ofMinutes(1), clock);
     }
 
     /**
@@ -36,8 +35,7 @@ final class RejectionRecorder {
     synchronized LimitExceededException reject(ResourceLimit limit, String client) {
         var message = ResourceLimit.ERROR_PREFIX + ": " + limit.describe(limits.max(limit));
         var count = counts.merge(limit, 1L, Long::sum);
-        if (clock.millis() >= nextWarningMillis.getOrDefault(limit, Long.MIN_VALUE)) {
-            nextWarningMillis.put(limit, clock.millis() + WARNING_INTERVAL.toMillis());
+        if (warnings.allows(limit)) {
             LOG.warn(
                     "{}. Rejected {}; rejections so far: {}. Raise the limit or reduce the clients' use of this resource",
                     message,

@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.quorummq.control.service.NodeService;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.control.shard.Shards;
+import io.quorummq.core.LogLimiter;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.CauseChain;
@@ -28,7 +29,6 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,7 +46,6 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, NodeService {
     /** An upper limit on the write rate of any disk. */
     private static final long BYTES_PER_MILLI_MAX = 8L << 20;
 
-    private static final long TOLD_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int RESERVE_SHARE = 4;
     private static final String NO_SPACE = "No space left on device";
 
@@ -164,13 +163,11 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, NodeService {
      * Returns a handler that runs {@code onFull} for a full disk and passes all other failures on to {@code process}.
      */
     static HaltHandler interceptDiskFull(HaltHandler process, Runnable onFull) {
-        var toldAt = new AtomicLong(System.nanoTime() - TOLD_NANOS);
+        var errors = new LogLimiter(Duration.ofMinutes(1), System::nanoTime);
         return (exitCode, reason, cause) -> {
             if (isDiskFull(cause)) {
-                var last = toldAt.get();
-                var now = System.nanoTime();
                 // Rate-limit the log message, because every write in progress fails.
-                if (now - last >= TOLD_NANOS && toldAt.compareAndSet(last, now)) {
+                if (errors.allows()) {
                     LOG.error(
                             "The disk is full: {}. This node does not take part in its cluster until disk space is "
                                     + "freed.",

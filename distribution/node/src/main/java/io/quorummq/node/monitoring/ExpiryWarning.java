@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node.monitoring;
 
+import io.quorummq.core.LogLimiter;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -13,15 +14,14 @@ import org.slf4j.LoggerFactory;
 /** Warns that a certificate is about to expire or has expired, and repeats the warning in the log daily. */
 final class ExpiryWarning {
     private static final Logger LOG = LoggerFactory.getLogger(ExpiryWarning.class);
-    private static final Duration LOG_PERIOD = Duration.ofDays(1);
     private static final double SECONDS_PER_DAY = Duration.ofDays(1).toSeconds();
 
     private final String owner;
     private final Duration notice;
     private final String advice;
     private final InstantSource clock;
+    private final LogLimiter warnings;
     private volatile @Nullable Instant validUntil;
-    private Instant nextLog = Instant.MIN;
 
     /**
      * Creates the warning for a certificate that is not known yet.
@@ -34,6 +34,7 @@ final class ExpiryWarning {
         this.notice = notice;
         this.advice = advice;
         this.clock = clock;
+        this.warnings = new LogLimiter(Duration.ofDays(1), clock);
     }
 
     /** Records when the current certificate expires. */
@@ -42,14 +43,8 @@ final class ExpiryWarning {
     }
 
     /** Logs the warning, if there is one and it has not been logged for a day. */
-    synchronized void logIfDue() {
-        var now = clock.instant();
-        if (!now.isBefore(nextLog)) {
-            text().ifPresent(text -> {
-                nextLog = now.plus(LOG_PERIOD);
-                LOG.warn("{}", text);
-            });
-        }
+    void logIfDue() {
+        text().filter(text -> warnings.allows()).ifPresent(text -> LOG.warn("{}", text));
     }
 
     /** Returns the remaining days, which are negative after the expiry, or NaN if the certificate is not known. */

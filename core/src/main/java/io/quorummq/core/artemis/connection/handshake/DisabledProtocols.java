@@ -3,10 +3,9 @@ package io.quorummq.core.artemis.connection.handshake;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
+import io.quorummq.core.LogLimiter;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.EnumMap;
-import java.util.Map;
 import java.util.Set;
 import org.apache.activemq.artemis.utils.ProxyProtocolUtil;
 import org.slf4j.Logger;
@@ -18,12 +17,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class DisabledProtocols {
     private static final Logger LOG = LoggerFactory.getLogger(DisabledProtocols.class);
-    private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
 
     private final String acceptor;
     private final Set<String> enabled;
-    private final InstantSource clock;
-    private final Map<ClientProtocol, Long> nextWarningMillis = new EnumMap<>(ClientProtocol.class);
+    private final LogLimiter warnings;
 
     /**
      * Creates the check for one acceptor.
@@ -33,7 +30,7 @@ public final class DisabledProtocols {
     public DisabledProtocols(String acceptor, Set<String> enabled, InstantSource clock) {
         this.acceptor = acceptor;
         this.enabled = Set.copyOf(enabled);
-        this.clock = clock;
+        this.warnings = new LogLimiter(Duration.ofMinutes(1), clock);
     }
 
     /** Returns a handler for one new connection. It must be added before the handler that selects the protocol. */
@@ -46,11 +43,10 @@ public final class DisabledProtocols {
     }
 
     /** Logs at most once a minute for each protocol. */
-    synchronized void warn(ClientProtocol protocol, Channel client) {
-        if (clock.millis() < nextWarningMillis.getOrDefault(protocol, Long.MIN_VALUE)) {
+    void warn(ClientProtocol protocol, Channel client) {
+        if (!warnings.allows(protocol)) {
             return;
         }
-        nextWarningMillis.put(protocol, clock.millis() + WARNING_INTERVAL.toMillis());
         if (protocol == ClientProtocol.AMQP_0) {
             LOG.warn(
                     "Closed the connection from {} to acceptor '{}': the client uses AMQP 0-9-1 (as RabbitMQ clients do) or another"

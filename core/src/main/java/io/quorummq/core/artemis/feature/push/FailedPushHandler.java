@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.push;
 
+import io.quorummq.core.LogLimiter;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetterMover;
@@ -8,7 +9,6 @@ import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.trace.TraceStage;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -20,14 +20,12 @@ import org.slf4j.LoggerFactory;
 /** Dead-letters or discards the messages of a subscription that could not be pushed to its endpoint. */
 final class FailedPushHandler {
     private static final Logger LOG = LoggerFactory.getLogger(FailedPushHandler.class);
-    private static final Duration WARNING_PAUSE = Duration.ofMinutes(1);
 
     private final ActiveMQServer server;
     private final DeadLetterMover deadLetters;
     private final TenantResolver owners;
-    private final InstantSource clock;
+    private final LogLimiter warnings;
     private long lost;
-    private Instant nextWarning = Instant.MIN;
 
     enum Outcome {
         /** The message was moved to a dead-letter queue. */
@@ -42,7 +40,7 @@ final class FailedPushHandler {
         this.server = server;
         this.deadLetters = new DeadLetterMover(server, clock);
         this.owners = owners;
-        this.clock = clock;
+        this.warnings = new LogLimiter(Duration.ofMinutes(1), clock);
     }
 
     /**
@@ -71,7 +69,7 @@ final class FailedPushHandler {
     /** Logs a rate-limited warning, because an unreachable endpoint can cause thousands of discards per second. */
     private synchronized void warn(GateQueue queue, String reason) {
         lost++;
-        if (clock.instant().isBefore(nextWarning)) {
+        if (!warnings.allows()) {
             return;
         }
         LOG.warn(
@@ -83,6 +81,5 @@ final class FailedPushHandler {
                 lost,
                 reason);
         lost = 0;
-        nextWarning = clock.instant().plus(WARNING_PAUSE);
     }
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage.commit;
 
+import io.quorummq.core.LogLimiter;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Comparator;
@@ -15,19 +16,17 @@ import org.slf4j.LoggerFactory;
  */
 final class DuplicateIdMemoryLimiter {
     private static final Logger LOG = LoggerFactory.getLogger(DuplicateIdMemoryLimiter.class);
-    private static final Duration WARNING_INTERVAL = Duration.ofMinutes(10);
     /** Eviction frees an extra one percent of the limit, so that the windows rarely need to be compared. */
     private static final int SLACK_PARTS = 100;
 
     private final long bytesMax;
-    private final InstantSource clock;
+    private final LogLimiter warnings;
     private final AtomicLong bytes = new AtomicLong();
     private final Set<DuplicateIdWindow> inUse = ConcurrentHashMap.newKeySet();
-    private long nextWarningMillis = Long.MIN_VALUE;
 
     DuplicateIdMemoryLimiter(long bytesMax, InstantSource clock) {
         this.bytesMax = bytesMax;
-        this.clock = clock;
+        this.warnings = new LogLimiter(Duration.ofMinutes(10), clock);
     }
 
     /** Called by a window, with its lock held, whenever its size changes. */
@@ -67,8 +66,7 @@ final class DuplicateIdMemoryLimiter {
     }
 
     private void warn(DuplicateIdWindow window, int remaining) {
-        if (clock.millis() >= nextWarningMillis) {
-            nextWarningMillis = clock.millis() + WARNING_INTERVAL.toMillis();
+        if (warnings.allows()) {
             LOG.warn(
                     "Duplicate ids have reached their memory limit of {} bytes. Address {} now detects duplicates among its "
                             + "last {} ids instead of {} (id-cache-size), and other busy addresses may be affected too. "

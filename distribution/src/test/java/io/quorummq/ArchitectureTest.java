@@ -360,7 +360,7 @@ final class ArchitectureTest {
                         "io.quorummq.node..",
                         "io.quorummq.admin..")
                 .and()
-                .resideOutsideOfPackages("io.quorummq.core.thread", "io.quorummq.core.artemis..")
+                .resideOutsideOfPackage("io.quorummq.core.thread")
                 .should()
                 .callCodeUnitWhere(
                         DescribedPredicate.describe("creates a thread or a pool", ArchitectureTest::createsThreads))

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.engine;
 
 import io.quorummq.core.artemis.message.OpenWire;
+import io.quorummq.core.thread.Threads;
 import java.time.Duration;
 import java.util.function.Predicate;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
@@ -62,9 +63,7 @@ final class ServerTerminator {
      * given limit.
      */
     void stop(Duration limit) {
-        var stopping = new Thread(this::stopWithoutWriting, "abandon-" + server.getNodeID());
-        stopping.setDaemon(true);
-        stopping.start();
+        var stopping = Threads.start("abandon-" + server.getNodeID(), this::stopWithoutWriting);
         try {
             stopping.join(limit.toMillis());
         } catch (InterruptedException e) {

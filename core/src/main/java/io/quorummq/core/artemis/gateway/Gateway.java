@@ -8,7 +8,7 @@ import io.quorummq.core.artemis.tls.AcceptorTls;
 import io.quorummq.core.credential.ExternalLogins;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.thread.BackgroundTasks;
-import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.Threads;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.LongSupplier;
@@ -39,8 +38,7 @@ public final class Gateway implements AutoCloseable {
     private final Map<String, ClientPort> ports = new LinkedHashMap<>();
     private final Network network;
     private final Router router;
-    private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(new DaemonThreadFactory("gateway-timer"));
+    private final ScheduledExecutorService timer = Threads.timer("gateway-timer");
     private volatile @Nullable RelayPort relayPort;
     private boolean isClosed;
 

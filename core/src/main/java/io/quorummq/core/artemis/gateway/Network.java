@@ -14,14 +14,13 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorummq.core.thread.BackgroundTasks;
-import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.Threads;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.activemq.artemis.core.remoting.impl.netty.CheckDependencies;
@@ -39,8 +38,7 @@ final class Network {
 
     private final boolean usesEpoll;
     private final EventLoopGroup loops;
-    private final ExecutorService blockingThreads =
-            Executors.newCachedThreadPool(new DaemonThreadFactory("gateway-lookup"));
+    private final ExecutorService blockingThreads = Threads.cached("gateway-lookup");
     private final Map<String, CompletableFuture<InetSocketAddress>> lookups = new ConcurrentHashMap<>();
 
     Network(boolean allowsEpoll) {

@@ -8,7 +8,7 @@ import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.util.JSONObjectUtils;
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.thread.CauseChain;
-import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.Threads;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -24,7 +24,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.activemq.artemis.spi.core.security.jaas.oidc.OIDCSupport;
@@ -46,8 +45,6 @@ final class OidcProvider {
 
     /** How long a login waits for fresh keys if the old ones can verify its token. */
     private static final Duration REFRESH_WAIT = Duration.ofMillis(500);
-
-    private static final ThreadFactory THREADS = new DaemonThreadFactory("oidc-keys");
 
     private final Map<String, ?> options;
     private final InstantSource clock;
@@ -116,8 +113,7 @@ final class OidcProvider {
     private synchronized CompletableFuture<Void> fetchIfDue() {
         if (lastFetch.isDone() && !isWithin(fetchInterval, lastFetchStart)) {
             lastFetchStart = clock.instant();
-            lastFetch = CompletableFuture.runAsync(
-                    this::fetch, task -> THREADS.newThread(task).start());
+            lastFetch = CompletableFuture.runAsync(this::fetch, task -> Threads.start("oidc-keys", task));
         }
         return lastFetch;
     }

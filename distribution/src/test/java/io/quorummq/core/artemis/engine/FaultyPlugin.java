@@ -2,7 +2,7 @@
 package io.quorummq.core.artemis.engine;
 
 import io.quorummq.core.thread.BackgroundTasks;
-import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
@@ -52,7 +51,7 @@ public final class FaultyPlugin implements ActiveMQServerPlugin {
         if (file.toString().isEmpty()) {
             return;
         }
-        var threads = Executors.newSingleThreadScheduledExecutor(new DaemonThreadFactory("misdeeds"));
+        var threads = Threads.timer("misdeeds");
         var scene = new BrokerFaultContext(server, new InjectedFaultLog(file));
         BackgroundTasks.every(threads, LOOK_PAUSE, () -> poll(server, scene, threads));
     }

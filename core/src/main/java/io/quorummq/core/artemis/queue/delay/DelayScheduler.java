@@ -5,8 +5,8 @@ import io.quorummq.core.artemis.queue.delay.DurableCommit.StoreStoppedException;
 import io.quorummq.core.delay.DelayIndex;
 import io.quorummq.core.delay.TimingWheel;
 import io.quorummq.core.delay.TimingWheel.Bucket;
-import io.quorummq.core.thread.DaemonThreadFactory;
 import io.quorummq.core.thread.FutureExecutor;
+import io.quorummq.core.thread.Threads;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -56,8 +56,7 @@ final class DelayScheduler implements AutoCloseable {
     /** Runs about once a second while all buckets are counted and none is being searched. */
     private final Runnable whenIdle;
 
-    private final ScheduledThreadPoolExecutor thread =
-            new ScheduledThreadPoolExecutor(1, new DaemonThreadFactory("quorummq-delays"));
+    private final ScheduledThreadPoolExecutor thread = Threads.timer("quorummq-delays");
 
     private final OpenBuckets open;
     private final Set<Bucket> cascading = new HashSet<>();
@@ -94,7 +93,6 @@ final class DelayScheduler implements AutoCloseable {
         this.clock = clock;
         this.whenIdle = whenIdle;
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        thread.setRemoveOnCancelPolicy(true);
     }
 
     /**

@@ -109,7 +109,7 @@ final class NodeAssembly {
         var first = shards.metadata();
         management = ShardManagement.of(node, shared, replicas);
         joins = new JoinCoordinator(cluster, first, peers);
-        tenants = new TenantPlacement(shards, layout, metadata.credentials(), System::nanoTime);
+        tenants = new TenantPlacement(shards, layout, metadata.credentials(), node.scheduler());
         cmq = new CmqService(node, rest, metadata, first, tenants, metrics.registry());
         admin = new AdminService(node, metadata, first, cmq.requests(), health, metrics);
         tls = tlsMonitor();
@@ -186,7 +186,8 @@ final class NodeAssembly {
         var placement = management.placement();
         return List.of(
                 joins,
-                new ClusterCommandHandler(self, first, joins, new NodeChanges(layout, level, placement), peers),
+                new ClusterCommandHandler(
+                        self, first, joins, new NodeChanges(layout, level, placement, node.scheduler()), peers),
                 new ClusterConfigUpdater(node.home().cluster(), node.cluster(), first),
                 certificateRenewal(),
                 levels,
@@ -196,7 +197,7 @@ final class NodeAssembly {
                 credentialCommands(),
                 new LoginMoveCheck(shards, layout, level),
                 new CredentialMonitor(metadata.credentials(), shards),
-                new TransferHandler(peers),
+                new TransferHandler(peers, node.scheduler()),
                 balancer,
                 management.firstElection(),
                 placement,
@@ -261,7 +262,7 @@ final class NodeAssembly {
                 Math.toIntExact(node.configuration().journalFileBytes()),
                 backupProgress,
                 () -> management.dataReplicas().update(),
-                System::nanoTime);
+                node.scheduler());
         var pusher = new Pusher(
                 rest.push(),
                 new ClusterAddressMatcher(() -> shards.metadata().hosts()),
@@ -305,6 +306,7 @@ final class NodeAssembly {
                 shards,
                 node.peers(),
                 node.wall(),
+                node.scheduler(),
                 () -> files.check().isPresent());
     }
 

@@ -11,6 +11,8 @@ import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.thread.LazyWakeupThreadPool;
 import io.quorummq.core.thread.Threads;
+import io.quorummq.core.thread.Scheduler;
+import io.quorummq.core.thread.SystemScheduler;
 import io.quorummq.replication.ReplicationPlugin;
 import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.replication.consensus.RaftSettings;
@@ -83,6 +85,10 @@ record NodeResources(
     /** Returns the Raft settings that keep a replica within its part of the heap. */
     RaftSettings raftSettings(int replicaCount) {
         return settings(configuration, budgetPerShard(replicaCount)).raft();
+    }
+
+    Scheduler scheduler() {
+        return new SystemScheduler(threads);
     }
 
     /** Returns this node's label. */

@@ -14,6 +14,7 @@ import io.quorummq.control.split.automatic.AutoSplitCoordinator;
 import io.quorummq.core.artemis.QueuePlugin;
 import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.memory.MemoryBudget;
+import java.util.UUID;
 
 /** The components that add, place and split the data shards, and that other components depend on. */
 record ShardManagement(
@@ -31,22 +32,23 @@ record ShardManagement(
         var layout = shared.metadata().layout();
         var peers = node.peers();
         var settings = node.settings();
-        var newShardCheck = new NewShardCheck(shards, node.newPeerPort(), peers, node.budget());
-        var firstElection = new FirstElection(shards, peers, node.threads());
-        var context = new ReplicaContext(node.home().data(), shared.identity(), layout, shared.splits(), peers);
+        var newShardCheck = new NewShardCheck(shards, node.newPeerPort(), peers, node.budget(), node.scheduler());
+        var firstElection = new FirstElection(shards, peers, node.scheduler());
+        var context = new ReplicaContext(
+                node.home().data(), shared.identity(), layout, shared.splits(), peers, node.scheduler());
         var dataReplicas = new DataReplicas(
                 context, shards, replicas::assemble, newShardCheck, firstElection, shared.disk()::isFull);
         var leaders = new LeaderDirectory(
-                node.self(), shards, () -> !shared.disk().isFull() && !first.isRemoved(), peers, System::nanoTime);
-        var propagation = new MetadataPropagation(first, layout, peers, node.threads(), () -> {
+                node.self(), shards, () -> !shared.disk().isFull() && !first.isRemoved(), peers, node.scheduler());
+        var propagation = new MetadataPropagation(first, layout, peers, node.scheduler(), () -> {
             dataReplicas.update();
             leaders.check();
             shared.splits().check();
         });
         var limits = new ClusterState.Limits(
                 settings.healAfter(), settings.copyDiskPercentMax(), settings.copyBytesPerSecond());
-        var placement =
-                new PlacementCoordinator(node.self(), first, layout, propagation, peers, limits, System::nanoTime);
+        var placement = new PlacementCoordinator(
+                node.self(), first, layout, propagation, peers, limits, UUID::randomUUID, System::nanoTime);
         var splitCommands = new SplitCommandHandler(
                 shards, layout, shared.metadata().level(), newShardCheck, placement, propagation, peers);
         var properties = node.configuration().pluginSettings(new QueuePlugin());

@@ -71,7 +71,7 @@ final class ShardReplica implements ManagedReplica {
                 () -> isHolder(number, cluster.self()),
                 shared.handlers(),
                 node.peers().withCallStreams(() -> shared.metadata().level().allows(FeatureLevel.CALL_STREAMS)),
-                node.threads());
+                node.scheduler());
 
         liveness = new PeerLivenessLog(number, shard::lags);
     }

@@ -9,6 +9,7 @@ import io.quorummq.control.protocol.ConfigRevision;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.core.thread.Futures;
+import io.quorummq.core.thread.Scheduler;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.peer.PeerClient;
 import java.time.Duration;
@@ -17,18 +18,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** Sends the requests of a configuration change from shard 0's leader to all nodes and to the leaders of all shards. */
-record ConfigBroadcast(String self, Shards shards, ReplicatedLayout layout, PeerClient peers, Executor threads) {
+record ConfigBroadcast(String self, Shards shards, ReplicatedLayout layout, PeerClient peers, Scheduler scheduler) {
 
     /** A request to a shard is repeated for about as long as a failover takes. */
-    private static final int SHARD_ATTEMPTS_MAX = 20;
+    private static final Duration RETRIES_MAX = Duration.ofSeconds(5);
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(250);
 
@@ -112,23 +110,12 @@ record ConfigBroadcast(String self, Shards shards, ReplicatedLayout layout, Peer
     private CompletableFuture<List<ConfigReport>> onShards(
             Call<ConfigReport> request, BiFunction<Integer, String, ConfigReport> unavailable) {
         return Futures.allOf(IntStream.range(0, layout.current().shardCount())
-                .mapToObj(shard -> onShard(shard, request, SHARD_ATTEMPTS_MAX)
-                        .orTimeout(request.timeout().toMillis(), TimeUnit.MILLISECONDS)
+                .mapToObj(shard -> scheduler
+                        .orTimeout(
+                                scheduler.retry(() -> shards.execute(shard, request), RETRY_DELAY, RETRIES_MAX),
+                                request.timeout())
                         .exceptionally(failure -> unavailable.apply(shard, reason(failure))))
                 .toList());
-    }
-
-    private CompletableFuture<ConfigReport> onShard(int shard, Call<ConfigReport> request, int attempts) {
-        var response = shards.execute(shard, request);
-        if (attempts == 1) {
-            return response;
-        }
-        var later = CompletableFuture.delayedExecutor(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS, threads);
-        return response.exceptionallyComposeAsync(
-                failure -> FutureFailure.cause(failure) instanceof TimeoutException
-                        ? response
-                        : onShard(shard, request, attempts - 1),
-                later);
     }
 
     private static String reason(Throwable failure) {

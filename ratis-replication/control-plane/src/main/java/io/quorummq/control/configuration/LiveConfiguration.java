@@ -8,14 +8,12 @@ import io.quorummq.control.service.PeriodicTask;
 import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.FeatureLevel;
-import io.quorummq.core.thread.DaemonThreadFactory;
 import io.quorummq.core.thread.FutureExecutor;
+import io.quorummq.core.thread.Scheduler;
 import io.quorummq.replication.peer.PeerClient;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
@@ -26,7 +24,7 @@ public final class LiveConfiguration implements NodeService {
     private final String self;
     private final AppliedConfiguration applied;
     private final BooleanSupplier haveFilesChanged;
-    private final ThreadPoolExecutor threads;
+    private final ExecutorService threads;
     private final ShardDeployer deployer;
     private final PendingChanges pending;
     private final ConfigCommandHandler operators;
@@ -47,23 +45,17 @@ public final class LiveConfiguration implements NodeService {
             Shards shards,
             PeerClient peers,
             InstantSource wall,
+            Scheduler scheduler,
             BooleanSupplier haveFilesChanged) {
         this.self = self;
         this.applied = applied;
         this.haveFilesChanged = haveFilesChanged;
         // A reload waits for the log, so it must not occupy the threads that serve the peer port.
-        threads = new ThreadPoolExecutor(
-                THREADS_MAX,
-                THREADS_MAX,
-                30,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                new DaemonThreadFactory("configuration"));
-        threads.allowCoreThreadTimeOut(true);
+        threads = scheduler.newPool("configuration", THREADS_MAX, Integer.MAX_VALUE);
         var worker = new FutureExecutor(threads);
         operators = new ConfigCommandHandler(
-                applied, new ConfigBroadcast(self, shards, layout, peers, threads), level, wall, worker);
-        validator = new NodeValidator(self, applied, worker);
+                applied, new ConfigBroadcast(self, shards, layout, peers, scheduler), level, wall, worker);
+        validator = new NodeValidator(self, applied, worker, scheduler);
         deployer = new ShardDeployer(applied, shards, initializer, worker);
         pending = new PendingChanges(home, applied);
     }

@@ -9,14 +9,14 @@ import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.core.artemis.configuration.BrokerDocument;
 import io.quorummq.core.artemis.configuration.LiveSettingsCheck;
 import io.quorummq.core.thread.FutureExecutor;
-import io.quorummq.core.thread.Futures;
+import io.quorummq.core.thread.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Responds to the requests that shard 0's leader sends to every node before and after a configuration change. */
-record NodeValidator(String self, AppliedConfiguration applied, FutureExecutor worker) {
+record NodeValidator(String self, AppliedConfiguration applied, FutureExecutor worker, Scheduler scheduler) {
 
     private static final Duration AWAIT_MAX = Duration.ofSeconds(2);
 
@@ -59,7 +59,8 @@ record NodeValidator(String self, AppliedConfiguration applied, FutureExecutor w
     }
 
     private CompletableFuture<ConfigReport> await(long wanted) {
-        return Futures.poll(() -> applied.revision() >= wanted, POLL_PERIOD, AWAIT_MAX, worker.executor())
+        return scheduler
+                .poll(() -> applied.revision() >= wanted, POLL_PERIOD, AWAIT_MAX)
                 .thenCompose(isKnown -> worker.call(() -> {
                     applied.refresh();
                     return ConfigReport.ofFaults(List.of());

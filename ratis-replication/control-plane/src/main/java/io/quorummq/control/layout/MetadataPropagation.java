@@ -8,13 +8,11 @@ import io.quorummq.control.protocol.Target;
 import io.quorummq.control.service.NodeService;
 import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shard;
-import io.quorummq.core.thread.Futures;
+import io.quorummq.core.thread.Scheduler;
 import io.quorummq.replication.peer.PeerClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Waits until the other nodes have applied the latest changes to shard 0's metadata. Their gateways and the engines of
@@ -32,8 +30,8 @@ public final class MetadataPropagation implements NodeService {
     private final Shard metadata;
     private final ReplicatedLayout layout;
     private final PeerClient peers;
-    private final Executor threads;
-    private final Executor later;
+    private final Scheduler scheduler;
+
     private final Runnable onApplied;
 
     record AwaitRequest(long index) {}
@@ -44,13 +42,13 @@ public final class MetadataPropagation implements NodeService {
      * @param onApplied makes this node act on the metadata now, instead of at its next periodic check
      */
     public MetadataPropagation(
-            Shard metadata, ReplicatedLayout layout, PeerClient peers, Executor threads, Runnable onApplied) {
+            Shard metadata, ReplicatedLayout layout, PeerClient peers, Scheduler scheduler, Runnable onApplied) {
         this.metadata = metadata;
         this.layout = layout;
         this.peers = peers;
         this.onApplied = onApplied;
-        later = CompletableFuture.delayedExecutor(POLL_PERIOD.toMillis(), TimeUnit.MILLISECONDS, threads);
-        this.threads = threads;
+
+        this.scheduler = scheduler;
     }
 
     @Override
@@ -68,8 +66,10 @@ public final class MetadataPropagation implements NodeService {
             return CompletableFuture.completedFuture(null);
         }
         // The caller may be on the thread that applies the change, before the applied index includes it.
-        return CompletableFuture.supplyAsync(this::appliedIndex, later)
-                .thenCompose(index -> {
+        return scheduler
+                .after(POLL_PERIOD)
+                .thenCompose(paused -> {
+                    var index = appliedIndex();
                     onApplied.run();
                     var call = Call.of(AWAIT, new AwaitRequest(index));
                     return CompletableFuture.allOf(metadata.otherAddresses().stream()
@@ -80,7 +80,8 @@ public final class MetadataPropagation implements NodeService {
     }
 
     private CompletableFuture<Empty> awaitApplied(long index) {
-        return Futures.poll(() -> appliedIndex() >= index, POLL_PERIOD, WAIT_MAX, threads)
+        return scheduler
+                .poll(() -> appliedIndex() >= index, POLL_PERIOD, WAIT_MAX)
                 .thenApply(isApplied -> {
                     onApplied.run();
                     return Empty.INSTANCE;

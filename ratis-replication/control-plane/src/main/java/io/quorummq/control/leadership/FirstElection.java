@@ -10,14 +10,13 @@ import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.thread.BackgroundTasks;
-import io.quorummq.core.thread.Futures;
+import io.quorummq.core.thread.Scheduler;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerRejectedException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -35,14 +34,14 @@ public final class FirstElection implements NodeService {
 
     private final Shards shards;
     private final PeerClient peers;
-    private final Executor threads;
+    private final Scheduler scheduler;
 
     record ShardRequest(int shard) {}
 
-    public FirstElection(Shards shards, PeerClient peers, Executor threads) {
+    public FirstElection(Shards shards, PeerClient peers, Scheduler scheduler) {
         this.shards = shards;
         this.peers = peers;
-        this.threads = threads;
+        this.scheduler = scheduler;
     }
 
     @Override
@@ -51,8 +50,8 @@ public final class FirstElection implements NodeService {
     }
 
     private CompletableFuture<Empty> awaitOpen(int number) {
-        return Futures.poll(
-                        () -> shards.find(number).flatMap(Shard::running).isPresent(), POLL_PERIOD, WAIT_MAX, threads)
+        return scheduler
+                .poll(() -> shards.find(number).flatMap(Shard::running).isPresent(), POLL_PERIOD, WAIT_MAX)
                 .thenCompose(isOpen -> isOpen
                         ? CompletableFuture.completedFuture(Empty.INSTANCE)
                         : CompletableFuture.failedFuture(
@@ -72,7 +71,7 @@ public final class FirstElection implements NodeService {
                 var opened = call.sendTo(peers, other.peerAddress());
                 BackgroundTasks.whenDone(opened, (response, failure) -> {
                     if (failure == null && missingVoters.decrementAndGet() == 0) {
-                        threads.execute(shard.raft()::startFirstElection);
+                        scheduler.execute(shard.raft()::startFirstElection);
                     }
                 });
             }

@@ -12,21 +12,21 @@ import io.quorummq.control.shard.ReportedLeader;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.thread.Scheduler;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.leadership.ReplicaLag;
 import io.quorummq.replication.peer.PeerClient;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -49,9 +49,9 @@ public final class LeaderDirectory implements NodeService {
     private final Shards shards;
     private final BooleanSupplier isActive;
     private final PeerClient peers;
-    private final LongSupplier nanoTicker;
-    private final Set<Runnable> waiting = ConcurrentHashMap.newKeySet();
-    private final Map<Member, Source> sources = new HashMap<>();
+    private final Scheduler scheduler;
+    private final Set<Runnable> waiting = new CopyOnWriteArraySet<>();
+    private final Map<Member, Source> sources = new LinkedHashMap<>();
     private volatile boolean isClosed;
 
     /** Holds the node's last response, which it does not repeat until the wait is over. */
@@ -72,12 +72,12 @@ public final class LeaderDirectory implements NodeService {
      * @param isActive tells whether this node takes part in its cluster
      */
     public LeaderDirectory(
-            String self, Shards shards, BooleanSupplier isActive, PeerClient peers, LongSupplier nanoTicker) {
+            String self, Shards shards, BooleanSupplier isActive, PeerClient peers, Scheduler scheduler) {
         this.self = self;
         this.shards = shards;
         this.isActive = isActive;
         this.peers = peers;
-        this.nanoTicker = nanoTicker;
+        this.scheduler = scheduler;
     }
 
     @Override
@@ -108,8 +108,8 @@ public final class LeaderDirectory implements NodeService {
         if (!ownLeaders().equals(known)) {
             changed.complete(true);
         }
-        return changed.completeOnTimeout(false, WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS)
-                .thenApply(isChanged -> ownLeaders());
+        scheduler.delayed(WAIT_MAX, Runnable::run).execute(wake);
+        return changed.thenApply(isChanged -> ownLeaders());
     }
 
     /** Returns a line with the shard, the term and the leader for each voting replica on this node. */
@@ -160,11 +160,11 @@ public final class LeaderDirectory implements NodeService {
                     .filter(node -> !node.label().equals(self) && !sources.containsKey(node))
                     .forEach(node -> {
                         var source = new Source();
-                        source.respondedAt = nanoTicker.getAsLong();
+                        source.respondedAt = scheduler.nanoTime();
                         sources.put(node, source);
                     });
         }
-        Map.copyOf(sources).forEach(this::ask);
+        new LinkedHashMap<>(sources).forEach(this::ask);
         shards.dataShards().forEach(this::publish);
     }
 
@@ -185,7 +185,7 @@ public final class LeaderDirectory implements NodeService {
         source.leaders = parse(source.text);
         shards.dataShards().forEach(this::publish);
         if (response != null && sources.get(node) == source) {
-            source.respondedAt = nanoTicker.getAsLong();
+            source.respondedAt = scheduler.nanoTime();
             ask(node, source);
         }
     }
@@ -203,7 +203,7 @@ public final class LeaderDirectory implements NodeService {
 
     /** Returns the nodes whose last call failed, each with the time since its last response. */
     public synchronized List<ReplicaLag> unreachableNodes() {
-        var now = nanoTicker.getAsLong();
+        var now = scheduler.nanoTime();
         return sources.entrySet().stream()
                 .filter(entry -> entry.getValue().hasFailed)
                 .map(entry -> new ReplicaLag(

@@ -6,22 +6,23 @@ import io.quorummq.control.protocol.LeadershipTransferResponse;
 import io.quorummq.control.service.NodeService;
 import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shard;
+import io.quorummq.core.thread.Scheduler;
 import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerRejectedException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 
 /** Executes the command that transfers the leadership of one shard.  */
 public final class TransferHandler implements NodeService {
     private static final Duration TRANSFER_MAX = Duration.ofSeconds(10);
-    private static final Executor LATER = CompletableFuture.delayedExecutor(300, TimeUnit.MILLISECONDS);
+    private static final Duration POLL_PERIOD = Duration.ofMillis(300);
 
     private final PeerClient peers;
+    private final Scheduler scheduler;
 
-    public TransferHandler(PeerClient peers) {
+    public TransferHandler(PeerClient peers, Scheduler scheduler) {
+        this.scheduler = scheduler;
 
         this.peers = peers;
     }
@@ -42,7 +43,7 @@ public final class TransferHandler implements NodeService {
         var transfer = new LeadershipTransfer(
                 peers,
                 member -> shard.raft().leaderRole().transferLeadership(member.id(), TRANSFER_MAX),
-                () -> CompletableFuture.runAsync(() -> {}, LATER));
+                () -> scheduler.after(POLL_PERIOD));
         return transfer.transferTo(successor);
     }
 }

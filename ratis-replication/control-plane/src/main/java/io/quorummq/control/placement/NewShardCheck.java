@@ -13,6 +13,7 @@ import io.quorummq.control.shard.Shard;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.core.thread.Scheduler;
 import io.quorummq.replication.consensus.RaftMember;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.peer.NodeAddress;
@@ -25,7 +26,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +57,7 @@ public final class NewShardCheck implements NodeService {
     private final PeerPort port;
     private final PeerClient peers;
     private final MemoryBudget budget;
+    private final Scheduler scheduler;
     private @Nullable Listener listener;
 
     /** Names the new shard, and its nodes as {@link MemberListFormat} writes them. */
@@ -69,8 +70,9 @@ public final class NewShardCheck implements NodeService {
      *
      * @param port a port without services, on which this node listens during a check
      */
-    public NewShardCheck(Shards shards, PeerPort port, PeerClient peers, MemoryBudget budget) {
+    public NewShardCheck(Shards shards, PeerPort port, PeerClient peers, MemoryBudget budget, Scheduler scheduler) {
         this.budget = budget;
+        this.scheduler = scheduler;
         this.shards = shards;
         this.metadata = shards.metadata();
         this.port = port;
@@ -123,8 +125,7 @@ public final class NewShardCheck implements NodeService {
         try {
             var opened = new Listener(shard, port.listen(Shard.replicaAddress(shard, metadata.address())));
             listener = opened;
-            CompletableFuture.delayedExecutor(LISTEN_TIME.toSeconds(), TimeUnit.SECONDS)
-                    .execute(() -> expire(opened));
+            scheduler.delayed(LISTEN_TIME, scheduler).execute(() -> expire(opened));
             return Empty.INSTANCE;
         } catch (IOException e) {
             throw new PeerRejectedException(String.valueOf(e.getMessage()));
@@ -145,8 +146,8 @@ public final class NewShardCheck implements NodeService {
         Supplier<CompletableFuture<byte[]>> call =
                 () -> peers.call(address, IdentityService.NAME, new byte[0], CONNECT_MAX);
         return call.get()
-                .exceptionallyComposeAsync(
-                        failure -> call.get(), CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
+                .exceptionallyCompose(
+                        failure -> scheduler.after(Duration.ofSeconds(1)).thenCompose(paused -> call.get()));
     }
 
     private static <R> CompletableFuture<Void> forAll(

@@ -6,19 +6,19 @@ import io.quorummq.control.layout.ReplicatedLayout;
 import io.quorummq.control.membership.ClusterCommandHandler;
 import io.quorummq.control.placement.planner.ClusterState;
 import io.quorummq.core.FeatureLevel;
-import io.quorummq.core.thread.Futures;
+import io.quorummq.core.thread.Scheduler;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.peer.PeerRejectedException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ForkJoinPool;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the placement of replicas consistent with the nodes that join and leave the cluster. */
-public record NodeChanges(ReplicatedLayout layout, FeatureLevel level, PlacementCoordinator coordinator)
+public record NodeChanges(
+        ReplicatedLayout layout, FeatureLevel level, PlacementCoordinator coordinator, Scheduler scheduler)
         implements ClusterCommandHandler.DataShards {
     /** Earlier versions cannot read a list of more nodes. */
     private static final int NODES_MAX_BEFORE_PLACEMENT = 9;
@@ -89,11 +89,8 @@ public record NodeChanges(ReplicatedLayout layout, FeatureLevel level, Placement
     }
 
     private CompletableFuture<Void> awaitLeft(String node) {
-        return Futures.poll(
-                        () -> layout.current().replicaCountOn(node) == 0,
-                        POLL_PERIOD,
-                        REMOVAL_MAX,
-                        ForkJoinPool.commonPool())
+        return scheduler
+                .poll(() -> layout.current().replicaCountOn(node) == 0, POLL_PERIOD, REMOVAL_MAX)
                 .thenCompose(hasLeft -> hasLeft
                         ? CompletableFuture.completedFuture(null)
                         : CompletableFuture.failedFuture(new PeerRejectedException("node " + node

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,7 @@ public final class PlacementCoordinator implements FounderProvider, NodeService 
     private final PeerClient peers;
     private final ClusterState.Limits limits;
     private final LongSupplier nanoTicker;
+    private final Supplier<UUID> ids;
     private final AtomicBoolean isBusy = new AtomicBoolean();
     private @Nullable Term term;
     private volatile @Nullable Assessment last;
@@ -59,7 +61,9 @@ public final class PlacementCoordinator implements FounderProvider, NodeService 
             MetadataPropagation propagation,
             PeerClient peers,
             ClusterState.Limits limits,
+            Supplier<UUID> ids,
             LongSupplier nanoTicker) {
+        this.ids = ids;
         this.self = self;
         this.metadata = metadata;
         this.layout = layout;
@@ -194,7 +198,7 @@ public final class PlacementCoordinator implements FounderProvider, NodeService 
                 });
     }
 
-    private static ReplicaMove resolve(Step.Move planned, ClusterSurvey survey) {
+    private ReplicaMove resolve(Step.Move planned, ClusterSurvey survey) {
         var members = survey.leader(planned.shard()).orElseThrow().members();
         return new ReplicaMove(
                 planned.shard(),
@@ -204,7 +208,7 @@ public final class PlacementCoordinator implements FounderProvider, NodeService 
                                 .findAny()
                                 .orElseThrow()),
                 planned.to().map(node -> survey.node(node).orElseThrow()),
-                UUID.randomUUID(),
+                ids.get(),
                 planned.reason());
     }
 

@@ -8,17 +8,15 @@ import io.quorummq.control.service.PeriodicTask;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.thread.BackgroundTasks;
-import io.quorummq.core.thread.DaemonThreadFactory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import org.slf4j.Logger;
@@ -36,8 +34,7 @@ public final class DataReplicas implements NodeService {
     private final BooleanSupplier isDiskFull;
     private final List<ReplicaLifecycle> replicas = new CopyOnWriteArrayList<>();
     private final Map<Integer, String> loggedFailures = new HashMap<>();
-    private final ScheduledExecutorService timer = new ScheduledThreadPoolExecutor(
-            1, new DaemonThreadFactory("shard-opener"), new ThreadPoolExecutor.DiscardPolicy());
+    private final ExecutorService thread;
     private boolean isClosed;
 
     /**
@@ -58,6 +55,7 @@ public final class DataReplicas implements NodeService {
         this.newShardCheck = newShardCheck;
         this.firstElection = firstElection;
         this.isDiskFull = isDiskFull;
+        thread = shared.scheduler().newPool("shard-opener", 1, Integer.MAX_VALUE);
     }
 
     @Override
@@ -86,7 +84,10 @@ public final class DataReplicas implements NodeService {
     public void update() {
         if (replicas.size() + 1 < shared.layout().current().shardCount()
                 || replicas.stream().anyMatch(ReplicaLifecycle::needsAttention)) {
-            BackgroundTasks.after(timer, Duration.ZERO, this::tryToAdvance);
+            BackgroundTasks.logFailure(
+                    CompletableFuture.runAsync(
+                            this::tryToAdvance, shared.scheduler().delayed(Duration.ZERO, thread)),
+                    "opening or deleting a replica");
         }
     }
 
@@ -135,6 +136,6 @@ public final class DataReplicas implements NodeService {
     @Override
     public synchronized void close() {
         isClosed = true;
-        timer.shutdown();
+        thread.shutdown();
     }
 }

@@ -40,7 +40,7 @@ final class ReplicaLifecycle {
     private volatile ReplicaMarker marker;
     private @Nullable CompletableFuture<Boolean> question;
     private volatile boolean isSuspended;
-    private long askedAt = System.nanoTime();
+    private long askedAt;
 
     /**
      * Gives the shard the replica that this node already has, or has to found.
@@ -53,6 +53,7 @@ final class ReplicaLifecycle {
         this.shared = shared;
         this.wake = wake;
         shard = replica.shard();
+        askedAt = shared.scheduler().nanoTime();
         marker = ReplicaMarker.read(shared.data(), shard.number());
         if (marker.state() == ReplicaMarker.State.LEFT) {
             FileTrees.delete(shard.id().directory(shared.data()));
@@ -195,7 +196,7 @@ final class ReplicaLifecycle {
     }
 
     private void ask() {
-        var now = System.nanoTime();
+        var now = shared.scheduler().nanoTime();
         var pause = shard.isListed() ? QUESTION_PAUSE : QUESTION_PAUSE.dividedBy(10);
         var leader = shard.reportedLeader();
         if (leader.isPresent() && now - askedAt >= pause.toNanos()) {

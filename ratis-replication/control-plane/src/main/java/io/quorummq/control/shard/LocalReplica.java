@@ -2,6 +2,7 @@
 package io.quorummq.control.shard;
 
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.thread.Scheduler;
 import io.quorummq.replication.consensus.RaftMember;
 import io.quorummq.replication.consensus.ShardId;
 import io.quorummq.replication.state.BackgroundScrubber;
@@ -14,7 +15,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -35,7 +35,7 @@ final class LocalReplica {
     private volatile @Nullable RaftMember member;
 
     /** Creates the replica's directory if it is missing, but opens nothing. */
-    LocalReplica(ReplicaSpec spec, long scrubBytesPerSecond, InstantSource wall, Executor threads) {
+    LocalReplica(ReplicaSpec spec, long scrubBytesPerSecond, InstantSource wall, Scheduler scheduler) {
         id = spec.id();
         state = new StoreState(id.name(), disk(id, spec.data()), StoreSettings.DEFAULT);
         scrubbing = new BackgroundScrubber(
@@ -43,10 +43,10 @@ final class LocalReplica {
                 state::store,
                 new BackgroundScrubber.ScrubRate(scrubBytesPerSecond, SCRUB_REST),
                 wall,
-                System::nanoTime,
+                scheduler::nanoTime,
                 state.damage()::report);
-        repair =
-                new ReplicaRepair(() -> member().filter(RaftMember::isOpen), state.damage(), threads, System::nanoTime);
+        repair = new ReplicaRepair(
+                () -> member().filter(RaftMember::isOpen), state.damage(), scheduler, scheduler::nanoTime);
     }
 
     private static LocalDisk disk(ShardId id, Path data) {

@@ -10,6 +10,7 @@ import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
 import io.quorummq.core.queue.Broker;
 import io.quorummq.core.queue.ShardLeader;
 import io.quorummq.core.thread.OffsetClock;
+import io.quorummq.core.thread.Scheduler;
 import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.replication.consensus.GroupView;
 import io.quorummq.replication.consensus.LocalNodeContext;
@@ -31,7 +32,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +44,7 @@ public final class Shard implements AutoCloseable {
     private final ReplicaSpec spec;
     private final ShardId id;
     private final InstantSource wall;
-    private final Executor threads;
+    private final Scheduler scheduler;
     private final BooleanSupplier isListed;
     private final ShardCommands commands;
     private final ClusterClock clock;
@@ -68,24 +68,24 @@ public final class Shard implements AutoCloseable {
             BooleanSupplier isListed,
             ShardCommands.Handlers handlers,
             PeerClient peers,
-            Executor threads) {
+            Scheduler scheduler) {
         this.spec = spec;
         this.wall = wall;
-        this.threads = threads;
+        this.scheduler = scheduler;
         this.isListed = isListed;
         id = spec.id();
-        commands = new ShardCommands(this, handlers, peers, threads);
+        commands = new ShardCommands(this, handlers, peers, scheduler);
         services().add(commands);
-        clock = new ClusterClock(wall, System::nanoTime);
+        clock = new ClusterClock(wall, scheduler::nanoTime);
         queueClock = new OffsetClock(clock);
-        change = new ChangeNotifier(threads);
-        leaderBroker = new LeaderBrokerLifecycle(spec.number(), this::state, activation, change, System::nanoTime);
+        change = new ChangeNotifier(scheduler);
+        leaderBroker = new LeaderBrokerLifecycle(spec.number(), this::state, activation, change, scheduler::nanoTime);
         leader = new RaftLeaderAccess(this::broker, this::otherLeader, peers, change);
     }
 
     /** Gives this node a replica with whatever files the shard's directory has, without opening it. */
     public void createReplica(long scrubBytesPerSecond) {
-        replica = new LocalReplica(spec, scrubBytesPerSecond, wall, threads);
+        replica = new LocalReplica(spec, scrubBytesPerSecond, wall, scheduler);
     }
 
     /** Returns whether this node has a replica, which may be closed or still joining. */

@@ -3,6 +3,7 @@ package io.quorummq.control.shard;
 
 import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.core.thread.Scheduler;
 import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerRejectedException;
 import io.quorummq.replication.peer.PeerService;
@@ -10,7 +11,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,28 +30,28 @@ public final class ShardCommands implements PeerService {
     private final Shard shard;
     private final Handlers handlers;
     private final PeerClient peers;
-    private final Executor threads;
+    private final Scheduler scheduler;
 
     /** Finds the node's handler of a command by the command's name. */
     public interface Handlers {
         Optional<CommandHandler<?, ?>> find(String command);
     }
 
-    ShardCommands(Shard shard, Handlers handlers, PeerClient peers, Executor threads) {
+    ShardCommands(Shard shard, Handlers handlers, PeerClient peers, Scheduler scheduler) {
         this.shard = shard;
         this.handlers = handlers;
         this.peers = peers;
-        this.threads = threads;
+        this.scheduler = scheduler;
     }
 
     /** Executes a command on another thread, as if it had arrived on the peer port. */
     public <R> CompletableFuture<R> execute(Call<R> call) {
-        return call.executeWith(this::execute);
+        return scheduler.orTimeout(execute(call.request()), call.timeout()).thenApply(call.type()::decodeResponse);
     }
 
     /** Works like {@link #execute(Call)}, without a timeout and without decoding the response. */
     public CompletableFuture<byte[]> execute(ClusterRequest request) {
-        return CompletableFuture.completedFuture(request.bytes()).thenComposeAsync(this::call, threads);
+        return CompletableFuture.completedFuture(request.bytes()).thenComposeAsync(this::call, scheduler);
     }
 
     @Override

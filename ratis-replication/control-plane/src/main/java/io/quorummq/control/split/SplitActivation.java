@@ -8,13 +8,12 @@ import io.quorummq.control.shard.Shard;
 import io.quorummq.core.artemis.split.JournalPruner;
 import io.quorummq.core.artemis.split.SplitSide;
 import io.quorummq.core.thread.BackgroundTasks;
-import io.quorummq.core.thread.Poller;
+import io.quorummq.core.thread.Scheduler;
 import io.quorummq.replication.artemis.SplitFiles;
 import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.peer.PeerClient;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,8 +21,7 @@ import org.slf4j.LoggerFactory;
  * What a new leader does about a split before it may start an engine. It decides a prepared split, and after a split
  * that is done it deletes the other side's data. Its successor repeats whatever was interrupted.
  */
-record SplitActivation(
-        ReplicatedLayout layout, PeerClient peers, int journalFileBytes, LongSupplier nanoTicker, Poller pause) {
+record SplitActivation(ReplicatedLayout layout, PeerClient peers, int journalFileBytes, Scheduler scheduler) {
     private static final Logger LOG = LoggerFactory.getLogger(SplitActivation.class);
 
     /** How long the source shard's clients wait for a majority of complete copies. */
@@ -33,6 +31,9 @@ record SplitActivation(
     private static final Duration MINORITY_MAX = Duration.ofMillis(500);
 
     private static final Duration POLL_PERIOD = Duration.ofMillis(10);
+
+    /** Longer than a log may go without a commit before it is fenced. */
+    private static final Duration COMMIT_MAX = Duration.ofMinutes(5);
 
     /** Blocks until the files belong to this shard alone, or leadership is lost. */
     void complete(Shard shard, LeaderFiles files) throws Exception {
@@ -54,8 +55,9 @@ record SplitActivation(
         if (shard.number() == 0) {
             // This lets the new shard start now instead of after this one.
             var decided = record;
-            layout.update(files, before -> SplitCoordinator.following(before, decided.split(), decided.hash()))
-                    .get();
+            scheduler.await(
+                    layout.update(files, before -> SplitCoordinator.following(before, decided.split(), decided.hash())),
+                    COMMIT_MAX);
         }
         var side = new SplitSide(split.tenant(), split.range(), isNewShard);
         var pruner = new JournalPruner(side, split.target(), record.transactions());
@@ -90,11 +92,11 @@ record SplitActivation(
 
     private Optional<String> awaitCopies(ShardSplit split, LeaderFiles files) throws InterruptedException {
         var poll = new CopyPoll(split, peers);
-        var deadline = nanoTicker.getAsLong() + CONFIRMATION_MAX.toNanos();
+        var deadline = scheduler.nanoTime() + CONFIRMATION_MAX.toNanos();
         var confirmed = Optional.<String>empty();
-        while (!files.isFenced() && nanoTicker.getAsLong() - deadline < 0) {
+        while (!files.isFenced() && scheduler.nanoTime() - deadline < 0) {
             poll.refresh();
-            pause.sleep(POLL_PERIOD);
+            scheduler.sleep(POLL_PERIOD);
             var isAnyPending = poll.isAnyPending();
             var now = poll.confirmedHash();
             if (now.isPresent()) {
@@ -102,7 +104,7 @@ record SplitActivation(
                     return now;
                 }
                 if (confirmed.isEmpty()) {
-                    deadline = nanoTicker.getAsLong() + MINORITY_MAX.toNanos();
+                    deadline = scheduler.nanoTime() + MINORITY_MAX.toNanos();
                 }
                 confirmed = now;
             }

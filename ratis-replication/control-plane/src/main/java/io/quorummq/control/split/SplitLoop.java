@@ -1,15 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.split;
 
-import io.quorummq.core.thread.BackgroundTasks;
-import io.quorummq.core.thread.DaemonThreadFactory;
 import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.core.thread.Scheduler;
 import io.quorummq.replication.leadership.FencedException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +21,8 @@ final class SplitLoop implements AutoCloseable {
 
     private final String name;
     private final Callable<Boolean> task;
-    private final ScheduledThreadPoolExecutor thread;
+    private final Scheduler scheduler;
+    private final ExecutorService thread;
     private final AtomicBoolean isRunning = new AtomicBoolean();
 
     /**
@@ -32,26 +30,23 @@ final class SplitLoop implements AutoCloseable {
      *
      * @param task returns whether it has more work; after a failure, it runs again at the next {@link #wake}
      */
-    SplitLoop(String name, Callable<Boolean> task) {
+    SplitLoop(String name, Scheduler scheduler, Callable<Boolean> task) {
+        this.scheduler = scheduler;
         this.name = name;
         this.task = task;
-        thread = new ScheduledThreadPoolExecutor(
-                1, new DaemonThreadFactory(name), new ThreadPoolExecutor.DiscardPolicy());
-        thread.setKeepAliveTime(5, TimeUnit.SECONDS);
-        thread.allowCoreThreadTimeOut(true);
-        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        thread = scheduler.newPool(name, 1, Integer.MAX_VALUE);
     }
 
     void wake() {
         if (isRunning.compareAndSet(false, true)) {
-            BackgroundTasks.after(thread, Duration.ZERO, this::run);
+            scheduler.delayed(Duration.ZERO, thread).execute(this::run);
         }
     }
 
     private void run() {
         var hasMore = false;
         try {
-            hasMore = task.call();
+            hasMore = !thread.isShutdown() && task.call();
         } catch (Exception e) {
             hasMore = FutureFailure.cause(e) instanceof FencedException; // The next leader continues.
             if (!hasMore && !thread.isShutdown()) {
@@ -59,7 +54,7 @@ final class SplitLoop implements AutoCloseable {
             }
         } finally {
             if (hasMore) {
-                BackgroundTasks.after(thread, PERIOD, this::run);
+                scheduler.delayed(PERIOD, thread).execute(this::run);
             } else {
                 isRunning.set(false);
             }

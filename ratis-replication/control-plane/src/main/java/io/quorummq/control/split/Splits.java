@@ -11,7 +11,7 @@ import io.quorummq.control.service.PeriodicTask;
 import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.control.shard.Shards;
-import io.quorummq.core.thread.Poller;
+import io.quorummq.core.thread.Scheduler;
 import io.quorummq.replication.installation.DiskSpace;
 import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.peer.PeerClient;
@@ -19,7 +19,6 @@ import io.quorummq.replication.peer.PeerRejectedException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,12 +43,12 @@ public final class Splits implements NodeService {
     private final ReplicatedLayout layout;
     private final PeerClient peers;
     private final Path data;
-    private final LongSupplier nanoTicker;
+    private final Scheduler scheduler;
     private final NodeCopies copies;
     private final SplitActivation activation;
     private final SplitCoordinator coordinator;
     private final SplitLoop copying;
-    private final SplitLoop coordinating = new SplitLoop("split-coordinator", this::coordinate);
+    private final SplitLoop coordinating;
     private final BackupProgress backup;
     private final Runnable openNewShards;
     private volatile boolean mayHaveCopies = true;
@@ -72,18 +71,19 @@ public final class Splits implements NodeService {
             int journalFileBytes,
             BackupProgress backup,
             Runnable openNewShards,
-            LongSupplier nanoTicker) {
+            Scheduler scheduler) {
         this.backup = backup;
         this.openNewShards = openNewShards;
         this.shards = shards;
         this.layout = layout;
         this.peers = peers;
         this.data = data;
-        this.nanoTicker = nanoTicker;
-        copies = new NodeCopies(node, shards, layout, data, space, nanoTicker);
-        activation = new SplitActivation(layout, peers, journalFileBytes, nanoTicker, Poller.SYSTEM);
+        this.scheduler = scheduler;
+        copies = new NodeCopies(node, shards, layout, data, space, scheduler::nanoTime);
+        activation = new SplitActivation(layout, peers, journalFileBytes, scheduler);
         coordinator = new SplitCoordinator(shards, layout);
-        copying = new SplitLoop("split-copy", this::copy);
+        copying = new SplitLoop("split-copy", scheduler, this::copy);
+        coordinating = new SplitLoop("split-coordinator", scheduler, this::coordinate);
     }
 
     @Override
@@ -151,7 +151,7 @@ public final class Splits implements NodeService {
             return;
         }
         if (preparation == null || !preparation.isFor(split, leader.get())) {
-            preparation = new SourcePreparation(split, source.get(), leader.get(), peers, nanoTicker);
+            preparation = new SourcePreparation(split, source.get(), leader.get(), peers, scheduler::nanoTime);
         }
         preparation.advance();
     }

@@ -15,6 +15,7 @@ import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantOwnership;
 import io.quorummq.core.tenant.Tenants;
 import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.core.thread.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -22,7 +23,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 
 /**
@@ -51,6 +51,7 @@ final class OwnerCommands {
             "tenant-statistics", Target.SHARD_LEADER, Empty.class, TenantListing.class, ATTEMPT_MAX);
 
     private final Shards shards;
+    private final Scheduler scheduler;
 
     /** Holds a {@link TenantListing} with one record, as JSON. */
     record RecordRequest(String record) {
@@ -61,7 +62,8 @@ final class OwnerCommands {
         }
     }
 
-    OwnerCommands(Shards shards) {
+    OwnerCommands(Shards shards, Scheduler scheduler) {
+        this.scheduler = scheduler;
         this.shards = shards;
     }
 
@@ -163,21 +165,14 @@ final class OwnerCommands {
     }
 
     private CompletableFuture<TenantListing> call(int shard, Call<TenantListing> request) {
-        return attempt(shard, request, System.nanoTime() + RETRIES_MAX.toNanos())
+        return scheduler
+                .retry(() -> shards.execute(shard, request), PAUSE, RETRIES_MAX)
+                .exceptionally(failure -> {
+                    throw new ShardUnavailableException(
+                            shard,
+                            Objects.requireNonNullElse(
+                                    FutureFailure.cause(failure).getMessage(), "its leader did not respond"));
+                })
                 .thenApply(TenantListing::orThrow);
-    }
-
-    private CompletableFuture<TenantListing> attempt(int shard, Call<TenantListing> request, long deadlineNanos) {
-        return shards.execute(shard, request).exceptionallyCompose(failure -> {
-            if (System.nanoTime() - deadlineNanos >= 0) {
-                throw new ShardUnavailableException(
-                        shard,
-                        Objects.requireNonNullElse(
-                                FutureFailure.cause(failure).getMessage(), "its leader did not respond"));
-            }
-            return new CompletableFuture<Call<TenantListing>>()
-                    .completeOnTimeout(request, PAUSE.toMillis(), TimeUnit.MILLISECONDS)
-                    .thenCompose(again -> attempt(shard, again, deadlineNanos));
-        });
     }
 }

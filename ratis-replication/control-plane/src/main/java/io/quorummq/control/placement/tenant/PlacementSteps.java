@@ -12,6 +12,7 @@ import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.tenant.Tenants;
 import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.core.thread.Scheduler;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -22,7 +23,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
@@ -53,8 +53,15 @@ final class PlacementSteps {
     private final ReplicatedLayout layout;
     private final Credentials credentials;
     private final OwnerCommands owners;
+    private final Scheduler scheduler;
 
-    PlacementSteps(LeaderContext leader, ReplicatedLayout layout, Credentials credentials, OwnerCommands owners) {
+    PlacementSteps(
+            LeaderContext leader,
+            ReplicatedLayout layout,
+            Credentials credentials,
+            OwnerCommands owners,
+            Scheduler scheduler) {
+        this.scheduler = scheduler;
         this.leader = leader;
         this.tenants = OwnerCommands.tenants(leader);
         this.layout = layout;
@@ -147,7 +154,7 @@ final class PlacementSteps {
     }
 
     /** Waits for a step that follows a deletion. The reconciliation repeats it if it fails. */
-    private static void cleanUp(TenantName deleted, int shard, CompletionStage<?> step) {
+    private void cleanUp(TenantName deleted, int shard, CompletionStage<?> step) {
         try {
             await(step);
         } catch (ShardUnavailableException | CmqException e) {
@@ -348,9 +355,9 @@ final class PlacementSteps {
         }
     }
 
-    private static <T> T await(CompletionStage<T> step) {
+    private <T> T await(CompletionStage<T> step) {
         try {
-            return step.toCompletableFuture().get(STEP_MAX.toMillis(), TimeUnit.MILLISECONDS);
+            return scheduler.await(step.toCompletableFuture(), STEP_MAX);
         } catch (ExecutionException e) {
             var cause = FutureFailure.cause(e);
             if (cause instanceof CmqException || cause instanceof ShardUnavailableException) {

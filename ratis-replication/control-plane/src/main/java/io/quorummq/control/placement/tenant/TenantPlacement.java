@@ -21,8 +21,8 @@ import io.quorummq.core.tenant.TenantDirectory.PartialStatistics;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.tenant.Tenants.TenantStatistics;
 import io.quorummq.core.thread.BackgroundTasks;
-import io.quorummq.core.thread.DaemonThreadFactory;
 import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.core.thread.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,13 +31,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,16 +56,10 @@ public final class TenantPlacement implements TenantDirectory, NodeService {
     private final Shards shards;
     private final ReplicatedLayout layout;
     private final Credentials credentials;
-    private final LongSupplier nanoTime;
+    private final Scheduler scheduler;
     private final OwnerCommands owners;
     private final StatisticsCollector collector;
-    private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
-            0,
-            1,
-            30,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(WAITING_CHANGES_MAX),
-            new DaemonThreadFactory("tenant-placement"));
+    private final ExecutorService thread;
     private final AtomicBoolean isDue = new AtomicBoolean();
     private volatile boolean isFailureLogged;
     private CompletableFuture<?> reconciliation = CompletableFuture.completedFuture(null);
@@ -77,12 +68,13 @@ public final class TenantPlacement implements TenantDirectory, NodeService {
 
     record TenantRequest(TenantName tenant) {}
 
-    public TenantPlacement(Shards shards, ReplicatedLayout layout, Credentials credentials, LongSupplier nanoTime) {
+    public TenantPlacement(Shards shards, ReplicatedLayout layout, Credentials credentials, Scheduler scheduler) {
         this.shards = shards;
         this.layout = layout;
         this.credentials = credentials;
-        this.nanoTime = nanoTime;
-        this.owners = new OwnerCommands(shards);
+        this.scheduler = scheduler;
+        this.thread = scheduler.newPool("tenant-placement", 1, WAITING_CHANGES_MAX);
+        this.owners = new OwnerCommands(shards, scheduler);
         this.collector = new StatisticsCollector(owners);
     }
 
@@ -180,7 +172,7 @@ public final class TenantPlacement implements TenantDirectory, NodeService {
         if (term == null || shardCount() == 1 || !reconciliation.isDone()) {
             return;
         }
-        var now = nanoTime.getAsLong();
+        var now = scheduler.nanoTime();
         if (isDue.getAndSet(false)
                 || !term.equals(reconciledTerm)
                 || now - reconciledNanos >= RECONCILE_PERIOD.toNanos()) {
@@ -249,7 +241,7 @@ public final class TenantPlacement implements TenantDirectory, NodeService {
 
     private void runNow(Consumer<PlacementSteps> change) {
         try {
-            change.accept(new PlacementSteps(leader(), layout, credentials, owners));
+            change.accept(new PlacementSteps(leader(), layout, credentials, owners, scheduler));
         } catch (ShardUnavailableException | IllegalStateException e) {
             isDue.set(true);
             throw e;

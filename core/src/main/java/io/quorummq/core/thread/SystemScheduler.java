@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.thread;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** The scheduler that uses real time and threads. */
+public record SystemScheduler(Executor sharedPool) implements Scheduler {
+    @Override
+    public void execute(Runnable task) {
+        sharedPool.execute(task);
+    }
+
+    @Override
+    public long nanoTime() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public Executor delayed(Duration delay, Executor target) {
+        return CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, target);
+    }
+
+    @Override
+    public <T> CompletableFuture<T> orTimeout(CompletableFuture<T> future, Duration limit) {
+        return future.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public <T> T await(CompletableFuture<T> future, Duration limit)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        return future.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public void sleep(Duration time) throws InterruptedException {
+        TimeUnit.NANOSECONDS.sleep(time.toNanos());
+    }
+
+    @Override
+    public ExecutorService newPool(String name, int threadsMax, int waitingMax) {
+        var pool = new ThreadPoolExecutor(
+                threadsMax,
+                threadsMax,
+                5,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(waitingMax),
+                new DaemonThreadFactory(name));
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
+    }
+}

@@ -9,6 +9,7 @@ import io.quorummq.cli.ShardedCluster;
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.control.layout.PlacementPolicy;
 import io.quorummq.control.protocol.PlacementStatus;
+import io.quorummq.control.shard.LocalDataDirectory;
 import io.quorummq.control.shard.ReplicaMarker;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.file.FileTrees;
@@ -200,7 +201,7 @@ final class ElasticClusterIT {
 
     private void lostDirectoryIsRebuilt() throws IOException {
         var node = otherNodeWithShardOne();
-        var lost = ReplicaMarker.read(cluster.home(node).data(), 1);
+        var lost = ReplicaMarker.read(new LocalDataDirectory(cluster.home(node).data()), 1);
         cluster.stop(node);
         await("the announcement of the shutdown")
                 .atMost(PATIENCE)
@@ -210,7 +211,9 @@ final class ElasticClusterIT {
         cluster.start(node);
 
         if (holders(awaitThreeCopies(), 1).contains(node)) {
-            assertThat(ReplicaMarker.read(cluster.home(node).data(), 1).replica())
+            assertThat(ReplicaMarker.read(
+                                    new LocalDataDirectory(cluster.home(node).data()), 1)
+                            .replica())
                     .isNotEqualTo(lost.replica());
         }
         await().atMost(PATIENCE).until(() -> policy().stopped().isEmpty());

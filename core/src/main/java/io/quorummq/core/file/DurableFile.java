@@ -16,14 +16,14 @@ import java.util.Optional;
  * A small text file that is replaced atomically: after a power failure, it holds either the old text or all of the new
  * text. Only its owner may read it.
  */
-public record DurableFile(Path path) {
+public record DurableFile(Path path) implements DurableText {
     private static final long BYTES_MAX = 1 << 20;
 
     public DurableFile {
         path = path.toAbsolutePath();
     }
 
-    /** Returns the file's text, or an empty result if the file does not exist. */
+    @Override
     public Optional<String> read() {
         try {
             if (Files.size(path) > BYTES_MAX) {
@@ -44,10 +44,7 @@ public record DurableFile(Path path) {
         return Files.exists(path);
     }
 
-    /**
-     * Replaces the file's text. The change is durable when this method returns. If a node and a command write at the
-     * same time, the last text wins.
-     */
+    @Override
     public void write(String text) {
         try {
             SyncedFiles.replaceShared(directory(), String.valueOf(path.getFileName()), text.getBytes(UTF_8));

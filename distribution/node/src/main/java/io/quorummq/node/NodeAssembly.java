@@ -8,7 +8,9 @@ import io.quorummq.admin.ShardBrokers;
 import io.quorummq.config.InstanceDirectoryLock;
 import io.quorummq.control.backup.BackupHandler;
 import io.quorummq.control.backup.BackupProgress;
+import io.quorummq.control.configuration.ArtemisNodeSettings;
 import io.quorummq.control.configuration.LiveConfiguration;
+import io.quorummq.control.configuration.PendingChanges;
 import io.quorummq.control.credential.CredentialCommandHandler;
 import io.quorummq.control.credential.CredentialMonitor;
 import io.quorummq.control.credential.LoginMoveCheck;
@@ -40,6 +42,7 @@ import io.quorummq.control.service.NodeServices;
 import io.quorummq.control.service.PeriodicTaskRunner;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.control.shard.Shards;
+import io.quorummq.control.split.ArtemisSplitEngine;
 import io.quorummq.control.split.Splits;
 import io.quorummq.control.split.automatic.AutoSplitMeters;
 import io.quorummq.control.split.automatic.LoadReporter;
@@ -60,6 +63,7 @@ import io.quorummq.rest.http.CmqHttpServer;
 import io.quorummq.rest.push.Pusher;
 import io.quorummq.rest.transport.RestSettings;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /** Creates the services of a node. The list in {@link #list} and its parts is the node's table of contents. */
@@ -166,6 +170,7 @@ final class NodeAssembly {
                 ports,
                 ports.relayPort(),
                 ports.router(),
+                pendingChanges(),
                 liveConfiguration(),
                 replicas,
                 shared.disk(),
@@ -257,9 +262,9 @@ final class NodeAssembly {
                 shards,
                 metadata.layout(),
                 peers,
-                data,
+                node.data(),
                 disk.space(),
-                Math.toIntExact(node.configuration().journalFileBytes()),
+                new ArtemisSplitEngine(Math.toIntExact(node.configuration().journalFileBytes())),
                 backupProgress,
                 () -> management.dataReplicas().update(),
                 node.scheduler());
@@ -290,24 +295,31 @@ final class NodeAssembly {
         return monitor;
     }
 
-    private NodeService liveConfiguration() {
+    private NodeService pendingChanges() {
         var applied = metadata.applied();
         var files = new ConfigChangeMonitor(
                 node.home(),
                 node.configuration().included(),
                 () -> applied.current().isPresent());
-        return new LiveConfiguration(
+        return new PendingChanges(
                 node.self(),
                 node.home().configurationFiles(),
                 applied,
-                metadata.initializer(),
+                () -> files.check().isPresent());
+    }
+
+    private NodeService liveConfiguration() {
+        var applied = metadata.applied();
+        return new LiveConfiguration(
+                node.self(),
+                applied.revisions(),
+                new ArtemisNodeSettings(node.self(), applied, metadata.initializer()),
                 metadata.layout(),
                 metadata.level(),
                 shards,
                 node.peers(),
                 node.wall(),
-                node.scheduler(),
-                () -> files.check().isPresent());
+                node.scheduler());
     }
 
     private NodeService certificateRenewal() {
@@ -332,13 +344,14 @@ final class NodeAssembly {
     private NodeService nodeReporter() {
         return new NodeReporter(
                 node.self(),
+                UUID.randomUUID(),
                 shards,
                 metadata.layout(),
-                node.home().data(),
+                node.data(),
                 NewShardCheck.replicasMax(node.budget()) - 1,
                 management.dataReplicas()::replicaId,
                 backupProgress::isAdvancing,
-                System::nanoTime);
+                node.scheduler());
     }
 
     private NodeService shardCommands() {

@@ -4,6 +4,8 @@ package io.quorummq.node;
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.control.membership.CertificateRenewalHandler;
 import io.quorummq.control.service.NodeService;
+import io.quorummq.control.shard.DataDirectory;
+import io.quorummq.control.shard.LocalDataDirectory;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.gateway.RelaySettings;
@@ -85,6 +87,10 @@ record NodeResources(
     /** Returns the Raft settings that keep a replica within its part of the heap. */
     RaftSettings raftSettings(int replicaCount) {
         return settings(configuration, budgetPerShard(replicaCount)).raft();
+    }
+
+    DataDirectory data() {
+        return new LocalDataDirectory(home.data());
     }
 
     Scheduler scheduler() {

@@ -4,6 +4,7 @@ package io.quorummq.node;
 import io.quorummq.control.layout.MetadataPropagation;
 import io.quorummq.control.leadership.FirstElection;
 import io.quorummq.control.leadership.LeaderDirectory;
+import io.quorummq.control.membership.IdentityService;
 import io.quorummq.control.placement.NewShardCheck;
 import io.quorummq.control.placement.PlacementCoordinator;
 import io.quorummq.control.placement.planner.ClusterState;
@@ -14,6 +15,7 @@ import io.quorummq.control.split.automatic.AutoSplitCoordinator;
 import io.quorummq.core.artemis.QueuePlugin;
 import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.memory.MemoryBudget;
+import io.quorummq.replication.consensus.GroupMember;
 import java.util.UUID;
 
 /** The components that add, place and split the data shards, and that other components depend on. */
@@ -32,10 +34,12 @@ record ShardManagement(
         var layout = shared.metadata().layout();
         var peers = node.peers();
         var settings = node.settings();
-        var newShardCheck = new NewShardCheck(shards, node.newPeerPort(), peers, node.budget(), node.scheduler());
+        var checkedPort = node.newPeerPort();
+        checkedPort.services().add(new IdentityService(() -> first.member().map(GroupMember::id)));
+        var newShardCheck = new NewShardCheck(shards, checkedPort::listen, peers, node.budget(), node.scheduler());
         var firstElection = new FirstElection(shards, peers, node.scheduler());
-        var context = new ReplicaContext(
-                node.home().data(), shared.identity(), layout, shared.splits(), peers, node.scheduler());
+        var context =
+                new ReplicaContext(node.data(), shared.identity(), layout, shared.splits(), peers, node.scheduler());
         var dataReplicas = new DataReplicas(
                 context, shards, replicas::assemble, newShardCheck, firstElection, shared.disk()::isFull);
         var leaders = new LeaderDirectory(

@@ -24,6 +24,7 @@ import io.quorummq.replication.consensus.RaftMember;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.peer.PeerPort;
+import io.quorummq.replication.store.StoreSettings;
 import io.quorummq.rest.push.Pusher;
 import java.io.IOException;
 import java.util.List;
@@ -62,7 +63,8 @@ final class ShardReplica implements ManagedReplica {
                 new ReplicaSpec(
                         number,
                         cluster.clusterId(),
-                        node.home().data(),
+                        node.data(),
+                        StoreSettings.DEFAULT,
                         node.address(),
                         port,
                         node.settings().raft().electionTimeoutMax()),
@@ -115,10 +117,18 @@ final class ShardReplica implements ManagedReplica {
                 shared.disk().halt());
         try {
             shard.open(
-                    context,
-                    founders.stream().map(shard::replicaOn).toList(),
-                    mode,
-                    node.settings().copyBytesPerSecond());
+                    () -> {
+                        var member = new RaftMember(
+                                context,
+                                shard.id(),
+                                founders.stream().map(shard::replicaOn).toList(),
+                                shard.state(),
+                                shard.clock(),
+                                shard.leaderBroker());
+                        member.limitJoinRate(node.settings().copyBytesPerSecond());
+                        return member;
+                    },
+                    mode);
             openFailure = Optional.empty();
         } catch (IOException e) {
             openFailure = Optional.of("cannot be opened: " + e.getMessage());

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The members of the Raft group according to this node's log. The leader changes the membership one member at a time.
  */
-public final class Membership {
+public final class Membership implements GroupMembership {
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
 
     private final String shard;
@@ -50,10 +50,7 @@ public final class Membership {
         this.calls = calls;
     }
 
-    /**
-     * Returns the voting members, sorted by label. While a change is in progress, returns the members of the new
-     * configuration.
-     */
+    @Override
     public List<Member> members() {
         return RaftPeerConverter.members(division.getRaftConf().getCurrentPeers());
     }
@@ -63,10 +60,7 @@ public final class Membership {
         return members().stream().filter(member -> member.label().equals(label)).findFirst();
     }
 
-    /**
-     * Returns whether a membership change is in progress, during which every decision needs a majority of both the old
-     * and the new members.
-     */
+    @Override
     public boolean changing() {
         return !division.getRaftConf().getPreviousPeers().isEmpty();
     }
@@ -86,16 +80,7 @@ public final class Membership {
                 .anyMatch(member -> member.getId().equals(peer));
     }
 
-    /**
-     * Changes the members to {@code next}, provided that they are still {@code now}. Must be called on the leader. At
-     * most one member may be added and one removed. A replacement does both, with a new UUID under the old label, and
-     * the removed member does not have to be reachable. A new member must already be running as a joining node, and is
-     * added once it has caught up.
-     *
-     * <p>The future completes when majorities of both the old and the new members have the change on disk. Otherwise it
-     * fails with an {@link IOException} that gives the reason. If leadership was lost in the meantime, the change may
-     * still take effect.
-     */
+    @Override
     public CompletableFuture<Void> change(List<Member> now, List<Member> next) {
         var refusal = validateChange(now, next);
         if (refusal.isPresent()) {

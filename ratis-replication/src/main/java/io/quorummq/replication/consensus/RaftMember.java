@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * Represents this node as a member of one Raft group. The member can be closed and reopened within the process. Each
  * time it is opened, it starts from the log on disk with a new {@link LeaderRole}.
  */
-public final class RaftMember implements AutoCloseable {
+public final class RaftMember implements GroupMember {
     private static final Logger LOG = LoggerFactory.getLogger(RaftMember.class);
     private static final Duration FOR_EVER = Duration.ofDays(10_000);
 
@@ -138,15 +138,7 @@ public final class RaftMember implements AutoCloseable {
         lasting.throttle().limit(bytesPerSecond);
     }
 
-    /**
-     * Checks the log, truncates a torn tail, and starts participating in the group. If there is a gap between the files
-     * and the log, the member stays closed until it has received a snapshot from another node, and then opens by
-     * itself; see {@link #isReceivingSnapshot}.
-     *
-     * @throws CorruptLogException if the log is damaged, in which case nothing was modified
-     * @throws IOException if the vote file is missing on a restart, the directory belongs to another cluster, the
-     *     port is in use, or the disk fails
-     */
+    @Override
     public synchronized void open(StartupMode formation) throws IOException {
         if (discarded) {
             throw new IllegalStateException(
@@ -190,24 +182,17 @@ public final class RaftMember implements AutoCloseable {
         installer.ifPresent(SnapshotReceiver::start);
     }
 
-    /**
-     * Returns whether this node is receiving a snapshot from another node. The member may be open or closed in the
-     * meantime.
-     */
+    @Override
     public boolean isReceivingSnapshot() {
         return installer.isPresent() && installer.get().running();
     }
 
-    /** Returns the bytes that the current or last snapshot transfer has fetched, or zero if there has been none. */
+    @Override
     public long snapshotBytesReceived() {
         return installer.map(SnapshotReceiver::bytesReceived).orElse(0L);
     }
 
-    /**
-     * Repairs the files: closes the member, copies whatever differs from another node, and reopens it. The future
-     * completes when the member is open. It fails if no node sent its files within the time limit, in which case the
-     * member is reopened with the files it had.
-     */
+    @Override
     public CompletableFuture<Void> repair(Duration limit) throws IOException {
         installer
                 .orElseThrow(() -> new IllegalStateException(
@@ -269,13 +254,6 @@ public final class RaftMember implements AutoCloseable {
         node.halt().halt(HaltHandler.LOG_FAILED, "shard " + shard.name() + ": " + what + ": " + failure, failure);
     }
 
-    /**
-     * Stops participating in the group: fences the log, stops serving, and releases the port and the files. Does
-     * nothing if the member is already closed.
-     *
-     * @throws CloseTimeoutException if closing timed out; the process must then be halted before anything else uses
-     *     the files
-     */
     @Override
     public void close() throws IOException {
         synchronized (this) {
@@ -286,14 +264,7 @@ public final class RaftMember implements AutoCloseable {
         closeNow();
     }
 
-    /**
-     * Closes the member permanently and unregisters its peer services. The caller may then delete the shard's directory,
-     * and create another member with the same port and clock. Idle threads end by themselves within seconds. May be
-     * called in any state, and more than once.
-     *
-     * @throws CloseTimeoutException if this or an earlier attempt to close timed out; the directory must then be neither
-     *     deleted nor used again by this process
-     */
+    @Override
     public void discard() throws IOException {
         synchronized (this) {
             discarded = true;
@@ -417,27 +388,22 @@ public final class RaftMember implements AutoCloseable {
         }
     }
 
-    /**
-     * Transfers leadership if this node is the leader and another node can take over. This node will not become the
-     * leader again before it is closed, which must follow. The future completes when the transfer is done.
-     */
+    @Override
     public CompletableFuture<Void> retire() {
         return standing.running().map(RunningMember::retire).orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
-    /**
-     * Starts the first election of a new group without waiting for the election timeout. It should be called on one
-     * member, when a majority is open. If that election fails, the next one follows after the timeout.
-     */
+    @Override
     public void startFirstElection() {
         standing.running().ifPresent(running -> running.followerView().startFirstElection());
     }
 
-    /** Returns the UUID under which this node votes. */
+    @Override
     public UUID id() {
         return node.self().id();
     }
 
+    @Override
     public boolean isOpen() {
         return standing.running().isPresent();
     }
@@ -450,56 +416,66 @@ public final class RaftMember implements AutoCloseable {
         return requireRunning().leaderRole();
     }
 
+    @Override
+    public CompletableFuture<Void> transferLeadership(UUID successor, Duration limit) {
+        return leaderRole().transferLeadership(successor, limit);
+    }
+
+    @Override
+    public boolean isServing() {
+        return leaderRole().leadership().isPresent();
+    }
+
+    @Override
+    public CompletableFuture<Void> resign() {
+        return leaderRole().resign();
+    }
+
+    @Override
     public RaftStatus status() {
         return requireRunning().status();
     }
 
-    /** Returns this node's view of its leader, or empty unless the node is open and a voting member. */
+    @Override
     public Optional<GroupView> view() {
         return standing.running()
                 .filter(running -> running.part() == Participation.MEMBER)
                 .map(RunningMember::view);
     }
 
-    /** Returns the membership of the group. A new instance is created each time the member is opened. */
+    @Override
     public Membership membership() {
         return requireRunning().membership();
     }
 
-    /** Returns how this node participates in the group, without contacting any other node. */
+    @Override
     public Participation part() {
         return standing.part();
     }
 
-    /**
-     * Starts a checkpoint soon, regardless of the settings. The log before the checkpoint is purged once it has
-     * finished.
-     */
+    @Override
     public void checkpointSoon() {
         requireRunning().checkpoints().request();
     }
 
-    /**
-     * Makes every replica hash its state at the same log entry, which follows everything acknowledged before this call.
-     * Must be called on the leader. The hashes have to be requested from the individual replicas.
-     */
+    @Override
     public CompletableFuture<LogPosition> verify() {
         return requireRunning().client().send(VerificationEntry.encode()).thenApply(FileStateMachine::position);
     }
 
-    /** Returns the committed log entries of the currently open group. */
+    @Override
     public CommittedLog committedLog() {
         return requireRunning().entries();
     }
 
-    /** Returns the current replication metrics. They are also available while the member is closed. */
+    @Override
     public ReplicationMetricsSnapshot figures() {
         return standing.running()
                 .map(RunningMember::figures)
                 .orElseGet(() -> lasting.figures().closed());
     }
 
-    /** Returns how far each follower is behind this leader, or an empty list if this node is not the leader. */
+    @Override
     public List<ReplicaLag> lags() {
         return standing.running().map(RunningMember::lags).orElse(List.of());
     }

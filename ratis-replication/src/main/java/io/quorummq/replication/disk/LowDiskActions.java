@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.disk;
 
+import io.quorummq.replication.consensus.GroupMember;
 import io.quorummq.replication.consensus.RaftMember;
 import java.io.IOException;
 import java.time.Duration;
@@ -20,7 +21,7 @@ public final class LowDiskActions implements DiskGuard.Actions {
     private static final Logger LOG = LoggerFactory.getLogger(LowDiskActions.class);
     private static final Duration HAND_OVER_MAX = Duration.ofSeconds(20);
 
-    private final RaftMember member;
+    private final GroupMember member;
     private final Consumer<Optional<String>> sendsRefused;
 
     /**
@@ -29,7 +30,7 @@ public final class LowDiskActions implements DiskGuard.Actions {
      * @param sendsRefused receives the reason why sends are rejected from now on, or an empty value when they are
      *     accepted again
      */
-    public LowDiskActions(RaftMember member, Consumer<Optional<String>> sendsRefused) {
+    public LowDiskActions(GroupMember member, Consumer<Optional<String>> sendsRefused) {
         this.member = member;
         this.sendsRefused = sendsRefused;
     }
@@ -75,12 +76,11 @@ public final class LowDiskActions implements DiskGuard.Actions {
 
     /** Steps down as leader, except in a single-node cluster, where this node would only be elected again. */
     private void resign() throws InterruptedException {
-        if (member.membership().members().size() < 2
-                || member.leaderRole().leadership().isEmpty()) {
+        if (member.membership().members().size() < 2 || !member.isServing()) {
             return;
         }
         try {
-            member.leaderRole().resign().get(HAND_OVER_MAX.toSeconds(), TimeUnit.SECONDS);
+            member.resign().get(HAND_OVER_MAX.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
             LOG.warn(
                     "Failed to transfer leadership cleanly while the disk is nearly full;"

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class FencedException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    FencedException(String message, @Nullable Throwable cause) {
+    public FencedException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }
 }

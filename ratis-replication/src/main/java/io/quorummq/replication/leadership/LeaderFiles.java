@@ -31,7 +31,7 @@ public final class LeaderFiles {
     /** The suffix of a temporary file that is about to replace another file. */
     private static final String REPLACEMENT = ".new";
 
-    private final LogWriter log;
+    private final LeaderLog log;
     private final Store store;
     private final NavigableMap<String, LeaderFile> names = new ConcurrentSkipListMap<>();
     private FileId nextId;
@@ -41,7 +41,7 @@ public final class LeaderFiles {
         this(leadership.log(), store);
     }
 
-    LeaderFiles(LogWriter log, Store store) {
+    public LeaderFiles(LeaderLog log, Store store) {
         this.log = log;
         this.store = store;
         var table = store.table();
@@ -177,6 +177,10 @@ public final class LeaderFiles {
 
     long zeroFrom(FileId file) {
         return store.table().zeroFrom(file);
+    }
+
+    public long term() {
+        return log.term();
     }
 
     /** Returns whether the leadership has ended, in which case all operations and reads are rejected. */

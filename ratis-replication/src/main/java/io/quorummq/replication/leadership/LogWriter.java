@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * number starting at 1, so that all replicas drop the entries that follow a missing one. Fencing is permanent: all
  * pending operations fail, later ones are rejected, and a new term needs a new writer.
  */
-public final class LogWriter {
+public final class LogWriter implements LeaderLog {
     private static final Logger LOG = LoggerFactory.getLogger(LogWriter.class);
 
     private final long term;
@@ -90,23 +90,13 @@ public final class LogWriter {
         submitter.start();
     }
 
-    /**
-     * Appends an operation. Its bytes are copied before this method returns, and the callback is invoked later, in
-     * order, on another thread. The operations of one thread keep their order. This method blocks while too many bytes
-     * are waiting, and is woken by fencing.
-     *
-     * @return the sequence number of the entry that contains the operation
-     * @throws FencedException if this writer is fenced; the operation is not in the log and the callback will not
-     *     be invoked
-     * @throws BacklogFullException if no capacity became available in time, with the same consequences. A caller
-     *     that cannot skip the operation must call {@link #fence}
-     */
+    @Override
     public long append(FileOperation operation, LogCallback callback) throws FencedException, BacklogFullException {
         return append(operation, callback, limits.roomWaitNanosMax());
     }
 
-    /** Appends an operation, waiting at most the given time for capacity. */
-    long append(FileOperation operation, LogCallback callback, long waitNanosMax)
+    @Override
+    public long append(FileOperation operation, LogCallback callback, long waitNanosMax)
             throws FencedException, BacklogFullException {
         var bytes =
                 operation instanceof FileOperation.Write write ? write.bytes().remaining() : 0;
@@ -125,14 +115,8 @@ public final class LogWriter {
         }
     }
 
-    /**
-     * Waits until the entry with the given sequence number and all earlier ones are committed and applied on this node.
-     * Their callbacks may not have run yet, so the caller may be a callback, or hold a lock that a callback needs.
-     *
-     * @return false if the time ran out
-     * @throws FencedException if this writer was fenced before the entry was confirmed
-     */
-    boolean awaitCommitted(long sequence, long waitNanosMax) throws FencedException, InterruptedIOException {
+    @Override
+    public boolean awaitCommitted(long sequence, long waitNanosMax) throws FencedException, InterruptedIOException {
         if (committedSequence >= sequence) {
             return true;
         }
@@ -154,18 +138,15 @@ public final class LogWriter {
         }
     }
 
-    /**
-     * Returns a future that completes when all earlier operations are committed and applied on this node. It fails if
-     * this writer is fenced.
-     */
+    @Override
     public CompletableFuture<Void> barrier() {
         var reached = new CompletableFuture<Void>();
         barrier(new BarrierCallback(reached));
         return reached;
     }
 
-    /** Invokes the callback, in operation order, when all earlier operations are committed or this writer is fenced. */
-    void barrier(LogCallback callback) {
+    @Override
+    public void barrier(LogCallback callback) {
         lock.lock();
         try {
             var last = pending.last();
@@ -182,20 +163,17 @@ public final class LogWriter {
         }
     }
 
-    /**
-     * Fences this writer: all pending operations fail, blocked threads are woken, and nothing more is submitted. This
-     * method does not block and is idempotent.
-     */
+    @Override
     public void fence(String reason) {
         fence(reason, null);
     }
 
-    /** Returns the term for which this writer writes entries. */
+    @Override
     public long term() {
         return term;
     }
 
-    /** Returns whether this writer has been fenced. */
+    @Override
     public boolean isFenced() {
         lock.lock();
         try {
@@ -205,8 +183,8 @@ public final class LogWriter {
         }
     }
 
-    /** Returns the maximum number of bytes that one operation may write. */
-    int operationBytesMax() {
+    @Override
+    public int operationBytesMax() {
         return limits.operationBytesMax();
     }
 

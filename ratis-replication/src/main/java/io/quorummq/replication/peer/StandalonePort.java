@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.peer;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
@@ -11,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Serves the peer port without Raft, before a group is formed and while this node's Raft group is closed. */
-public final class StandalonePort implements AutoCloseable {
+public final class StandalonePort implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(StandalonePort.class);
     private static final long CLOSE_SECONDS_MAX = 5;
 

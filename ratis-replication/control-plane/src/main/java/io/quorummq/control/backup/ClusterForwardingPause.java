@@ -45,8 +45,8 @@ final class ClusterForwardingPause implements BackupSource.ForwardingHold {
         return context.shard()
                 .raft()
                 .verify()
-                .thenApply(position -> hasHeld
-                        && position.term() == context.leader().leadership().term());
+                .thenApply(position ->
+                        hasHeld && position.term() == context.files().term());
     }
 
     /** Returns once every shard has paused or failed to. The latter is reported by {@link #release}. */

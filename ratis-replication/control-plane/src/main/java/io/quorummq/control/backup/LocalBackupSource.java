@@ -15,6 +15,7 @@ import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.replication.backup.BackupSource;
 import io.quorummq.replication.backup.RemoteShard;
 import io.quorummq.replication.consensus.CommittedLog;
+import io.quorummq.replication.consensus.GroupMember;
 import io.quorummq.replication.consensus.RaftMember;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.peer.NodeAddress;
@@ -109,7 +110,7 @@ record LocalBackupSource(Shards shards, ReplicatedLayout layout, PeerClient peer
         return Optional.of(new RemoteShard(shard.name(), peers, () -> leaderOf(shard)));
     }
 
-    private boolean isLeaving(int number, RaftMember replica) {
+    private boolean isLeaving(int number, GroupMember replica) {
         return layout.current()
                 .dataShard(number)
                 .move()

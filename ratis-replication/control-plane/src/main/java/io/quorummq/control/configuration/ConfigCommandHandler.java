@@ -34,7 +34,7 @@ final class ConfigCommandHandler {
     private static final int SUMMARY_LENGTH_MAX = 1000;
     private static final int AUTHOR_LENGTH_MAX = 200;
 
-    private final AppliedConfiguration applied;
+    private final NodeSettings settings;
     private final ConfigBroadcast cluster;
     private final FeatureLevel level;
     private final InstantSource wall;
@@ -44,12 +44,12 @@ final class ConfigCommandHandler {
     private record Proposal(ConfigRevision current, String xml, SettingsDiff diff, ConfigReport report) {}
 
     ConfigCommandHandler(
-            AppliedConfiguration applied,
+            NodeSettings settings,
             ConfigBroadcast cluster,
             FeatureLevel level,
             InstantSource wall,
             FutureExecutor worker) {
-        this.applied = applied;
+        this.settings = settings;
         this.cluster = cluster;
         this.level = level;
         this.wall = wall;
@@ -86,7 +86,7 @@ final class ConfigCommandHandler {
                         wall.instant(),
                         "node " + cluster.self(),
                         "the settings of broker.xml before the first change",
-                        applied.ownDocument().liveSettings().text()));
+                        settings.initialXml()));
     }
 
     private ConfigRevision find(@Nullable Long wanted, LeaderContext leader) throws IOException, PeerRejectedException {

@@ -6,17 +6,14 @@ import io.quorummq.control.protocol.CommandType;
 import io.quorummq.control.protocol.ConfigReport;
 import io.quorummq.control.protocol.Target;
 import io.quorummq.control.shard.CommandHandler;
-import io.quorummq.core.artemis.configuration.BrokerDocument;
-import io.quorummq.core.artemis.configuration.LiveSettingsCheck;
 import io.quorummq.core.thread.FutureExecutor;
 import io.quorummq.core.thread.Scheduler;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Responds to the requests that shard 0's leader sends to every node before and after a configuration change. */
-record NodeValidator(String self, AppliedConfiguration applied, FutureExecutor worker, Scheduler scheduler) {
+record NodeValidator(ReplicatedRevision revisions, NodeSettings settings, FutureExecutor worker, Scheduler scheduler) {
 
     private static final Duration AWAIT_MAX = Duration.ofSeconds(2);
 
@@ -34,35 +31,15 @@ record NodeValidator(String self, AppliedConfiguration applied, FutureExecutor w
 
     List<CommandHandler<?, ?>> commands() {
         return List.of(
-                CommandHandler.of(CHECK, (request, context) -> worker.call(() -> check(request))),
+                CommandHandler.of(CHECK, (request, context) -> worker.call(() -> settings.check(request))),
                 CommandHandler.of(AWAIT, (request, context) -> await(request.revision())));
-    }
-
-    private ConfigReport check(ConfigDiffRequest request) {
-        var text = request.settings();
-        var faults = LiveSettingsCheck.faults(applied.own(), text);
-        var warnings = new ArrayList<String>();
-        LiveSettingsCheck.overrideWarning(applied.own()).ifPresent(warnings::add);
-        // The other nodes are not compared with the file, because their names and ports differ from it.
-        if (faults.isEmpty() && self.equals(request.node())) {
-            var submitted = BrokerDocument.parse(text);
-            var present = submitted.restartSections().keySet();
-            var changed = applied.ownDocument().restartSectionsChangedIn(submitted).stream()
-                    .filter(present::contains)
-                    .toList();
-            if (!changed.isEmpty()) {
-                warnings.add("the changes to " + String.join(", ", changed) + " are not applied: make them in"
-                        + " broker.xml on every node, and restart the nodes one at a time");
-            }
-        }
-        return new ConfigReport(applied.revision(), List.of(), faults, List.of(), warnings);
     }
 
     private CompletableFuture<ConfigReport> await(long wanted) {
         return scheduler
-                .poll(() -> applied.revision() >= wanted, POLL_PERIOD, AWAIT_MAX)
+                .poll(() -> revisions.number() >= wanted, POLL_PERIOD, AWAIT_MAX)
                 .thenCompose(isKnown -> worker.call(() -> {
-                    applied.refresh();
+                    settings.refresh();
                     return ConfigReport.ofFaults(List.of());
                 }));
     }

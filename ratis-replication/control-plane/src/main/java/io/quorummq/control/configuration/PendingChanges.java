@@ -2,6 +2,8 @@
 package io.quorummq.control.configuration;
 
 import io.quorummq.control.protocol.ConfigRevision;
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.service.PeriodicTask;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.configuration.BrokerDocument;
 import io.quorummq.core.artemis.configuration.BrokerProperties;
@@ -10,31 +12,48 @@ import io.quorummq.core.file.PropertiesFile.Entry;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** Finds the settings in this node's files that are not in effect, for {@code cluster status}. */
-final class PendingChanges {
+public final class PendingChanges implements NodeService {
+    private final String self;
     private final ConfigurationFiles home;
     private final AppliedConfiguration applied;
+    private final BooleanSupplier haveFilesChanged;
     private final List<String> propertiesAtStart;
     private long examinedRevision;
     private volatile List<String> warnings = List.of();
 
-    PendingChanges(ConfigurationFiles home, AppliedConfiguration applied) {
+    /**
+     * Creates the service.
+     *
+     * @param haveFilesChanged tells whether the configuration files have changed since it was last called
+     */
+    public PendingChanges(
+            String self, ConfigurationFiles home, AppliedConfiguration applied, BooleanSupplier haveFilesChanged) {
+        this.self = self;
+        this.haveFilesChanged = haveFilesChanged;
         this.home = home;
         this.applied = applied;
         this.propertiesAtStart = properties();
     }
 
-    List<String> warnings() {
-        return warnings;
+    @Override
+    public List<String> warnings() {
+        return warnings.stream().map(warning -> self + ": " + warning).toList();
     }
 
-    /** Updates the warnings if the files or the revision have changed. Must be called from one thread. */
-    void check(boolean haveFilesChanged) {
+    @Override
+    public List<PeriodicTask> periodicTasks() {
+        return List.of(new PeriodicTask("check the configuration files", this::check));
+    }
+
+    /** Updates the warnings if the files or the revision have changed. */
+    private void check() {
         var revision = applied.current();
         var number = revision.map(ConfigRevision::number).orElse(0L);
-        if (!haveFilesChanged && number == examinedRevision) {
+        if (!haveFilesChanged.getAsBoolean() && number == examinedRevision) {
             return;
         }
         examinedRevision = number;

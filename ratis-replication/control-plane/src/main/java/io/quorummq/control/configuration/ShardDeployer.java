@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.configuration;
 
-import io.quorummq.control.metadata.LeaderInitializer;
 import io.quorummq.control.protocol.CommandType;
 import io.quorummq.control.protocol.ConfigReport;
 import io.quorummq.control.protocol.ConfigRevision;
@@ -10,13 +9,11 @@ import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.control.shard.Shards;
-import io.quorummq.core.artemis.configuration.AppliedSettings;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureExecutor;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,46 +31,40 @@ final class ShardDeployer {
 
     private static final Logger LOG = LoggerFactory.getLogger(ShardDeployer.class);
 
-    private final AppliedConfiguration applied;
+    private final ReplicatedRevision revisions;
     private final Shards shards;
-    private final LeaderInitializer initializer;
+    private final NodeSettings settings;
     private final FutureExecutor worker;
     private final Set<Integer> catchingUp = ConcurrentHashMap.newKeySet();
 
     record SettingsRequest(String settings) {}
 
-    ShardDeployer(AppliedConfiguration applied, Shards shards, LeaderInitializer initializer, FutureExecutor worker) {
-        this.applied = applied;
+    ShardDeployer(ReplicatedRevision revisions, Shards shards, NodeSettings settings, FutureExecutor worker) {
+        this.revisions = revisions;
         this.shards = shards;
-        this.initializer = initializer;
+        this.settings = settings;
         this.worker = worker;
     }
 
     /** Returns the handlers of {@link #PREVIEW} and {@link #DEPLOY}. */
     List<CommandHandler<?, ?>> commands() {
         return List.of(
-                CommandHandler.of(PREVIEW, (request, context) -> preview(request.settings(), context.leader())),
+                CommandHandler.of(
+                        PREVIEW,
+                        (request, context) ->
+                                worker.call(() -> settings.preview(request.settings(), context.leader()))),
                 CommandHandler.of(DEPLOY, (request, context) -> {
                     var revision = ConfigRevision.parse(request.settings());
                     return worker.call(() -> deploy(context.shard(), context.leader(), revision));
                 }));
     }
 
-    private CompletableFuture<ConfigReport> preview(String xml, LeaderContext leader) {
-        return worker.call(() -> {
-            var reloader = leader.broker().reloader();
-            var preview = reloader.preview(applied.own().forReload(new AppliedSettings(reloader.revision() + 1, xml)));
-            return new ConfigReport(
-                    reloader.revision(), List.of(), preview.faults(), preview.risks(), preview.warnings());
-        });
-    }
-
     /** Updates the shards that have missed a revision. Must be called periodically, and does not block. */
     void catchUp() {
-        applied.current().ifPresent(revision -> {
+        revisions.current().ifPresent(revision -> {
             for (var shard : shards.all()) {
                 var behind = shard.serving()
-                        .filter(leader -> leader.broker().reloader().revision() < revision.number());
+                        .filter(leader -> settings.deployed(leader).revision() < revision.number());
                 if (behind.isPresent() && catchingUp.add(shard.number())) {
                     BackgroundTasks.whenDone(
                             worker.call(() -> deploy(shard, behind.get(), revision)),
@@ -85,17 +76,16 @@ final class ShardDeployer {
 
     /** Gives up leadership after a failure, because the engine might otherwise go on with revoked permissions. */
     private ConfigReport deploy(Shard shard, LeaderContext leader, ConfigRevision revision) throws Exception {
-        var reloader = leader.broker().reloader();
+
         try {
-            synchronized (reloader) {
-                if (reloader.revision() < revision.number()) {
+            synchronized (leader.engine()) {
+                if (settings.deployed(leader).revision() < revision.number()) {
                     new RevisionFiles(leader.files()).advanceTo(revision);
-                    reloader.reload(applied.forReload(revision));
-                    initializer.refreshFingerprint(leader.files());
+                    settings.reload(revision, leader);
                     leader.files().sync();
                     LOG.info("Shard {} has reloaded with {}", shard.name(), revision);
                 }
-                return ConfigReport.ofFaults(reloader.failures());
+                return ConfigReport.ofFaults(settings.deployed(leader).faults());
             }
         } catch (Exception e) {
             var isServing = shard.serving().filter(leader::equals).isPresent();
@@ -111,7 +101,7 @@ final class ShardDeployer {
     List<String> warnings() {
         return shards.all().stream()
                 .flatMap(shard -> shard.serving().stream()
-                        .map(leader -> leader.broker().reloader().failures())
+                        .map(leader -> settings.deployed(leader).faults())
                         .filter(failures -> !failures.isEmpty())
                         .map(failures -> "shard " + shard.name() + " " + failures.get(0)
                                 + (failures.size() > 1 ? ", and has " + (failures.size() - 1) + " more failures" : "")

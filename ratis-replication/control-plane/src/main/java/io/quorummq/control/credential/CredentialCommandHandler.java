@@ -192,7 +192,7 @@ public final class CredentialCommandHandler implements NodeService {
     }
 
     private static boolean exists(TenantName tenant, CommandContext context) {
-        return context.broker().broker().tenants().orElseThrow().exists(tenant);
+        return context.broker().tenants().exists(tenant);
     }
 
     private void requirePermissions(@Nullable List<String> roles) {

@@ -34,7 +34,7 @@ import java.util.function.UnaryOperator;
  * split 1 acme 0 1 finished n1/UUID/10.0.0.1:7400,n2/UUID/10.0.0.2:7400,n3/UUID/10.0.0.3:7400
  * </pre>
  */
-final class LayoutFormat {
+public final class LayoutFormat {
     private static final int SHOWN_CHARACTERS_MAX = 80;
 
     private final List<Layout.DataShard> shards = new ArrayList<>();
@@ -46,7 +46,7 @@ final class LayoutFormat {
 
     private LayoutFormat() {}
 
-    static String text(Layout layout) {
+    public static String text(Layout layout) {
         var lines = new ArrayList<>(List.of("revision " + layout.revision()));
         addPolicy(layout.policy(), lines);
         for (var number = 1; number < layout.shardCount(); number++) {
@@ -90,7 +90,7 @@ final class LayoutFormat {
     }
 
     /** Parses a stored layout, or throws {@link IllegalArgumentException} if the text is not one. */
-    static Layout parse(String text) {
+    public static Layout parse(String text) {
         var read = new LayoutFormat();
         for (var line : text.lines().toList()) {
             var words = line.split(" ", 3);

@@ -7,7 +7,7 @@ import io.quorummq.control.metadata.ClusterFiles;
 import io.quorummq.control.service.NodeService;
 import io.quorummq.control.service.PeriodicTask;
 import io.quorummq.core.ConfigurationException;
-import io.quorummq.core.file.DurableFile;
+import io.quorummq.core.file.DurableText;
 import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.store.FileId;
 import java.io.IOException;
@@ -26,21 +26,21 @@ public final class ReplicatedLayout implements NodeService {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicatedLayout.class);
 
     private final ClusterFiles files;
-    private final DurableFile copy;
+    private final DurableText copy;
     private final Object updates = new Object();
     private volatile @Nullable FileId read;
     private volatile Layout layout;
     private long savedRevision;
 
     /** Loads the node's copy, if there is one. */
-    public ReplicatedLayout(ClusterFiles files, DurableFile copy) {
+    public ReplicatedLayout(ClusterFiles files, DurableText copy) {
         this.files = files;
         this.copy = copy;
         layout = load(copy);
         savedRevision = layout.revision();
     }
 
-    private static Layout load(DurableFile copy) {
+    private static Layout load(DurableText copy) {
         try {
             return copy.read().map(LayoutFormat::parse).orElse(Layout.SINGLE_SHARD);
         } catch (IllegalArgumentException | ConfigurationException e) {

@@ -42,7 +42,7 @@ public final class TransferHandler implements NodeService {
         }
         var transfer = new LeadershipTransfer(
                 peers,
-                member -> shard.raft().leaderRole().transferLeadership(member.id(), TRANSFER_MAX),
+                member -> shard.raft().transferLeadership(member.id(), TRANSFER_MAX),
                 () -> scheduler.after(POLL_PERIOD));
         return transfer.transferTo(successor);
     }

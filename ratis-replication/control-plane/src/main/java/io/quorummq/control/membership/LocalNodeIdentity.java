@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * This node's identity in its cluster. The label (a name such as {@code n1}) and the endpoint are configured, whereas
  * the member UUID is determined early during startup.
  */
-public final class LocalNodeIdentity implements NodeService {
+public final class LocalNodeIdentity implements NodeIdentity, NodeService {
     private static final Logger LOG = LoggerFactory.getLogger(LocalNodeIdentity.class);
 
     private final ClusterConfiguration cluster;
@@ -77,6 +77,7 @@ public final class LocalNodeIdentity implements NodeService {
         return identification.waitingFor();
     }
 
+    @Override
     public String label() {
         return cluster.self();
     }
@@ -85,24 +86,22 @@ public final class LocalNodeIdentity implements NodeService {
         return address;
     }
 
-    /** Returns the configured endpoints of the other nodes, for use while the Raft membership is unavailable. */
+    @Override
     public Map<String, NodeAddress> others() {
         return cluster.others();
     }
 
-    /** Returns this node's member UUID once it has been determined. */
+    @Override
     public Optional<UUID> uuid() {
         return Optional.ofNullable(found).map(MemberIdentity::member);
     }
 
+    @Override
     public Member self() {
         return member(label(), requireIdentity().member());
     }
 
-    /**
-     * Returns the members with which the cluster was formed, except those that have since been removed, or an empty list
-     * if this node was admitted later.
-     */
+    @Override
     public List<Member> initialMembers() {
         return requireIdentity().initialMembers().entrySet().stream()
                 .filter(member ->

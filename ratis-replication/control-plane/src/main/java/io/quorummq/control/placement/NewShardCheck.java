@@ -14,13 +14,11 @@ import io.quorummq.control.shard.Shards;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.core.thread.Scheduler;
-import io.quorummq.replication.consensus.RaftMember;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.PeerClient;
-import io.quorummq.replication.peer.PeerPort;
 import io.quorummq.replication.peer.PeerRejectedException;
-import io.quorummq.replication.peer.StandalonePort;
+import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -54,7 +52,7 @@ public final class NewShardCheck implements NodeService {
 
     private final Shards shards;
     private final Shard metadata;
-    private final PeerPort port;
+    private final Port port;
     private final PeerClient peers;
     private final MemoryBudget budget;
     private final Scheduler scheduler;
@@ -63,21 +61,20 @@ public final class NewShardCheck implements NodeService {
     /** Names the new shard, and its nodes as {@link MemberListFormat} writes them. */
     record PortRequest(int shard, String nodes) {}
 
-    private record Listener(int shard, StandalonePort port) {}
+    private record Listener(int shard, Closeable port) {}
 
-    /**
-     * Creates the check.
-     *
-     * @param port a port without services, on which this node listens during a check
-     */
-    public NewShardCheck(Shards shards, PeerPort port, PeerClient peers, MemoryBudget budget, Scheduler scheduler) {
+    /** Opens a port on which the {@link IdentityService} responds. */
+    public interface Port {
+        Closeable listen(NodeAddress address) throws IOException;
+    }
+
+    public NewShardCheck(Shards shards, Port port, PeerClient peers, MemoryBudget budget, Scheduler scheduler) {
         this.budget = budget;
         this.scheduler = scheduler;
         this.shards = shards;
         this.metadata = shards.metadata();
         this.port = port;
         this.peers = peers;
-        port.services().add(new IdentityService(() -> metadata.member().map(RaftMember::id)));
     }
 
     @Override

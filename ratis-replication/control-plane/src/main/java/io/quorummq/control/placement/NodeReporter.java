@@ -9,18 +9,17 @@ import io.quorummq.control.protocol.NodeReport;
 import io.quorummq.control.protocol.Target;
 import io.quorummq.control.service.NodeService;
 import io.quorummq.control.shard.CommandHandler;
+import io.quorummq.control.shard.DataDirectory;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.control.shard.Shards;
+import io.quorummq.core.thread.Scheduler;
+import io.quorummq.replication.consensus.GroupMember;
 import io.quorummq.replication.consensus.GroupView;
-import io.quorummq.replication.consensus.RaftMember;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerRejectedException;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -29,9 +28,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
-import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,15 +44,15 @@ public final class NodeReporter implements NodeService {
     /** How long the size of a replica is reused, because measuring it visits every file. */
     private static final Duration SIZE_AGE_MAX = Duration.ofSeconds(30);
 
-    private final UUID process = UUID.randomUUID();
+    private final UUID process;
     private final String self;
     private final Shards shards;
     private final ReplicatedLayout layout;
-    private final Path data;
+    private final DataDirectory data;
     private final int replicasMax;
     private final IntFunction<UUID> replicaIds;
     private final BooleanSupplier isBackingUp;
-    private final LongSupplier nanoTicker;
+    private final Scheduler scheduler;
     private final Map<Integer, Size> sizes = new ConcurrentHashMap<>();
 
     private record Size(long bytes, long measuredAt) {}
@@ -61,26 +60,29 @@ public final class NodeReporter implements NodeService {
     /**
      * Creates the reporter.
      *
+     * @param process distinguishes this process from the earlier and later ones of the node
      * @param replicasMax the number of replicas of data shards for which this node has the heap
      * @param replicaIds returns the UUID of this node's current or last replica of a shard
      */
     public NodeReporter(
             String self,
+            UUID process,
             Shards shards,
             ReplicatedLayout layout,
-            Path data,
+            DataDirectory data,
             int replicasMax,
             IntFunction<UUID> replicaIds,
             BooleanSupplier isBackingUp,
-            LongSupplier nanoTicker) {
+            Scheduler scheduler) {
         this.self = self;
+        this.process = process;
         this.shards = shards;
         this.layout = layout;
         this.data = data;
         this.replicasMax = replicasMax;
         this.replicaIds = replicaIds;
         this.isBackingUp = isBackingUp;
-        this.nanoTicker = nanoTicker;
+        this.scheduler = scheduler;
     }
 
     @Override
@@ -102,16 +104,10 @@ public final class NodeReporter implements NodeService {
     }
 
     private NodeReport report(UUID node) {
-        var disk = data.toFile();
+
         var entries = shards.dataShards().stream().map(this::entry).toList();
         return new NodeReport(
-                node,
-                process,
-                disk.getUsableSpace(),
-                disk.getTotalSpace(),
-                replicasMax,
-                isBackingUp.getAsBoolean(),
-                entries);
+                node, process, data.usableBytes(), data.totalBytes(), replicasMax, isBackingUp.getAsBoolean(), entries);
     }
 
     private NodeReport.ShardEntry entry(Shard shard) {
@@ -125,7 +121,7 @@ public final class NodeReporter implements NodeService {
                 shard.hasReplica(),
                 shard.member().isPresent(),
                 view.map(GroupView::term).orElse(0L),
-                shard.member().map(RaftMember::snapshotBytesReceived).orElse(0L),
+                shard.member().map(GroupMember::snapshotBytesReceived).orElse(0L),
                 leads ? bytes(shard) : 0,
                 leads ? voters(shard) : List.of());
     }
@@ -149,16 +145,13 @@ public final class NodeReporter implements NodeService {
     }
 
     private long bytes(Shard shard) {
-        var now = nanoTicker.getAsLong();
+        var now = scheduler.nanoTime();
         var known = sizes.get(shard.number());
         if (known != null && now - known.measuredAt() < SIZE_AGE_MAX.toNanos()) {
             return known.bytes();
         }
-        try (var paths = Files.walk(shard.id().filesDirectory(data))) {
-            var bytes = paths.map(Path::toFile)
-                    .filter(File::isFile)
-                    .mapToLong(File::length)
-                    .sum();
+        try {
+            var bytes = data.bytes(shard.id().filesDirectory(data.path()));
             sizes.put(shard.number(), new Size(bytes, now));
             return bytes;
         } catch (IOException | UncheckedIOException e) {
@@ -176,13 +169,10 @@ public final class NodeReporter implements NodeService {
             return;
         }
         try {
-            shards.execute(
-                            0,
-                            Call.of(
-                                    PlacementCommandHandler.STOPPING,
-                                    new PlacementCommandHandler.StopRequest(self, process)))
-                    .get();
-        } catch (ExecutionException e) {
+            var call =
+                    Call.of(PlacementCommandHandler.STOPPING, new PlacementCommandHandler.StopRequest(self, process));
+            scheduler.await(shards.execute(0, call), call.timeout());
+        } catch (ExecutionException | TimeoutException e) {
             LOG.info("Failed to announce this node's shutdown, so it will count as failed: {}", e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

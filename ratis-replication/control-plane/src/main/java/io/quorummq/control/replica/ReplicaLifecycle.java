@@ -6,13 +6,12 @@ import io.quorummq.control.layout.ReplicaMove;
 import io.quorummq.control.placement.MoveExecutor;
 import io.quorummq.control.shard.ReplicaMarker;
 import io.quorummq.control.shard.Shard;
-import io.quorummq.core.file.FileTrees;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.replication.consensus.GroupView;
 import io.quorummq.replication.consensus.RaftMember;
 import io.quorummq.replication.identity.Member;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +36,7 @@ final class ReplicaLifecycle {
 
     private final ReplicaContext shared;
     private final Runnable wake;
+    private final Path directory;
     private volatile ReplicaMarker marker;
     private @Nullable CompletableFuture<Boolean> question;
     private volatile boolean isSuspended;
@@ -53,10 +53,11 @@ final class ReplicaLifecycle {
         this.shared = shared;
         this.wake = wake;
         shard = replica.shard();
+        directory = shard.id().directory(shared.data().path());
         askedAt = shared.scheduler().nanoTime();
         marker = ReplicaMarker.read(shared.data(), shard.number());
         if (marker.state() == ReplicaMarker.State.LEFT) {
-            FileTrees.delete(shard.id().directory(shared.data()));
+            shared.data().delete(directory);
         } else if (beginsWithReplica()) {
             replica.create();
         }
@@ -66,10 +67,10 @@ final class ReplicaLifecycle {
         if (marker.state() == ReplicaMarker.State.NEW) {
             return includesSelf(listed().founders());
         }
-        var directory = shard.id().directory(shared.data());
+
         // A single node has nothing to rebuild from, and fails to open the replica instead.
         if (marker.state() == ReplicaMarker.State.STARTED
-                && !Files.exists(directory)
+                && !shared.data().exists(directory)
                 && !shared.identity().others().isEmpty()) {
             LOG.error(
                     "{} is missing. The replica of shard {} will be rebuilt from the others", directory, shard.name());
@@ -141,7 +142,7 @@ final class ReplicaLifecycle {
 
     private void create(UUID id) throws IOException {
         var joining = new ReplicaMarker(ReplicaMarker.State.JOINING, Optional.of(id));
-        FileTrees.delete(shard.id().directory(shared.data()));
+        shared.data().delete(directory);
         joining.write(shared.data(), shard.number());
         replica.create();
         marker = joining;
@@ -211,7 +212,7 @@ final class ReplicaLifecycle {
         mark(ReplicaMarker.State.LEFT);
         isSuspended = false;
         shard.discardReplica();
-        FileTrees.delete(shard.id().directory(shared.data()));
+        shared.data().delete(directory);
         LOG.info("Deleted this node's replica of shard {}, which is no longer a member of it", shard.name());
     }
 }

@@ -4,8 +4,8 @@ package io.quorummq.control.routing;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.core.artemis.gateway.Gateway;
 import io.quorummq.core.artemis.gateway.Route;
+import io.quorummq.replication.consensus.GroupMember;
 import io.quorummq.replication.consensus.GroupView;
-import io.quorummq.replication.consensus.RaftMember;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.leadership.ReplicaLag;
 import java.util.ArrayList;
@@ -58,7 +58,7 @@ final class ShardRoute {
                 isExpectedToVote
                         && (shard.voterView().isEmpty()
                                 || shard.member()
-                                        .filter(RaftMember::isReceivingSnapshot)
+                                        .filter(GroupMember::isReceivingSnapshot)
                                         .isPresent()));
         var next = policy.update(group.filter(view -> readiness.isInContact()));
         gateway.route(shard.number(), next);

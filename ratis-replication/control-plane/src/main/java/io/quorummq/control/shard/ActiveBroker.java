@@ -17,6 +17,7 @@ import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.push.PushListener;
 import io.quorummq.core.queue.Broker;
+import io.quorummq.core.tenant.Tenants;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * The broker of one leadership term: the engine running on the stored files, with its queues, leases, timers and
  * acceptors. Callers must not cache it; they obtain an {@code Optional} of it for each use.
  */
-public final class ActiveBroker implements AutoCloseable {
+public final class ActiveBroker implements ShardEngine {
     private static final Duration ABANDON_MAX = Duration.ofSeconds(10);
 
     private final EmbeddedArtemis engine;
@@ -72,7 +73,7 @@ public final class ActiveBroker implements AutoCloseable {
         gateway = nodeGateway;
     }
 
-    /** Starts the broker and returns once JMS and AMQP clients can connect. */
+    @Override
     public void start() {
         if (gateway == null) {
             engine.start();
@@ -86,6 +87,11 @@ public final class ActiveBroker implements AutoCloseable {
 
     public Broker broker() {
         return engine.broker();
+    }
+
+    @Override
+    public Tenants tenants() {
+        return broker().tenants().orElseThrow();
     }
 
     public OutboxEngine outboxes() {
@@ -118,6 +124,7 @@ public final class ActiveBroker implements AutoCloseable {
         engine.catchUp();
     }
 
+    @Override
     public boolean isActive() {
         return engine.isActive();
     }
@@ -131,17 +138,14 @@ public final class ActiveBroker implements AutoCloseable {
         engine.closeConnectionsOf(secretId);
     }
 
-    /** Stops the broker gracefully, after completing and persisting the operations in progress. */
     @Override
     public void close() {
         engine.close();
         afterClose.run();
     }
 
-    /**
-     * Closes all connections immediately and stops without writing anything. Called when this node has lost leadership.
-     */
-    void abandon() {
+    @Override
+    public void abandon() {
         engine.abandon(ABANDON_MAX);
     }
 }

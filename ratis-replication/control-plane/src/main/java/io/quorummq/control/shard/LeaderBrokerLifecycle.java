@@ -2,6 +2,7 @@
 package io.quorummq.control.shard;
 
 import io.quorummq.replication.leadership.LeaderFiles;
+import io.quorummq.replication.leadership.LeaderLog;
 import io.quorummq.replication.leadership.Leadership;
 import io.quorummq.replication.leadership.LeadershipHandler;
 import io.quorummq.replication.state.StoreState;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a broker while this node is the leader. A new {@link ActiveBroker} is created for each leadership term. */
+/** Runs a broker while this node is the leader. A new {@link ShardEngine} is created for each leadership term. */
 public final class LeaderBrokerLifecycle implements LeadershipHandler {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderBrokerLifecycle.class);
 
@@ -28,12 +29,17 @@ public final class LeaderBrokerLifecycle implements LeadershipHandler {
     private volatile @Nullable LeaderContext serving;
     private volatile Duration lastActivation = Duration.ZERO;
 
-    /** The leadership, files and broker of the term in which this node is currently serving. */
-    public record LeaderContext(Leadership leadership, LeaderFiles files, ActiveBroker broker) {}
+    /** The files and the engine of the term in which this node is currently serving. */
+    public record LeaderContext(LeaderFiles files, ShardEngine engine) {
+        /** Returns the engine as the embedded broker, which it is except in a simulation. */
+        public ActiveBroker broker() {
+            return (ActiveBroker) engine;
+        }
+    }
 
     /** Creates the broker of a new leader without starting it, after writing any files that must exist first. */
     public interface BrokerPreparer {
-        ActiveBroker prepare(LeaderFiles files) throws Exception;
+        ShardEngine prepare(LeaderFiles files) throws Exception;
     }
 
     LeaderBrokerLifecycle(
@@ -66,12 +72,17 @@ public final class LeaderBrokerLifecycle implements LeadershipHandler {
 
     @Override
     public void becomeLeader(Leadership leadership) throws Exception {
+        activate(leadership.log());
+    }
+
+    /** Prepares the files and starts an engine that writes to the given log. */
+    public void activate(LeaderLog log) throws Exception {
         var begun = nanoTicker.getAsLong();
-        var files = new LeaderFiles(leadership, state.get().store());
+        var files = new LeaderFiles(log, state.get().store());
         try {
             var broker = activation.prepare(files);
             broker.start();
-            serving = new LeaderContext(leadership, files, broker);
+            serving = new LeaderContext(files, broker);
         } catch (Exception | Error e) {
             first.completeExceptionally(e);
             throw e;
@@ -80,7 +91,7 @@ public final class LeaderBrokerLifecycle implements LeadershipHandler {
         LOG.info(
                 "Serving as the leader{} in term {}; activation took {} ms",
                 shard == 0 ? "" : " of shard " + shard,
-                leadership.term(),
+                log.term(),
                 lastActivation.toMillis());
         first.complete(null);
         change.signal();
@@ -92,19 +103,19 @@ public final class LeaderBrokerLifecycle implements LeadershipHandler {
      */
     public void stepDownIfEngineStopped() {
         var now = serving;
-        if (now != null && !now.broker().isActive() && now.equals(serving)) {
-            now.leadership().log().fence("the engine stopped unexpectedly; see the preceding log entries");
+        if (now != null && !now.engine().isActive() && now.equals(serving)) {
+            now.files().fence("the engine stopped unexpectedly; see the preceding log entries");
         }
     }
 
     @Override
     public void prepareToStepDown(Leadership leadership) {
-        end(ActiveBroker::close);
+        deactivate(ShardEngine::close);
     }
 
     @Override
     public void loseLeadership(Leadership leadership) {
-        end(ActiveBroker::abandon);
+        deactivate(ShardEngine::abandon);
     }
 
     @Override
@@ -113,12 +124,12 @@ public final class LeaderBrokerLifecycle implements LeadershipHandler {
     }
 
     /** Stops the broker, after first making it inaccessible to callers. */
-    private void end(Consumer<ActiveBroker> way) {
+    public void deactivate(Consumer<ShardEngine> way) {
         var last = serving;
         serving = null;
         change.signal();
         if (last != null) {
-            way.accept(last.broker());
+            way.accept(last.engine());
         }
     }
 }

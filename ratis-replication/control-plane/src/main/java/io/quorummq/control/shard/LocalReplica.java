@@ -3,14 +3,13 @@ package io.quorummq.control.shard;
 
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.thread.Scheduler;
+import io.quorummq.replication.consensus.GroupMember;
 import io.quorummq.replication.consensus.RaftMember;
 import io.quorummq.replication.consensus.ShardId;
 import io.quorummq.replication.state.BackgroundScrubber;
 import io.quorummq.replication.state.StoreState;
-import io.quorummq.replication.store.LocalDisk;
-import io.quorummq.replication.store.StoreSettings;
+import io.quorummq.replication.store.Disk;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -31,13 +30,13 @@ final class LocalReplica {
     private final StoreState state;
     private final BackgroundScrubber scrubbing;
     private final ReplicaRepair repair;
-    private @Nullable RaftMember created;
-    private volatile @Nullable RaftMember member;
+    private @Nullable GroupMember created;
+    private volatile @Nullable GroupMember member;
 
     /** Creates the replica's directory if it is missing, but opens nothing. */
     LocalReplica(ReplicaSpec spec, long scrubBytesPerSecond, InstantSource wall, Scheduler scheduler) {
         id = spec.id();
-        state = new StoreState(id.name(), disk(id, spec.data()), StoreSettings.DEFAULT);
+        state = new StoreState(id.name(), disk(id, spec.data()), spec.store());
         scrubbing = new BackgroundScrubber(
                 id.name(),
                 state::store,
@@ -46,20 +45,20 @@ final class LocalReplica {
                 scheduler::nanoTime,
                 state.damage()::report);
         repair = new ReplicaRepair(
-                () -> member().filter(RaftMember::isOpen), state.damage(), scheduler, scheduler::nanoTime);
+                () -> member().filter(GroupMember::isOpen), state.damage(), scheduler, scheduler::nanoTime);
     }
 
-    private static LocalDisk disk(ShardId id, Path data) {
+    private static Disk disk(ShardId id, DataDirectory data) {
         try {
-            return new LocalDisk(id.filesDirectory(data));
+            return data.disk(id.filesDirectory(data.path()));
         } catch (IOException e) {
             throw new ConfigurationException(
-                    "cannot open the replicated files in this node's data directory " + data + ": " + e, e);
+                    "cannot open the replicated files in this node's data directory " + data.path() + ": " + e, e);
         }
     }
 
     /** Opens the Raft member. It registers peer services, so an attempt that follows a failure uses the same one. */
-    void open(Supplier<RaftMember> factory, RaftMember.StartupMode mode) throws IOException {
+    void open(Supplier<GroupMember> factory, RaftMember.StartupMode mode) throws IOException {
         if (created == null) {
             created = factory.get();
         }
@@ -68,7 +67,7 @@ final class LocalReplica {
         scrubbing.start();
     }
 
-    Optional<RaftMember> member() {
+    Optional<GroupMember> member() {
         return Optional.ofNullable(member);
     }
 
@@ -105,7 +104,7 @@ final class LocalReplica {
         scrubbing.close();
     }
 
-    private static void retire(RaftMember member) {
+    private static void retire(GroupMember member) {
         try {
             member.retire().get(30, TimeUnit.SECONDS);
         } catch (InterruptedException e) {

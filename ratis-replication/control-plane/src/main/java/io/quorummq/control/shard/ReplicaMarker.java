@@ -2,7 +2,6 @@
 package io.quorummq.control.shard;
 
 import io.quorummq.core.ConfigurationException;
-import io.quorummq.core.file.DurableFile;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -16,6 +15,8 @@ import java.util.UUID;
  * @param replica the replica's UUID; empty if it has that of its node, as the founders of a shard do
  */
 public record ReplicaMarker(State state, Optional<UUID> replica) {
+    private static final String PREFIX = "replica-";
+
     /** The state of a replica. */
     public enum State {
         /** This node has never had a replica of the shard. */
@@ -30,8 +31,8 @@ public record ReplicaMarker(State state, Optional<UUID> replica) {
         LEFT
     }
 
-    public static ReplicaMarker read(Path data, int shard) {
-        var file = file(data, shard);
+    public static ReplicaMarker read(DataDirectory data, int shard) {
+        var file = data.file(PREFIX + shard);
         var text = file.read();
         if (text.isEmpty()) {
             return new ReplicaMarker(State.NEW, Optional.empty());
@@ -51,24 +52,20 @@ public record ReplicaMarker(State state, Optional<UUID> replica) {
 
     /** Makes the replica form its Raft group with the initial members of the new cluster. */
     public static void markRestored(Path data, int shard) {
-        new ReplicaMarker(State.RESTORED, Optional.empty()).write(data, shard);
+        new ReplicaMarker(State.RESTORED, Optional.empty()).write(new LocalDataDirectory(data), shard);
     }
 
     /** Undoes {@link #markRestored}, because the restored files are about to be deleted. */
     public static void clear(Path data, int shard) {
-        file(data, shard).delete();
+        new LocalDataDirectory(data).file(PREFIX + shard).delete();
     }
 
     public ReplicaMarker at(State next) {
         return new ReplicaMarker(next, replica);
     }
 
-    public void write(Path data, int shard) {
+    public void write(DataDirectory data, int shard) {
         var id = replica.map(uuid -> " " + uuid).orElse("");
-        file(data, shard).write(state.name().toLowerCase(Locale.ROOT) + id + "\n");
-    }
-
-    private static DurableFile file(Path data, int shard) {
-        return new DurableFile(data.resolve("replica-" + shard));
+        data.file(PREFIX + shard).write(state.name().toLowerCase(Locale.ROOT) + id + "\n");
     }
 }

@@ -2,7 +2,7 @@
 package io.quorummq.control.shard;
 
 import io.quorummq.core.thread.BackgroundTasks;
-import io.quorummq.replication.consensus.RaftMember;
+import io.quorummq.replication.consensus.GroupMember;
 import io.quorummq.replication.state.KnownDamage;
 import java.io.IOException;
 import java.time.Duration;
@@ -23,7 +23,7 @@ final class ReplicaRepair {
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final long PAUSE_NANOS = Duration.ofSeconds(30).toNanos();
 
-    private final Supplier<Optional<RaftMember>> running;
+    private final Supplier<Optional<GroupMember>> running;
     private final KnownDamage damage;
     private final Executor threads;
     private final LongSupplier nanoTicker;
@@ -36,7 +36,7 @@ final class ReplicaRepair {
      * @param running supplies this node's Raft member while it is open
      */
     ReplicaRepair(
-            Supplier<Optional<RaftMember>> running, KnownDamage damage, Executor threads, LongSupplier nanoTicker) {
+            Supplier<Optional<GroupMember>> running, KnownDamage damage, Executor threads, LongSupplier nanoTicker) {
         this.running = running;
         this.damage = damage;
         this.threads = threads;
@@ -68,7 +68,7 @@ final class ReplicaRepair {
                 .ifPresent(this::begin);
     }
 
-    private void begin(RaftMember member) {
+    private void begin(GroupMember member) {
         busy = true;
         LOG.warn(
                 "Repairing this replica with data from another node; its state is: {}",
@@ -76,7 +76,7 @@ final class ReplicaRepair {
         threads.execute(() -> perform(member));
     }
 
-    private void perform(RaftMember member) {
+    private void perform(GroupMember member) {
         try {
             BackgroundTasks.whenDone(member.repair(LIMIT), (done, failure) -> {
                 if (failure == null) {

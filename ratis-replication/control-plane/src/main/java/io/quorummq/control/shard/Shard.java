@@ -12,8 +12,8 @@ import io.quorummq.core.queue.ShardLeader;
 import io.quorummq.core.thread.OffsetClock;
 import io.quorummq.core.thread.Scheduler;
 import io.quorummq.replication.ReplicationSettings;
+import io.quorummq.replication.consensus.GroupMember;
 import io.quorummq.replication.consensus.GroupView;
-import io.quorummq.replication.consensus.LocalNodeContext;
 import io.quorummq.replication.consensus.RaftMember;
 import io.quorummq.replication.consensus.ReplicationMetricsSnapshot;
 import io.quorummq.replication.consensus.ShardId;
@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -102,19 +103,10 @@ public final class Shard implements AutoCloseable {
      * Joins the Raft group. The member is closed during a snapshot transfer from another node and reopens
      * automatically.
      *
-     * @param joinBytesPerSecond the rate at which a joining replica copies the files, or 0 for no limit
+     * @param factory creates the member from this shard's {@link #state}, {@link #clock} and {@link #leaderBroker}
      */
-    public void open(
-            LocalNodeContext node, List<Member> firstMembers, RaftMember.StartupMode formation, long joinBytesPerSecond)
-            throws IOException {
-        var local = requireReplica();
-        local.open(
-                () -> {
-                    var member = new RaftMember(node, id, firstMembers, local.state(), clock, leaderBroker);
-                    member.limitJoinRate(joinBytesPerSecond);
-                    return member;
-                },
-                formation);
+    public void open(Supplier<GroupMember> factory, RaftMember.StartupMode formation) throws IOException {
+        requireReplica().open(factory, formation);
     }
 
     /** Closes the replica for good, and leaves its files to the caller. It must no longer be a member of the shard. */
@@ -230,19 +222,19 @@ public final class Shard implements AutoCloseable {
      * Returns this node's Raft member, whether open or closed. The result is empty until the member has been opened
      * once.
      */
-    public Optional<RaftMember> member() {
+    public Optional<GroupMember> member() {
         return replica().flatMap(LocalReplica::member);
     }
 
     /** Returns this node's Raft member, or throws if it has never been opened. */
-    public RaftMember raft() {
+    public GroupMember raft() {
         return member().orElseThrow(() -> new IllegalStateException(
                 "this node has not joined its cluster yet, so its Raft member is not available"));
     }
 
     /** Returns this node's Raft member if it is currently open. */
-    public Optional<RaftMember> running() {
-        return member().filter(RaftMember::isOpen);
+    public Optional<GroupMember> running() {
+        return member().filter(GroupMember::isOpen);
     }
 
     public LeaderBrokerLifecycle leaderBroker() {
@@ -293,7 +285,7 @@ public final class Shard implements AutoCloseable {
 
     /** Returns the view of this node's replica if it votes. One that was removed may not know that, but has no leader. */
     public Optional<GroupView> voterView() {
-        return member().flatMap(RaftMember::view).filter(own -> own.hasLeader() || isListed());
+        return member().flatMap(GroupMember::view).filter(own -> own.hasLeader() || isListed());
     }
 
     /** Returns the leader that the replicas on other nodes name. */
@@ -373,11 +365,11 @@ public final class Shard implements AutoCloseable {
 
     /** Returns the replication statistics, for use in metrics. */
     public Optional<ReplicationMetricsSnapshot> figures() {
-        return member().map(RaftMember::figures);
+        return member().map(GroupMember::figures);
     }
 
     public List<ReplicaLag> lags() {
-        return running().map(RaftMember::lags).orElse(List.of());
+        return running().map(GroupMember::lags).orElse(List.of());
     }
 
     /** Transfers leadership if this node is the leader, and stops participating in the Raft group. */

@@ -1,16 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.split;
 
-import io.quorummq.core.file.FileTrees;
-import io.quorummq.core.file.SyncedFiles;
+import io.quorummq.control.shard.DataDirectory;
 import io.quorummq.replication.store.DamageException;
 import io.quorummq.replication.store.Disk;
-import io.quorummq.replication.store.LocalDisk;
 import io.quorummq.replication.store.StoreCopy;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -20,34 +16,32 @@ import org.slf4j.LoggerFactory;
  * Manages the directories {@code split-<number>} in a node's data directory. A copy stays there until the layout names
  * its hash, so no replica can open the copy of a split that is undecided or was cancelled.
  */
-record CopyDirectories(Path data) {
+record CopyDirectories(DataDirectory data) {
     private static final Logger LOG = LoggerFactory.getLogger(CopyDirectories.class);
     private static final String PREFIX = "split-";
 
     /** Returns the disk for a split's copy, after creating its directory durably. */
     Disk create(long split) throws IOException {
-        var disk = new LocalDisk(of(split));
-        SyncedFiles.syncDirectory(data);
+        var disk = data.disk(of(split));
+        data.sync(data.path());
         return disk;
     }
 
     /** Returns the numbers of the splits that have a directory. */
     List<Long> list() throws IOException {
-        try (var entries = Files.list(data)) {
-            return entries.map(entry -> entry.getFileName().toString())
-                    .filter(name -> name.matches(PREFIX + "[0-9]{1,18}"))
-                    .map(name -> Long.valueOf(name.substring(PREFIX.length())))
-                    .toList();
-        }
+        return data.list().stream()
+                .filter(name -> name.matches(PREFIX + "[0-9]{1,18}"))
+                .map(name -> Long.valueOf(name.substring(PREFIX.length())))
+                .toList();
     }
 
     Optional<String> sealedHash(long split) throws IOException {
         return sealedHash(of(split));
     }
 
-    private static Optional<String> sealedHash(Path directory) throws IOException {
+    private Optional<String> sealedHash(Path directory) throws IOException {
         try {
-            return Files.isDirectory(directory) ? StoreCopy.sealedHash(new LocalDisk(directory)) : Optional.empty();
+            return data.exists(directory) ? StoreCopy.sealedHash(data.disk(directory)) : Optional.empty();
         } catch (DamageException e) {
             LOG.warn("Ignoring the copy for a shard split in {}: {}", directory, e.getMessage());
             return Optional.empty();
@@ -63,19 +57,19 @@ record CopyDirectories(Path data) {
     boolean moveTo(Path files, String hash) throws IOException {
         for (var split : list()) {
             if (sealedHash(files).isEmpty() && sealedHash(split).equals(Optional.of(hash))) {
-                Files.move(of(split), files, StandardCopyOption.ATOMIC_MOVE);
+                data.move(of(split), files);
             }
         }
-        SyncedFiles.syncDirectory(files.resolve(".."));
-        SyncedFiles.syncDirectory(data);
+        data.sync(files.resolve(".."));
+        data.sync(data.path());
         return sealedHash(files).isPresent();
     }
 
     void delete(long split) throws IOException {
-        FileTrees.delete(of(split));
+        data.delete(of(split));
     }
 
     private Path of(long split) {
-        return data.resolve(PREFIX + split);
+        return data.path().resolve(PREFIX + split);
     }
 }

@@ -8,9 +8,10 @@ import io.quorummq.control.protocol.CommandType;
 import io.quorummq.control.protocol.SplitCopyReport;
 import io.quorummq.control.protocol.SplitStep;
 import io.quorummq.control.protocol.Target;
+import io.quorummq.control.shard.DataDirectory;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.control.shard.Shards;
-import io.quorummq.replication.consensus.RaftMember;
+import io.quorummq.replication.consensus.GroupMember;
 import io.quorummq.replication.installation.DiskSpace;
 import io.quorummq.replication.peer.PeerRejectedException;
 import java.io.IOException;
@@ -60,7 +61,12 @@ final class NodeCopies implements AutoCloseable {
     record PlanRequest(String plan) {}
 
     NodeCopies(
-            String node, Shards shards, ReplicatedLayout layout, Path data, DiskSpace space, LongSupplier nanoTicker) {
+            String node,
+            Shards shards,
+            ReplicatedLayout layout,
+            DataDirectory data,
+            DiskSpace space,
+            LongSupplier nanoTicker) {
         this.node = node;
         this.shards = shards;
         this.layout = layout;
@@ -98,7 +104,7 @@ final class NodeCopies implements AutoCloseable {
 
     private void advance(ShardSplit split) {
         var source = shards.find(split.source());
-        var self = shards.metadata().member().map(RaftMember::id);
+        var self = shards.metadata().member().map(GroupMember::id);
         // A node that has replaced a founder cannot found the new shard, so its copy must not count.
         if (source.isEmpty() || split.founders().stream().noneMatch(one -> self.equals(Optional.of(one.id())))) {
             return;

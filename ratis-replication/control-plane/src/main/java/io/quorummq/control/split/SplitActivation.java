@@ -9,7 +9,6 @@ import io.quorummq.core.artemis.split.JournalPruner;
 import io.quorummq.core.artemis.split.SplitSide;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.Scheduler;
-import io.quorummq.replication.artemis.SplitFiles;
 import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.peer.PeerClient;
 import java.time.Duration;
@@ -21,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * What a new leader does about a split before it may start an engine. It decides a prepared split, and after a split
  * that is done it deletes the other side's data. Its successor repeats whatever was interrupted.
  */
-record SplitActivation(ReplicatedLayout layout, PeerClient peers, int journalFileBytes, Scheduler scheduler) {
+record SplitActivation(ReplicatedLayout layout, PeerClient peers, SplitEngine engine, Scheduler scheduler) {
     private static final Logger LOG = LoggerFactory.getLogger(SplitActivation.class);
 
     /** How long the source shard's clients wait for a majority of complete copies. */
@@ -61,7 +60,7 @@ record SplitActivation(ReplicatedLayout layout, PeerClient peers, int journalFil
         }
         var side = new SplitSide(split.tenant(), split.range(), isNewShard);
         var pruner = new JournalPruner(side, split.target(), record.transactions());
-        SplitFiles.prune(files, journalFileBytes, pruner);
+        engine.prune(files, pruner);
         record.finished().write(files);
         LOG.info(
                 "Shard {} has deleted the data that the split of {} left to the other shard",

@@ -12,14 +12,10 @@ import io.quorummq.control.placement.NewShardRules;
 import io.quorummq.control.protocol.AdminCommands;
 import io.quorummq.control.protocol.AdminRequests.SplitRequest;
 import io.quorummq.control.protocol.Call;
-import io.quorummq.control.protocol.CommandType;
-import io.quorummq.control.protocol.Empty;
 import io.quorummq.control.protocol.SplitCopyReport;
 import io.quorummq.control.protocol.SplitStatus;
 import io.quorummq.control.protocol.SplitStep;
-import io.quorummq.control.protocol.Target;
 import io.quorummq.control.service.NodeService;
-import io.quorummq.control.shard.CommandContext;
 import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.FeatureLevel;
@@ -32,7 +28,6 @@ import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerRejectedException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -53,10 +48,6 @@ public record SplitCommandHandler(
         implements NodeService {
     private static final Logger LOG = LoggerFactory.getLogger(SplitCommandHandler.class);
 
-    /** Is rejected if the source shard's leader finds the split impossible. */
-    private static final CommandType<NodeCopies.PlanRequest, Empty> CHECK = CommandType.reading(
-            "split-check", Target.SHARD_LEADER, NodeCopies.PlanRequest.class, Empty.class, Duration.ofMinutes(5));
-
     private static final int SHOWN_CHARACTERS_MAX = 80;
     private static final int BOUND_CHARACTERS_MAX = 256;
 
@@ -64,17 +55,7 @@ public record SplitCommandHandler(
     public List<CommandHandler<?, ?>> commands() {
         return List.of(
                 CommandHandler.of(AdminCommands.SHARD_SPLIT, (request, context) -> split(request, context.files())),
-                CommandHandler.of(AdminCommands.SHARD_SPLIT_STATUS, (request, context) -> status()),
-                CommandHandler.immediate(CHECK, SplitCommandHandler::checkSource));
-    }
-
-    private static Empty checkSource(NodeCopies.PlanRequest request, CommandContext context)
-            throws PeerRejectedException {
-        var obstacle = SourcePreparation.obstacle(ShardSplit.parse(request.plan()), context.shard(), context.leader());
-        if (obstacle.isPresent()) {
-            throw new PeerRejectedException(obstacle.get());
-        }
-        return Empty.INSTANCE;
+                CommandHandler.of(AdminCommands.SHARD_SPLIT_STATUS, (request, context) -> status()));
     }
 
     private CompletableFuture<SplitStatus> split(SplitRequest request, LeaderFiles files) throws PeerRejectedException {
@@ -117,7 +98,8 @@ public record SplitCommandHandler(
     }
 
     private CompletableFuture<List<SplitCopyReport>> check(ShardSplit split) {
-        return shards.execute(split.source(), Call.of(CHECK, new NodeCopies.PlanRequest(split.text())))
+        return shards.execute(
+                        split.source(), Call.of(SourcePreparation.CHECK, new NodeCopies.PlanRequest(split.text())))
                 .thenCompose(possible -> estimate(split))
                 .thenCompose(copies ->
                         newShardCheck.check(split.target(), split.founders()).thenApply(free -> copies));

@@ -4,11 +4,14 @@ package io.quorummq.control.split;
 import io.quorummq.control.backup.BackupProgress;
 import io.quorummq.control.layout.ReplicatedLayout;
 import io.quorummq.control.layout.ShardSplit;
+import io.quorummq.control.protocol.Empty;
 import io.quorummq.control.protocol.SplitCopyReport;
 import io.quorummq.control.protocol.SplitStep;
 import io.quorummq.control.service.NodeService;
 import io.quorummq.control.service.PeriodicTask;
+import io.quorummq.control.shard.CommandContext;
 import io.quorummq.control.shard.CommandHandler;
+import io.quorummq.control.shard.DataDirectory;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.thread.Scheduler;
@@ -17,7 +20,6 @@ import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerRejectedException;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,8 +44,9 @@ public final class Splits implements NodeService {
     private final Shards shards;
     private final ReplicatedLayout layout;
     private final PeerClient peers;
-    private final Path data;
+    private final DataDirectory data;
     private final Scheduler scheduler;
+    private final SplitEngine engine;
     private final NodeCopies copies;
     private final SplitActivation activation;
     private final SplitCoordinator coordinator;
@@ -66,9 +69,9 @@ public final class Splits implements NodeService {
             Shards shards,
             ReplicatedLayout layout,
             PeerClient peers,
-            Path data,
+            DataDirectory data,
             DiskSpace space,
-            int journalFileBytes,
+            SplitEngine engine,
             BackupProgress backup,
             Runnable openNewShards,
             Scheduler scheduler) {
@@ -78,9 +81,10 @@ public final class Splits implements NodeService {
         this.layout = layout;
         this.peers = peers;
         this.data = data;
+        this.engine = engine;
         this.scheduler = scheduler;
         copies = new NodeCopies(node, shards, layout, data, space, scheduler::nanoTime);
-        activation = new SplitActivation(layout, peers, journalFileBytes, scheduler);
+        activation = new SplitActivation(layout, peers, engine, scheduler);
         coordinator = new SplitCoordinator(shards, layout);
         copying = new SplitLoop("split-copy", scheduler, this::copy);
         coordinating = new SplitLoop("split-coordinator", scheduler, this::coordinate);
@@ -91,11 +95,21 @@ public final class Splits implements NodeService {
         return List.of(
                 CommandHandler.of(SplitCoordinator.DECIDED, coordinator::recordDecision),
                 CommandHandler.of(SplitCoordinator.FINISHED, coordinator::recordEnd),
+                CommandHandler.immediate(SourcePreparation.CHECK, this::checkSource),
                 CommandHandler.immediate(NodeCopies.ESTIMATE, (request, context) -> estimate(request)),
                 CommandHandler.immediate(NodeCopies.REPORT, (request, context) -> {
                     check();
                     return copies.report(request.number());
                 }));
+    }
+
+    private Empty checkSource(NodeCopies.PlanRequest request, CommandContext context) throws PeerRejectedException {
+        var obstacle =
+                SourcePreparation.obstacle(ShardSplit.parse(request.plan()), context.shard(), context.leader(), engine);
+        if (obstacle.isPresent()) {
+            throw new PeerRejectedException(obstacle.get());
+        }
+        return Empty.INSTANCE;
     }
 
     private SplitCopyReport estimate(NodeCopies.PlanRequest request) throws PeerRejectedException {
@@ -151,7 +165,7 @@ public final class Splits implements NodeService {
             return;
         }
         if (preparation == null || !preparation.isFor(split, leader.get())) {
-            preparation = new SourcePreparation(split, source.get(), leader.get(), peers, scheduler::nanoTime);
+            preparation = new SourcePreparation(split, source.get(), leader.get(), engine, peers, scheduler::nanoTime);
         }
         preparation.advance();
     }
@@ -168,7 +182,7 @@ public final class Splits implements NodeService {
      */
     public boolean provideInitialFiles(Shard shard) throws IOException {
         var hash = layout.current().dataShard(shard.number()).initialHash();
-        if (hash.isEmpty() || copies.adopt(hash.get(), shard.id().filesDirectory(data))) {
+        if (hash.isEmpty() || copies.adopt(hash.get(), shard.id().filesDirectory(data.path()))) {
             return true;
         }
         LOG.warn(

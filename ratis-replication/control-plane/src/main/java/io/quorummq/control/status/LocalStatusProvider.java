@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.status;
 
-import io.quorummq.control.membership.LocalNodeIdentity;
+import io.quorummq.control.membership.NodeIdentity;
 import io.quorummq.control.metadata.ReplicatedFeatureLevel;
 import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
 import io.quorummq.control.protocol.MachineInfo;
 import io.quorummq.control.shard.Shard;
+import io.quorummq.replication.consensus.GroupMember;
 import io.quorummq.replication.consensus.RaftMember;
 import io.quorummq.replication.consensus.RaftStatus;
 import io.quorummq.replication.identity.Member;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reports this node's own status, in every state of its lifecycle. */
 public final class LocalStatusProvider implements Supplier<ClusterStatusCollector.LocalStatus> {
-    private final LocalNodeIdentity self;
+    private final NodeIdentity self;
     private final Shard shard;
     private final Predicate<String> isHolder;
     private final ReplicatedFeatureLevel level;
@@ -39,7 +40,7 @@ public final class LocalStatusProvider implements Supplier<ClusterStatusCollecto
      * @param warnings supplies other conditions that need an operator's attention
      */
     public LocalStatusProvider(
-            LocalNodeIdentity self,
+            NodeIdentity self,
             Shard shard,
             Predicate<String> isHolder,
             ReplicatedFeatureLevel level,
@@ -92,7 +93,7 @@ public final class LocalStatusProvider implements Supplier<ClusterStatusCollecto
                 warnings.get());
     }
 
-    private String role(RaftMember member, RaftStatus status) {
+    private String role(GroupMember member, RaftStatus status) {
         return switch (member.part()) {
             case JOINING -> ReplicaStatus.JOINING;
             case CLOSED -> "none";
@@ -101,7 +102,7 @@ public final class LocalStatusProvider implements Supplier<ClusterStatusCollecto
         };
     }
 
-    private String state(RaftMember member, Optional<String> leader) {
+    private String state(GroupMember member, Optional<String> leader) {
         var words = new ArrayList<>(troubles.get());
         if (member.isReceivingSnapshot()) {
             words.add("takes files from another node");

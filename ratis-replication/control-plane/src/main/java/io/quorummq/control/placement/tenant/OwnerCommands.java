@@ -104,7 +104,7 @@ final class OwnerCommands {
     }
 
     static Tenants tenants(LeaderContext leader) {
-        return leader.broker().broker().tenants().orElseThrow();
+        return leader.engine().tenants();
     }
 
     /** Reads the records last, so that a tenant that is missing from the statistics has a record of where it went. */

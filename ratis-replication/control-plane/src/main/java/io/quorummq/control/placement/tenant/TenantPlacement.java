@@ -168,7 +168,7 @@ public final class TenantPlacement implements TenantDirectory, NodeService {
 
     /** Starts a reconciliation if one is due. */
     private void check() {
-        var term = shards.metadata().serving().map(LeaderContext::leadership).orElse(null);
+        var term = shards.metadata().serving().map(LeaderContext::files).orElse(null);
         if (term == null || shardCount() == 1 || !reconciliation.isDone()) {
             return;
         }

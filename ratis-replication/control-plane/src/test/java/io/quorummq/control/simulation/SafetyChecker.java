@@ -1,0 +1,223 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.control.simulation;
+
+import io.quorummq.control.layout.Layout;
+import io.quorummq.control.layout.LayoutFormat;
+import io.quorummq.control.layout.PlacementPolicy;
+import io.quorummq.control.layout.ReplicaMove;
+import io.quorummq.control.layout.ShardSplit;
+import io.quorummq.control.metadata.ClusterFiles;
+import io.quorummq.control.protocol.ConfigRevision;
+import io.quorummq.replication.identity.Member;
+import io.quorummq.replication.store.FileId;
+import io.quorummq.replication.store.Store;
+import io.quorummq.replication.store.StoreSettings;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Checks the {@link Invariant}s that must hold at every moment, whenever something happens that could break one. */
+final class SafetyChecker {
+    /** The names to which clients send. Splits choose their ranges among them. */
+    static final List<String> NAMES = List.of("a", "b", "c", "d");
+
+    /** The planner may still count a node that was lost more recently than this. */
+    private static final Duration LOSS_NOTICED = Duration.ofSeconds(20);
+
+    private final SimulatedCluster cluster;
+    private final EventLoop loop;
+    private final Set<Message> confirmed = new LinkedHashSet<>();
+    private final Map<Integer, List<Message>> committedMessages = new TreeMap<>();
+    private final Map<Integer, SimulatedEngine> engines = new TreeMap<>();
+    private final Map<Long, String> revisions = new TreeMap<>();
+    private final Map<Integer, Long> shardRevisions = new TreeMap<>();
+    private final Map<Integer, Optional<FileId>> messageVersions = new TreeMap<>();
+    private Optional<FileId> layoutVersion = Optional.empty();
+    private Layout layout = Layout.SINGLE_SHARD;
+
+    SafetyChecker(SimulatedCluster cluster) {
+        this.cluster = cluster;
+        loop = cluster.loop;
+    }
+
+    /** Returns the committed layout. */
+    Layout layout() {
+        return layout;
+    }
+
+    Set<Message> confirmedMessages() {
+        return confirmed;
+    }
+
+    void confirmed(Message message) {
+        confirmed.add(message);
+    }
+
+    void consumed(Message message) {
+        confirmed.remove(message);
+    }
+
+    /** Examines a shard's files after an entry was committed. */
+    void committed(int shard, ClusterFiles files) {
+        var version = files.version(Message.FILE);
+        if (!version.equals(messageVersions.put(shard, version))) {
+            committedMessages.put(shard, Message.parse(files.text(Message.FILE).orElse("")));
+            checkMessages();
+        }
+        if (shard == 0 && !files.version(ClusterFiles.LAYOUT).equals(layoutVersion)) {
+            layoutVersion = files.version(ClusterFiles.LAYOUT);
+            var before = layout;
+            layout = LayoutFormat.parse(files.text(ClusterFiles.LAYOUT).orElseThrow());
+            checkSplit(before);
+            layout.moves().stream()
+                    .filter(move -> !before.moves().contains(move))
+                    .forEach(move -> checkMove(move, before));
+        }
+    }
+
+    private void checkSplit(Layout before) {
+        layout.lastSplit()
+                .filter(split -> !before.lastSplit().equals(Optional.of(split)))
+                .ifPresent(split -> {
+                    loop.trace("split " + split.number() + " of " + split.subject() + " from " + split.source() + " to "
+                            + split.target() + ": " + split.step() + " " + split.reason());
+                    loop.reached((split.range().isPresent() ? "range split " : "tenant split ") + split.step());
+                    before.runningSplit()
+                            .ifPresent(running -> loop.require(
+                                    running.number() == split.number()
+                                            && running.subject().equals(split.subject()),
+                                    Invariant.CHANGES_EXCLUDE_EACH_OTHER,
+                                    () -> "a split has replaced the running one of " + running.subject()));
+                });
+    }
+
+    /** One entry may hold several changes of the layout, so only what holds before and after it counts. */
+    private void checkMove(ReplicaMove move, Layout before) {
+        loop.trace(move.description() + ", because " + move.reason());
+        loop.reached(move.reason().contains("silent") ? "healing" : "move");
+        Predicate<Layout> excludes =
+                one -> one.policy().isPausedAt(loop.instant().toEpochMilli())
+                        || one.runningSplit()
+                                .filter(split -> split.source() == move.shard())
+                                .isPresent();
+        loop.require(
+                !excludes.test(before) || !excludes.test(layout),
+                Invariant.CHANGES_EXCLUDE_EACH_OTHER,
+                () -> "during maintenance or a split, " + move.description());
+    }
+
+    void checkMessages() {
+        var missing = new LinkedHashSet<>(confirmed);
+        committedMessages.values().forEach(held -> held.forEach(missing::remove));
+        if (!missing.isEmpty()) {
+            var copies = cluster.nodes.stream().map(this::messagesForNewShard).toList();
+            var majority = layout.lastSplit().map(ShardSplit::majority).orElse(Integer.MAX_VALUE);
+            missing.removeIf(message ->
+                    copies.stream().filter(copy -> copy.contains(message)).count() >= majority);
+        }
+        loop.require(missing.isEmpty(), Invariant.NO_DATA_LOST, () -> "no shard has " + missing);
+    }
+
+    /** Returns the messages in a node's sealed copy for the last split, unless the new shard has taken over. */
+    private List<Message> messagesForNewShard(SimulatedNode node) {
+        return layout.lastSplit().filter(split -> !committedMessages.containsKey(split.target())).stream()
+                .flatMap(split -> Stream.of("split-" + split.number(), "shard-" + split.target() + "/files"))
+                .flatMap(name -> Stream.ofNullable(node.directories.get(SimulatedNode.DATA.resolve(name))))
+                .flatMap(disk -> {
+                    try (var store = Store.open(new MemoryDisk().copyFrom(disk), StoreSettings.DEFAULT)) {
+                        store.recover(-1);
+                        return Message.parse(
+                                new ClusterFiles(() -> store).text(Message.FILE).orElse(""))
+                                .stream();
+                    }
+                })
+                .toList();
+    }
+
+    void started(SimulatedEngine engine) {
+        if (isCurrent(engine)) {
+            engines.put(engine.shard(), engine);
+            checkOwners();
+        }
+    }
+
+    private boolean isCurrent(SimulatedEngine engine) {
+        return engine.isActive()
+                && !engine.leader.isFenced()
+                && cluster.group(engine.shard()).term() == engine.leader.term();
+    }
+
+    /** Returns the running engines that can commit, in the order of their shards. */
+    List<SimulatedEngine> currentEngines() {
+        return engines.values().stream().filter(this::isCurrent).toList();
+    }
+
+    void checkOwners() {
+        var owners = new HashMap<List<Object>, Integer>();
+        for (var engine : currentEngines()) {
+            for (var tenant : engine.ownership().records()) {
+                NAMES.stream()
+                        .filter(name -> tenant.shardOf(name) == engine.shard())
+                        .forEach(name -> {
+                            var other =
+                                    owners.put(List.of(tenant.name(), tenant.createdMillis(), name), engine.shard());
+                            loop.require(
+                                    other == null,
+                                    Invariant.ONE_OWNER,
+                                    () -> "shards " + other + " and " + engine.shard() + " both serve " + name + " of "
+                                            + tenant);
+                        });
+            }
+        }
+    }
+
+    void runsWith(SimulatedEngine engine, Optional<ConfigRevision> revision) {
+        revision.ifPresent(used -> loop.require(
+                used.xml().equals(revisions.computeIfAbsent(used.number(), number -> used.xml())),
+                Invariant.ONE_CONFIGURATION,
+                () -> "there are two versions of " + used));
+        if (isCurrent(engine)) {
+            var before = shardRevisions.put(engine.shard(), engine.revision());
+            loop.require(
+                    before == null || before <= engine.revision(),
+                    Invariant.ONE_CONFIGURATION,
+                    () -> "shard " + engine.shard() + " returns from revision " + before + " to " + engine.revision());
+        }
+    }
+
+    void replicaDeleted(SimulatedNode node, int shard, UUID replica) {
+        loop.trace(node + " deletes its replica of shard " + shard);
+        loop.reached("replica deleted");
+        loop.require(
+                !cluster.group(shard).configuration().includes(replica),
+                Invariant.REPLICAS_KEPT,
+                () -> node + " has deleted a member of shard " + shard);
+    }
+
+    void membersChange(int shard, List<Member> before, List<Member> after) {
+        loop.trace("shard " + shard + " changes to "
+                + after.stream().map(Member::label).toList());
+        loop.require(
+                live(shard, after) >= Math.min(live(shard, before), PlacementPolicy.COPIES_MIN),
+                Invariant.REPLICAS_KEPT,
+                () -> "shard " + shard + " goes from " + before + " to " + after);
+    }
+
+    private long live(int shard, List<Member> members) {
+        return members.stream()
+                .filter(member -> {
+                    var node = cluster.node(member.label());
+                    var log = node.raftLogs.get(shard);
+                    return !node.hasBeenLostFor(LOSS_NOTICED) && (log == null || log.id.equals(member.id()));
+                })
+                .count();
+    }
+}

@@ -1,0 +1,176 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.control.simulation;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.tenant.MisroutedException;
+import io.quorummq.core.tenant.Tenant;
+import io.quorummq.core.tenant.TenantName;
+import io.quorummq.core.tenant.TenantOwnership;
+import io.quorummq.core.thread.FutureExecutor;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** A model of {@code ArtemisTenantOwnership}, with the same rules and without queues. */
+record SimulatedOwnership(int shard, EngineFiles files, FutureExecutor control) implements TenantOwnership {
+    /** A change of the engine's files. */
+    interface Change {
+        void run() throws IOException;
+    }
+
+    CompletableFuture<Void> run(Change change) {
+        return control.call(() -> {
+            change.run();
+            return null;
+        });
+    }
+
+    @Override
+    public List<Tenant> records() {
+        return files.records();
+    }
+
+    @Override
+    public Optional<Tenant> find(TenantName name) {
+        return files.find(name);
+    }
+
+    Tenant get(TenantName name) {
+        return find(name).orElseThrow(() -> CmqError.PARAMETERS_ERROR.because("tenant", name, "an existing tenant"));
+    }
+
+    boolean isForeign(Tenant stored) {
+        return !stored.shards().contains(shard);
+    }
+
+    @Override
+    public void requireRoutedCorrectly(TenantName name) {
+        if (find(name).map(this::isForeign).orElse(shard != 0)) {
+            throw new MisroutedException(name, shard);
+        }
+    }
+
+    @Override
+    public void requireRoutedCorrectly(TenantName tenant, String name) {
+        if (find(tenant).filter(known -> known.shardOf(name) == shard).isEmpty()) {
+            throw new MisroutedException(tenant, name, shard);
+        }
+    }
+
+    @Override
+    public CompletionStage<Optional<Tenant>> adopt(Tenant tenant) {
+        return control.call(() -> {
+            if (isObsolete(tenant)) {
+                return Optional.empty();
+            }
+            var known = find(tenant.name());
+            if (tenant.name().isDefault()
+                    || same(tenant)
+                            .filter(stored -> !isForeign(stored) || stored.shard() >= shard)
+                            .isPresent()) {
+                return known;
+            }
+            requireNoMessages(tenant.name());
+            files.store(tenant.onShard(shard));
+            return find(tenant.name());
+        });
+    }
+
+    private Optional<Tenant> same(Tenant tenant) {
+        return find(tenant.name()).filter(stored -> stored.createdMillis() == tenant.createdMillis());
+    }
+
+    private boolean isObsolete(Tenant tenant) {
+        return files.wasDropped(tenant)
+                || find(tenant.name())
+                        .filter(known -> known.createdMillis() > tenant.createdMillis())
+                        .isPresent();
+    }
+
+    void requireNoMessages(TenantName name) {
+        if (files.messages().stream().anyMatch(message -> message.tenant().equals(name))) {
+            throw CmqError.PARAMETERS_ERROR.because("tenant", name, "an empty tenant");
+        }
+    }
+
+    @Override
+    public CompletionStage<Void> requireEmpty(Tenant tenant) {
+        return run(() -> {
+            if (!isObsolete(tenant)) {
+                requireNoMessages(tenant.name());
+            }
+        });
+    }
+
+    @Override
+    public CompletionStage<Void> drop(Tenant tenant) {
+        return run(() -> {
+            if (!isObsolete(tenant)) {
+                same(tenant).ifPresent(known -> requireRoutedCorrectly(known.name()));
+                requireNoMessages(tenant.name());
+                files.drop(tenant);
+            }
+        });
+    }
+
+    @Override
+    public CompletionStage<Void> reserveName(Tenant tenant) {
+        return run(() -> {
+            requireRoutedCorrectly(TenantName.DEFAULT);
+            if (find(tenant.name())
+                    .map(known -> isForeign(known) && known.createdMillis() < tenant.createdMillis())
+                    .orElseGet(() -> tenant.shard() != shard || !files.wasDropped(tenant))) {
+                files.store(tenant.reference().onShard(0));
+            }
+        });
+    }
+
+    @Override
+    public CompletionStage<Void> releaseName(Tenant tenant) {
+        return run(() -> {
+            if (!tenant.name().isDefault()
+                    && find(tenant.name())
+                            .filter(known -> isForeign(known) && known.createdMillis() <= tenant.createdMillis())
+                            .isPresent()) {
+                files.drop(tenant);
+            }
+        });
+    }
+
+    @Override
+    public CompletionStage<Void> mergeRanges(Tenant tenant) {
+        return run(() -> {
+            var known = same(tenant).filter(stored -> !stored.ranges().isEmpty() && !isForeign(stored));
+            if (known.isPresent()) {
+                var own = known.get();
+                var merged = own.ranges().merge(tenant.ranges());
+                if (!merged.equals(own.ranges())
+                        && merged.of(shard, own.shard()).equals(own.ranges().of(shard, own.shard()))) {
+                    files.store(own.withRanges(merged));
+                }
+            }
+        });
+    }
+
+    @Override
+    public CompletionStage<Void> copyLimits(Tenant home) {
+        throw new UnsupportedOperationException("limits are not simulated");
+    }
+
+    @Override
+    public CompletionStage<Void> confirmCurrent() {
+        return run(() -> files.store(get(TenantName.DEFAULT)));
+    }
+
+    @Override
+    public CompletionStage<Void> assign(TenantName name, int owner) {
+        return run(() -> files.store(get(name).onShard(owner)));
+    }
+
+    @Override
+    public CompletionStage<Void> renew(TenantName name) {
+        throw new UnsupportedOperationException("credentials are not simulated");
+    }
+}

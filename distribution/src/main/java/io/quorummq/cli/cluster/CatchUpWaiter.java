@@ -2,9 +2,7 @@
 package io.quorummq.cli.cluster;
 
 import io.quorummq.control.protocol.AdminCommands;
-import io.quorummq.control.protocol.AdminRequests.StatusRequest;
 import io.quorummq.control.protocol.AdmissionResponse;
-import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ClusterClient;
 import io.quorummq.control.protocol.ClusterException;
 import io.quorummq.control.protocol.ClusterStatus;
@@ -50,8 +48,7 @@ final class CatchUpWaiter {
     private String progress(AdmissionResponse admitted) {
         ClusterStatus status;
         try {
-            status = client.call(
-                    Call.of(AdminCommands.STATUS, new StatusRequest(false)).withTimeout(ANSWER_MAX));
+            status = client.call(AdminCommands.status(false).withTimeout(ANSWER_MAX));
         } catch (ClusterException e) {
             // A leader change may be in progress.
             return "status unavailable: " + e.getMessage();

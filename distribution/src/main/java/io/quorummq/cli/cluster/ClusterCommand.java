@@ -23,7 +23,6 @@ import io.quorummq.control.protocol.AdminRequests.DrainRequest;
 import io.quorummq.control.protocol.AdminRequests.MaintenanceRequest;
 import io.quorummq.control.protocol.AdminRequests.NodeRequest;
 import io.quorummq.control.protocol.AdminRequests.ReplaceNodeRequest;
-import io.quorummq.control.protocol.AdminRequests.StatusRequest;
 import io.quorummq.control.protocol.AdminRequests.ZoneRequest;
 import io.quorummq.control.protocol.AdmissionResponse;
 import io.quorummq.control.protocol.Call;
@@ -115,7 +114,7 @@ public final class ClusterCommand implements Runnable {
                     @Nullable
                     String stopped) {
         try (var session = connector.open(home.home())) {
-            var status = session.client().call(Call.of(AdminCommands.STATUS, new StatusRequest(false)));
+            var status = session.client().call(AdminCommands.status(false));
             if (stopped != null) {
                 return printStopCheck(status, stopped, isJson);
             }

@@ -4,7 +4,6 @@ package io.quorummq.admin.console;
 import io.quorummq.control.protocol.AdminCommands;
 import io.quorummq.control.protocol.AdminRequests.AddTenantCredentialRequest;
 import io.quorummq.control.protocol.AdminRequests.CredentialRequest;
-import io.quorummq.control.protocol.AdminRequests.StatusRequest;
 import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ClusterOverview;
 import io.quorummq.control.protocol.ClusterRequest;
@@ -62,7 +61,7 @@ public final class ConsoleClusterHandler {
 
     /** Returns the status of the cluster. Only the users of the default tenant see its shards. */
     CompletableFuture<byte[]> status(Credential user) {
-        var status = send(Call.of(AdminCommands.STATUS, new StatusRequest(false)));
+        var status = send(AdminCommands.status(false));
         return user.tenant().isDefault()
                 ? status.thenCompose(this::withPlacement)
                 : status.thenApply(

@@ -3,8 +3,6 @@ package io.quorummq.control.leadership;
 
 import io.quorummq.control.metadata.LastLeaderRecord;
 import io.quorummq.control.protocol.AdminCommands;
-import io.quorummq.control.protocol.AdminRequests.StatusRequest;
-import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
 import io.quorummq.control.protocol.ClusterStatus.ShardStatus;
 import io.quorummq.control.protocol.LeadershipTransferResponse;
@@ -87,7 +85,7 @@ final class LeadershipTransfer {
     }
 
     private CompletableFuture<ShardStatus> queryStatus(Member member) {
-        return Call.of(AdminCommands.STATUS, new StatusRequest(true))
+        return AdminCommands.status(true)
                 .withTimeout(QUESTION_MAX)
                 .sendTo(peers, member.peerAddress())
                 .thenApply(answer -> answer.shards().get(0));

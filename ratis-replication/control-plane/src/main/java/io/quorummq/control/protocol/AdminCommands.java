@@ -190,6 +190,11 @@ public final class AdminCommands {
 
     private AdminCommands() {}
 
+    /** Asks for the status of all replicas, or only for that of the one that receives the call. */
+    public static Call<ClusterStatus> status(boolean isOwn) {
+        return Call.of(STATUS, new StatusRequest(isOwn));
+    }
+
     /** Returns the oldest command that can transfer the leadership of the shard. It is sent to shard 0. */
     public static Call<LeadershipTransferResponse> transfer(int shard, String node) {
         return shard == 0

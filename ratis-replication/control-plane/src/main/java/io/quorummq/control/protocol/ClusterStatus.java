@@ -139,18 +139,18 @@ public record ClusterStatus(
         @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
         static ReplicaStatus of(JsonNode json) {
             return new ReplicaStatus(
-                    json.required("id").asText(),
-                    json.required("uuid").asText(),
-                    json.required("address").asText(),
-                    json.required("role").asText(),
-                    json.required("applied").asLong(),
-                    json.required("fsynced").asLong(),
-                    json.required("lagEntries").asLong(),
-                    json.required("lagBytes").asLong(),
+                    JsonMembers.text(json, "id"),
+                    JsonMembers.text(json, "uuid"),
+                    JsonMembers.text(json, "address"),
+                    JsonMembers.text(json, "role"),
+                    JsonMembers.number(json, "applied"),
+                    JsonMembers.number(json, "fsynced"),
+                    JsonMembers.number(json, "lagEntries"),
+                    JsonMembers.number(json, "lagBytes"),
                     json.hasNonNull("clockAheadSeconds")
                             ? json.get("clockAheadSeconds").asDouble()
                             : null,
-                    json.required("state").asText(),
+                    JsonMembers.text(json, "state"),
                     json.path("level").asInt(ClusterFeatureLevels.FIRST_LEVEL),
                     MachineInfo.of(json));
         }

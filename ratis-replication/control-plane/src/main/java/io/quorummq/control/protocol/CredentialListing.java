@@ -47,6 +47,11 @@ public record CredentialListing(@JsonProperty("credentials") List<Entry> entries
         }
     }
 
+    /** Rejects an invalid credential, so that it counts as a response that cannot be parsed. */
+    public CredentialListing {
+        entries.forEach(Entry::credential);
+    }
+
     public static CredentialListing of(List<Credential> credentials) {
         return new CredentialListing(credentials.stream().map(Entry::of).toList());
     }

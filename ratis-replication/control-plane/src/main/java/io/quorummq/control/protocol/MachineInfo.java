@@ -20,9 +20,9 @@ public record MachineInfo(
     static @Nullable MachineInfo of(JsonNode json) {
         return json.has("console")
                 ? new MachineInfo(
-                        json.required("diskFreeBytes").asLong(),
-                        json.required("diskTotalBytes").asLong(),
-                        json.get("console").asText(),
+                        JsonMembers.number(json, "diskFreeBytes"),
+                        JsonMembers.number(json, "diskTotalBytes"),
+                        JsonMembers.text(json, "console"),
                         MemoryStatus.of(json))
                 : null;
     }

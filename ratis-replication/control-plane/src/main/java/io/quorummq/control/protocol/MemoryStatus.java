@@ -26,9 +26,9 @@ public record MemoryStatus(
     static @Nullable MemoryStatus of(JsonNode json) {
         return json.has("memoryAlarm")
                 ? new MemoryStatus(
-                        json.required("heapLiveBytes").asLong(),
-                        json.required("heapMaxBytes").asLong(),
-                        json.get("memoryAlarm").asText())
+                        JsonMembers.number(json, "heapLiveBytes"),
+                        JsonMembers.number(json, "heapMaxBytes"),
+                        JsonMembers.text(json, "memoryAlarm"))
                 : null;
     }
 }

@@ -63,18 +63,18 @@ public record TenantListing(
                         .map(one -> new TenantStatistics(
                                 tenant(one),
                                 quotas(one, Quota::noun),
-                                one.required("messages").asLong(),
-                                one.required("throttled").asLong()))
+                                JsonMembers.number(one, "messages"),
+                                JsonMembers.number(one, "throttled")))
                         .toList(),
                 json.path(REJECTION).textValue());
     }
 
     private static Tenant tenant(JsonNode one) {
         return new Tenant(
-                new TenantName(one.required("name").asText()),
+                new TenantName(JsonMembers.text(one, "name")),
                 quotas(one, Quota::parameter),
-                one.required("created").asLong(),
-                one.required("shard").asInt(),
+                JsonMembers.number(one, "created"),
+                Math.toIntExact(JsonMembers.number(one, "shard")),
                 one.path("spread").asInt() == 1,
                 NameRanges.parse(one.path("ranges").asText()));
     }
@@ -83,7 +83,7 @@ public record TenantListing(
         var values = new EnumMap<Quota, Long>(Quota.class);
         for (var quota : Quota.values()) {
             if (one.hasNonNull(member.apply(quota))) {
-                values.put(quota, one.get(member.apply(quota)).asLong());
+                values.put(quota, JsonMembers.number(one, member.apply(quota)));
             }
         }
         return values;

@@ -33,9 +33,9 @@ public record UsageListing(List<UsageReport> reports) {
             requests.put(traffic, one.path(traffic.name()).asDouble());
         }
         return new UsageReport(
-                new TenantName(one.required("name").asText()),
-                one.required("created").asLong(),
-                one.required("shard").asInt(),
+                new TenantName(JsonMembers.text(one, "name")),
+                JsonMembers.number(one, "created"),
+                Math.toIntExact(JsonMembers.number(one, "shard")),
                 TenantListing.quotas(one, Quota::parameter),
                 TenantListing.quotas(one, Quota::noun),
                 new UsageReport.Rates(requests, one.path("byteRate").asDouble()));

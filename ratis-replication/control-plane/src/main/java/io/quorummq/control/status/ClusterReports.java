@@ -30,7 +30,7 @@ import java.util.stream.IntStream;
 /** Combines the status and the verification reports of all shards into those of the cluster. */
 public final class ClusterReports implements NodeService {
     private static final Duration LEADER_STATUS_MAX = Duration.ofSeconds(4);
-    private static final Call<ClusterStatus> STATUS = Call.of(AdminCommands.STATUS, new StatusRequest(false));
+    private static final Call<ClusterStatus> STATUS = AdminCommands.status(false);
 
     private final String self;
     private final Shards shards;

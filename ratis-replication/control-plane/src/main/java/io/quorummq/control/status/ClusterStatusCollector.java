@@ -3,8 +3,6 @@ package io.quorummq.control.status;
 
 import io.quorummq.control.metadata.LastLeaderRecord;
 import io.quorummq.control.protocol.AdminCommands;
-import io.quorummq.control.protocol.AdminRequests.StatusRequest;
-import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ClusterFeatureLevels;
 import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
@@ -76,7 +74,7 @@ public final class ClusterStatusCollector {
     }
 
     private CompletableFuture<ClusterStatus> queryPeer(String shard, String label, Peer peer) {
-        return Call.of(AdminCommands.STATUS, new StatusRequest(true))
+        return AdminCommands.status(true)
                 .withTimeout(ANSWER_MAX)
                 .sendTo(peers, peer.address())
                 .exceptionally(failure -> unreachableStatus(shard, label, peer, failure));

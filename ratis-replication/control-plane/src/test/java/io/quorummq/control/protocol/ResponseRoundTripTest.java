@@ -2,6 +2,7 @@
 package io.quorummq.control.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
 import io.quorummq.control.protocol.ClusterStatus.ShardStatus;
@@ -56,6 +57,22 @@ final class ResponseRoundTripTest {
         assertThat(roundTrip(CredentialListing.of(credentials), CredentialListing.class)
                         .credentials())
                 .isEqualTo(credentials);
+    }
+
+    @Test
+    void memberOfTheWrongTypeIsRejected() {
+        var listing = "{\"records\":[{\"name\":\"acme\",\"created\":1,\"shard\":\"two\"}]}";
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> JsonCodec.parse(listing, TenantListing.class))
+                .withMessageContaining("shard is missing or is not a number");
+    }
+
+    @Test
+    void invalidCredentialIsRejectedWhenItIsParsed() {
+        var listing = "{\"credentials\":[{\"secretId\":\"a\",\"secretKey\":\"k\",\"tenant\":\"no such name\"}]}";
+
+        assertThatIllegalArgumentException().isThrownBy(() -> JsonCodec.parse(listing, CredentialListing.class));
     }
 
     private static <T> T roundTrip(T response, Class<T> type) {

@@ -357,6 +357,7 @@ final class ArchitectureTest {
                         "io.quorummq.core..",
                         "io.quorummq.rest..",
                         "io.quorummq.replication..",
+                        "io.quorummq.control..",
                         "io.quorummq.node..",
                         "io.quorummq.admin..")
                 .and()
@@ -364,6 +365,25 @@ final class ArchitectureTest {
                 .should()
                 .callCodeUnitWhere(
                         DescribedPredicate.describe("creates a thread or a pool", ArchitectureTest::createsThreads))
+                .check(product);
+    }
+
+    @Test
+    void simulatedControlPlaneTakesTimeAndThreadsFromItsScheduler() {
+        var own = Set.of("nanoTime", "randomUUID", "delayedExecutor", "orTimeout", "completeOnTimeout", "commonPool");
+        noClasses()
+                .that()
+                .resideInAnyPackage(
+                        Stream.of("layout", "leadership", "placement..", "replica", "split", "configuration")
+                                .map(name -> "io.quorummq.control." + name)
+                                .toArray(String[]::new))
+                .should()
+                .accessTargetWhere(DescribedPredicate.describe(
+                        "uses the machine's timers, threads or random numbers",
+                        access -> access.getTargetOwner().getPackageName().equals("io.quorummq.core.thread")
+                                ? access.getTargetOwner().getSimpleName().matches("Threads|Poller|SystemScheduler")
+                                : access.getTargetOwner().getPackageName().startsWith("java.")
+                                        && own.contains(access.getName())))
                 .check(product);
     }
 

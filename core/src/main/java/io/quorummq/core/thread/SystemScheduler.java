@@ -6,8 +6,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -41,19 +39,11 @@ public record SystemScheduler(Executor sharedPool) implements Scheduler {
 
     @Override
     public void sleep(Duration time) throws InterruptedException {
-        TimeUnit.NANOSECONDS.sleep(time.toNanos());
+        Poller.SYSTEM.sleep(time);
     }
 
     @Override
     public ExecutorService newPool(String name, int threadsMax, int waitingMax) {
-        var pool = new ThreadPoolExecutor(
-                threadsMax,
-                threadsMax,
-                5,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(waitingMax),
-                new DaemonThreadFactory(name));
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
+        return Threads.exitingWhenIdle(Threads.fixed(name, threadsMax, waitingMax), Duration.ofSeconds(5));
     }
 }

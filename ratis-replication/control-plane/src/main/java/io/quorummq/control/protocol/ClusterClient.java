@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.protocol;
 
-import io.quorummq.core.thread.DaemonThreadFactory;
 import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.core.thread.Threads;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.NotSentException;
@@ -42,9 +42,7 @@ public final class ClusterClient {
 
     /** Loads the JSON mapper on another thread. That takes longer than connecting to a node does. */
     public static void preload() {
-        new DaemonThreadFactory("json-loader")
-                .newThread(() -> JsonCodec.prepare(ClusterStatus.class))
-                .start();
+        Threads.start("json-loader", () -> JsonCodec.prepare(ClusterStatus.class));
     }
 
     /** Returns a copy of this client that identifies the given user in its requests. */

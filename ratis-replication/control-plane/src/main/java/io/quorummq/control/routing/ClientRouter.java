@@ -6,7 +6,7 @@ import io.quorummq.control.service.PeriodicTask;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.core.artemis.gateway.Gateway;
 import io.quorummq.core.thread.BackgroundTasks;
-import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.Threads;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.leadership.ReplicaLag;
 import java.time.Duration;
@@ -15,8 +15,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -34,8 +32,7 @@ public final class ClientRouter implements NodeService {
     private final LongSupplier nanoTicker;
     private final NodeReadiness readiness;
     private final List<ShardRoute> routes = new CopyOnWriteArrayList<>();
-    private final ScheduledExecutorService timer = new ScheduledThreadPoolExecutor(
-            1, new DaemonThreadFactory("client-router"), new ThreadPoolExecutor.DiscardPolicy());
+    private final ScheduledExecutorService timer = Threads.discardingTimer("client-router", 1);
     private volatile boolean isReady;
 
     /**

@@ -2,14 +2,13 @@
 package io.quorummq.control.service;
 
 import io.quorummq.core.thread.BackgroundTasks;
-import io.quorummq.core.thread.DaemonThreadFactory;
+import io.quorummq.core.thread.Threads;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -31,9 +30,8 @@ public final class PeriodicTaskRunner implements NodeService {
     private final Supplier<List<PeriodicTask>> tasks;
     private final LongSupplier nanoTicker;
     private final Map<String, TaskState> states = new ConcurrentHashMap<>();
-    private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(new DaemonThreadFactory("housekeeping-timer"));
-    private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreadFactory("housekeeping"));
+    private final ScheduledExecutorService timer = Threads.timer("housekeeping-timer");
+    private final ExecutorService threads = Threads.cached("housekeeping");
     private volatile boolean isClosed;
 
     public PeriodicTaskRunner(Supplier<List<PeriodicTask>> tasks, LongSupplier nanoTicker) {

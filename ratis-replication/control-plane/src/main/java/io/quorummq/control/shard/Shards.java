@@ -3,6 +3,7 @@ package io.quorummq.control.shard;
 
 import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.LeadershipTransferResponse;
+import io.quorummq.core.thread.Threads;
 import io.quorummq.replication.peer.PeerRejectedException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -79,7 +80,7 @@ public final class Shards {
     public void close() {
         var closing = dataShards().stream()
                 .map(shard -> CompletableFuture.runAsync(
-                        shard::close, task -> new Thread(task, "close-shard-" + shard.name()).start()))
+                        shard::close, task -> Threads.start("close-shard-" + shard.name(), task)))
                 .toList();
         try {
             metadata().close();

@@ -27,8 +27,9 @@ final class NodeServicesTest {
 
     @Test
     void commandHasOnlyOneHandler() {
-        assertThat(servicesOf(new TransferHandler(null)).handlerOf("transfer")).isPresent();
-        assertThatThrownBy(() -> servicesOf(new TransferHandler(null), new TransferHandler(null)))
+        assertThat(servicesOf(new TransferHandler(null, null)).handlerOf("transfer"))
+                .isPresent();
+        assertThatThrownBy(() -> servicesOf(new TransferHandler(null, null), new TransferHandler(null, null)))
                 .hasMessage("command transfer has two handlers");
     }
 

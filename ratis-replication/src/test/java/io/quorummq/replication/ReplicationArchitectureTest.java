@@ -77,7 +77,7 @@ final class ReplicationArchitectureTest {
                 .dependOnClassesThat(engineOr(
                                 "io.quorummq.replication.store..",
                                 "io.quorummq.replication.state..",
-                                "io.quorummq.replication.installation..",
+                                "io.quorummq.replication.snapshot..",
                                 "io.quorummq.replication.artemis..")
                         .or(resideInAnyPackage(GROUP)))
                 .check(CLASSES);
@@ -87,7 +87,7 @@ final class ReplicationArchitectureTest {
     void snapshotTransferDoesNotDependOnConsensusOrEngine() {
         noClasses()
                 .that()
-                .resideInAPackage("io.quorummq.replication.installation..")
+                .resideInAPackage("io.quorummq.replication.snapshot..")
                 .should()
                 .dependOnClassesThat(
                         engineOr("io.quorummq.replication.artemis..").or(resideInAnyPackage(GROUP)))
@@ -103,7 +103,7 @@ final class ReplicationArchitectureTest {
                 .dependOnClassesThat(resideInAnyPackage(GROUP)
                         .or(resideInAnyPackage(
                                 "io.quorummq.replication.state..",
-                                "io.quorummq.replication.installation..",
+                                "io.quorummq.replication.snapshot..",
                                 "io.quorummq.replication.peer..")))
                 .check(CLASSES);
     }

@@ -130,7 +130,7 @@ final class ScaleOptions {
 
     private ScaleSettings.ClusterSize size(String prefix, int nodeCount, int shardCount) {
         // With more than three nodes, shard 0 is created in addition.
-        var idleShards = Math.max(nodes, baselineNodes) > PlacementSnapshot.COPIES ? 1 : 0;
+        var idleShards = Math.max(nodes, baselineNodes) > PlacementSnapshot.REPLICAS ? 1 : 0;
         BenchSettings.checkRange(prefix + "nodes", nodeCount, 1, LocalCluster.NODES_MAX);
         BenchSettings.checkRange(prefix + "shards", shardCount, 1, ReplicationSettings.SHARDS_MAX - idleShards);
         return new ScaleSettings.ClusterSize(nodeCount, shardCount);

@@ -42,7 +42,7 @@ record ScaleSettings(
      * shard 0 has more replicas than the other shards, so a message would cost more there.
      */
     boolean loadsOnlyDataShards() {
-        return Math.max(baseline.nodes(), measured.nodes()) > PlacementSnapshot.COPIES;
+        return Math.max(baseline.nodes(), measured.nodes()) > PlacementSnapshot.REPLICAS;
     }
 
     /** Returns the number of shards with which a cluster is created. */

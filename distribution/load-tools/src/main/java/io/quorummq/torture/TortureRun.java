@@ -146,7 +146,7 @@ public final class TortureRun {
         // An unplanned transfer would hit a shard that a fault expects to be undisturbed.
         cluster.disableLeaderBalancing();
         cluster.disableAutomaticSplits();
-        if (settings.nodes() + cluster.settings().spareNodes() > PlacementSnapshot.COPIES) {
+        if (settings.nodes() + cluster.settings().spareNodes() > PlacementSnapshot.REPLICAS) {
             cluster.setHealingDelay(HEALING_DELAY);
             cluster.disableCopyDiskLimit();
         }

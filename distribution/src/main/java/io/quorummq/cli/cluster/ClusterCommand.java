@@ -67,7 +67,7 @@ public final class ClusterCommand implements Runnable {
     /** The status must not wait long for information that it can do without. */
     private static final Duration OPTIONAL_ANSWER_MAX = Duration.ofSeconds(3);
 
-    private static final int COPIES_MIN = 3;
+    private static final int REPLICAS_MIN = 3;
     private static final int PORT_USUAL = NodeAddress.USUAL_PORT;
 
     private final ClusterConnector connector;
@@ -202,8 +202,8 @@ public final class ClusterCommand implements Runnable {
                     String count) {
         var isAll = count.equals(CopiesRequest.ALL);
         var number = count.matches("[0-9]{1,2}") ? Integer.parseInt(count) : 0;
-        if (!isAll && (number < COPIES_MIN || number > ClusterConfiguration.NODES_MAX)) {
-            throw new ConfigurationException("cluster copies " + count + "; allowed: " + COPIES_MIN + " to "
+        if (!isAll && (number < REPLICAS_MIN || number > ClusterConfiguration.NODES_MAX)) {
+            throw new ConfigurationException("cluster copies " + count + "; allowed: " + REPLICAS_MIN + " to "
                     + ClusterConfiguration.NODES_MAX + ", or all");
         }
         changePlacement(

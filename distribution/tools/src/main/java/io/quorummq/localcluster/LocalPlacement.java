@@ -42,7 +42,7 @@ public final class LocalPlacement {
 
     /** Returns whether there are shards of which only some nodes have a replica. */
     public boolean isPartial() {
-        return cluster.nodes().size() > PlacementSnapshot.COPIES && cluster.shardCount() > 1;
+        return cluster.nodes().size() > PlacementSnapshot.REPLICAS && cluster.shardCount() > 1;
     }
 
     /** Returns the nodes that vote in a shard, in the order of their labels. */

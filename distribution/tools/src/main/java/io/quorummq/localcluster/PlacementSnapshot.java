@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
  */
 public record PlacementSnapshot(PlacementStatus status, int knownShards) {
     /** The number of replicas that each data shard of a test cluster must have. */
-    public static final int COPIES = 3;
+    public static final int REPLICAS = 3;
 
     /** Returns the numbers of all shards but shard 0. */
     public List<Integer> dataShards() {
@@ -79,7 +79,7 @@ public record PlacementSnapshot(PlacementStatus status, int knownShards) {
 
     private Optional<String> shardProblem() {
         for (int shard : dataShards()) {
-            if (votersOf(shard).size() != COPIES) {
+            if (votersOf(shard).size() != REPLICAS) {
                 return Optional.of("shard " + shard + " has the voters " + votersOf(shard));
             }
             if (leaderOf(shard).isEmpty()) {

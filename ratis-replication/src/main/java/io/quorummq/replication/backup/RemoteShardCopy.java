@@ -3,8 +3,8 @@ package io.quorummq.replication.backup;
 
 import io.quorummq.core.thread.Poller;
 import io.quorummq.replication.consensus.RemoteCommittedLog;
-import io.quorummq.replication.installation.SnapshotFetcher;
 import io.quorummq.replication.peer.NodeAddress;
+import io.quorummq.replication.snapshot.SnapshotFetcher;
 import io.quorummq.replication.store.Disk;
 import io.quorummq.replication.store.Store;
 import io.quorummq.replication.store.StoreSettings;

@@ -53,7 +53,7 @@ final class FileStateMachine extends BaseStateMachine {
     private final ClientId writer;
     private final GroupEventListener events;
     private final StateCheckpoints checkpoints;
-    private final AtomicLong installationAsked = new AtomicLong(-1);
+    private final AtomicLong transferRequested = new AtomicLong(-1);
     private volatile boolean closing;
     private volatile @Nullable Path currentDirectory;
     private volatile long keptConfigurationIndex = -1;
@@ -284,7 +284,7 @@ final class FileStateMachine extends BaseStateMachine {
             // cases, the leader keeps asking until it learns of a state from which it can continue.
             return CompletableFuture.completedFuture(null);
         }
-        if (installationAsked.getAndSet(firstInLog.getIndex()) != firstInLog.getIndex()) {
+        if (transferRequested.getAndSet(firstInLog.getIndex()) != firstInLog.getIndex()) {
             LOG.warn(
                     "Shard {}: this node is too far behind and needs a snapshot transfer: it has"
                             + " applied {}, but the leader's log begins at {}",
@@ -300,7 +300,7 @@ final class FileStateMachine extends BaseStateMachine {
      * Returns the first index that the leader still has, if this node's log ends before that index, or -1 otherwise.
      */
     long requestedSnapshotIndex() {
-        return installationAsked.get();
+        return transferRequested.get();
     }
 
     /** Marks the shutdown as intentional, so that the closing of the Ratis division is not treated as a failure. */

@@ -2,10 +2,10 @@
 package io.quorummq.replication.consensus;
 
 import io.quorummq.replication.identity.Member;
-import io.quorummq.replication.installation.DiskSpace;
 import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerPort;
 import io.quorummq.replication.ratis.FollowerLag;
+import io.quorummq.replication.snapshot.DiskSpace;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;

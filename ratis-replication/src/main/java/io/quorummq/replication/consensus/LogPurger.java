@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.consensus;
 
-import io.quorummq.replication.installation.DiskSpace;
-import io.quorummq.replication.installation.LogHolds;
+import io.quorummq.replication.snapshot.DiskSpace;
+import io.quorummq.replication.snapshot.LogHolds;
 import java.util.ArrayDeque;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;

@@ -11,14 +11,14 @@ import io.quorummq.replication.consensus.MemberState.Removed;
 import io.quorummq.replication.consensus.MemberState.Stuck;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.identity.MemberIdentity;
-import io.quorummq.replication.installation.SnapshotDownload.DownloadedSnapshot;
-import io.quorummq.replication.installation.SnapshotReceiver;
 import io.quorummq.replication.leadership.LeaderRole;
 import io.quorummq.replication.leadership.LeadershipHandler;
 import io.quorummq.replication.leadership.ReplicaLag;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.PeerService;
 import io.quorummq.replication.ratis.CloseTimeoutException;
+import io.quorummq.replication.snapshot.SnapshotDownload.DownloadedSnapshot;
+import io.quorummq.replication.snapshot.SnapshotReceiver;
 import io.quorummq.replication.state.ReplicatedState;
 import io.quorummq.replication.state.ReplicatedState.Outcome;
 import io.quorummq.replication.store.LogPosition;
@@ -205,7 +205,7 @@ public final class RaftMember implements GroupMember {
             if (!(standing instanceof Open open)) {
                 throw closed();
             }
-            var last = open.member().installation();
+            var last = open.member().snapshotTransfers();
             var indexMin = last.indexBeforeLog();
             var others = last.others();
             closeNow();
@@ -333,8 +333,8 @@ public final class RaftMember implements GroupMember {
                     installer.ifPresent(SnapshotReceiver::start);
                     return;
                 }
-                var others = last.installation().others();
-                var reach = Math.max(indexMin, last.installation().indexBeforeLog());
+                var others = last.snapshotTransfers().others();
+                var reach = Math.max(indexMin, last.snapshotTransfers().indexBeforeLog());
                 try {
                     closeNow();
                 } catch (IOException e) {

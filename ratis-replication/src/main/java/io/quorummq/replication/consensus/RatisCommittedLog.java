@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.consensus;
 
-import io.quorummq.replication.installation.DiskSpace;
+import io.quorummq.replication.snapshot.DiskSpace;
 import io.quorummq.replication.store.LogPosition;
 import io.quorummq.replication.store.Store;
 import java.io.IOException;

@@ -4,7 +4,6 @@ package io.quorummq.replication.consensus;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.Threads;
 import io.quorummq.replication.consensus.RaftMember.Participation;
-import io.quorummq.replication.installation.SnapshotDownload.DownloadedSnapshot;
 import io.quorummq.replication.leadership.DamageCheckHandler;
 import io.quorummq.replication.leadership.DamagedLeaderMonitor;
 import io.quorummq.replication.leadership.LeaderRole;
@@ -17,6 +16,7 @@ import io.quorummq.replication.ratis.LeaderContact;
 import io.quorummq.replication.ratis.PacedGrpc;
 import io.quorummq.replication.ratis.ProcessPauseMonitor;
 import io.quorummq.replication.ratis.RaftServerCloser;
+import io.quorummq.replication.snapshot.SnapshotDownload.DownloadedSnapshot;
 import io.quorummq.replication.time.ClusterTimeKeeper;
 import io.quorummq.replication.time.LeaderClockMonitor;
 import io.quorummq.replication.time.TimekeepingHandler;
@@ -65,7 +65,7 @@ final class RunningMember {
     private final CheckpointScheduler checkpoints;
     private final RatisCommittedLog entries;
     private final LogPurger purge;
-    private final SnapshotTransferHandler installation;
+    private final SnapshotTransferHandler snapshotTransfers;
     private final ScheduledExecutorService ticks;
     private final ScheduledExecutorService lookups;
     private final GroupCloseDetector end = new GroupCloseDetector();
@@ -129,7 +129,7 @@ final class RunningMember {
                 lasting.holds(),
                 node.space(),
                 entries);
-        installation =
+        snapshotTransfers =
                 new SnapshotTransferHandler(lasting, division, machine, checkpoints, purge, new TransferLifecycle());
         ticks = Threads.timer("raft-ticks-" + shard);
         lookups = Threads.timer("raft-lookups-" + shard);
@@ -177,7 +177,7 @@ final class RunningMember {
                     shard,
                     node.self().label());
         }
-        lasting.snapshots().setSource(installation);
+        lasting.snapshots().setSource(snapshotTransfers);
         lasting.leaderWatch().setFollower(followerView());
         BackgroundTasks.every(ticks, TICK, this::tick);
         // Warm up protobuf's text formatting. Ratis formats the last request when the connection to a leader breaks,
@@ -235,7 +235,7 @@ final class RunningMember {
             unsound.check();
             lasting.snapshots().expire();
             purge.purge();
-            installation.catchUp();
+            snapshotTransfers.catchUp();
             checkpoints.requestIfDue();
         } catch (RuntimeException | Error e) {
             LOG.error(
@@ -319,8 +319,8 @@ final class RunningMember {
         return entries;
     }
 
-    SnapshotTransferHandler installation() {
-        return installation;
+    SnapshotTransferHandler snapshotTransfers() {
+        return snapshotTransfers;
     }
 
     long currentTerm() {
@@ -383,7 +383,7 @@ final class RunningMember {
         public void leaderChanged() {
             lasting.figures().leaderChanged();
             lasting.handler().leaderChanged();
-            installation.leaderChanged();
+            snapshotTransfers.leaderChanged();
         }
 
         @Override
@@ -406,7 +406,7 @@ final class RunningMember {
 
         @Override
         public CompletableFuture<@Nullable TermIndex> snapshotTransferNeeded(String leaderAddress, long firstInLog) {
-            return installation.onTransferNeeded(leaderAddress, firstInLog);
+            return snapshotTransfers.onTransferNeeded(leaderAddress, firstInLog);
         }
 
         @Override

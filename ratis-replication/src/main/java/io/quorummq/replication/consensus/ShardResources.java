@@ -2,11 +2,11 @@
 package io.quorummq.replication.consensus;
 
 import io.quorummq.core.thread.Threads;
-import io.quorummq.replication.installation.JoinThrottle;
-import io.quorummq.replication.installation.LogHolds;
-import io.quorummq.replication.installation.SnapshotReceiver;
-import io.quorummq.replication.installation.SnapshotService;
 import io.quorummq.replication.leadership.LeadershipHandler;
+import io.quorummq.replication.snapshot.JoinThrottle;
+import io.quorummq.replication.snapshot.LogHolds;
+import io.quorummq.replication.snapshot.SnapshotReceiver;
+import io.quorummq.replication.snapshot.SnapshotService;
 import io.quorummq.replication.state.ReplicatedState;
 import io.quorummq.replication.time.ClusterClock;
 import java.time.Duration;

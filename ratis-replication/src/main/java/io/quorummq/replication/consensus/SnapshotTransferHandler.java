@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.consensus;
 
-import io.quorummq.replication.installation.RetainedLog;
-import io.quorummq.replication.installation.SnapshotDownload.DownloadedSnapshot;
-import io.quorummq.replication.installation.SnapshotReceiver;
-import io.quorummq.replication.installation.SnapshotSource;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.PeerRejectedException;
+import io.quorummq.replication.snapshot.RetainedLog;
+import io.quorummq.replication.snapshot.SnapshotDownload.DownloadedSnapshot;
+import io.quorummq.replication.snapshot.SnapshotReceiver;
+import io.quorummq.replication.snapshot.SnapshotSource;
 import io.quorummq.replication.state.ReplicatedState;
 import io.quorummq.replication.store.DamageException;
 import io.quorummq.replication.store.SnapshotExport;

@@ -4,7 +4,7 @@ package io.quorummq.replication.consensus;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.replication.installation.DiskSpace;
+import io.quorummq.replication.snapshot.DiskSpace;
 import io.quorummq.replication.store.FileId;
 import io.quorummq.replication.store.FileName;
 import io.quorummq.replication.store.FileOperation;

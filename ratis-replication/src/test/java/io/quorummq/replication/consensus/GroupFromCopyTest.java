@@ -23,13 +23,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests a new Raft group in which only some of the founders have the copy of the files with which it begins. */
+/** Tests a new Raft group in which only some of the initial replicas have the copy of the files with which it begins. */
 @Tag("slow")
 final class GroupFromCopyTest {
     private static final FileName COPIED = new FileName("journal/copied");
 
     @Test
-    void founderWithoutTheCopyVotesOnlyAfterItHasReceivedASnapshot(@TempDir Path directory) throws Exception {
+    void initialReplicaWithoutTheCopyVotesOnlyAfterItHasReceivedASnapshot(@TempDir Path directory) throws Exception {
         try (var group = new FileBackedCluster(directory, 3, TestCluster.settings())) {
             var nodes = group.cluster().nodes;
             var withoutCopy = nodes.get(0);

@@ -3,8 +3,8 @@ package io.quorummq.replication.consensus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorummq.replication.installation.DiskSpace;
-import io.quorummq.replication.installation.LogHolds;
+import io.quorummq.replication.snapshot.DiskSpace;
+import io.quorummq.replication.snapshot.LogHolds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

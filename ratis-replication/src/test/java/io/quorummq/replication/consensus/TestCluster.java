@@ -5,13 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorummq.replication.FreePort;
 import io.quorummq.replication.identity.Member;
-import io.quorummq.replication.installation.DiskSpace;
 import io.quorummq.replication.leadership.Leadership;
 import io.quorummq.replication.leadership.RecordingLeadershipHandler;
 import io.quorummq.replication.peer.GrpcPeerClient;
 import io.quorummq.replication.peer.PeerPort;
 import io.quorummq.replication.peer.PeerServiceRegistry;
 import io.quorummq.replication.peer.TlsFiles;
+import io.quorummq.replication.snapshot.DiskSpace;
 import io.quorummq.replication.state.MemoryState;
 import io.quorummq.replication.state.ReplicatedState;
 import io.quorummq.replication.time.ClusterClock;

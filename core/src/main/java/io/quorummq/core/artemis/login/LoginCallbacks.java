@@ -15,8 +15,8 @@ import org.apache.activemq.artemis.spi.core.security.jaas.JwtCallback;
 import org.apache.activemq.artemis.spi.core.security.jaas.PrincipalsCallback;
 
 /**
- * Gives login modules what Artemis' {@code JaasCallbackHandler} gives them. That class needs a connection of the engine,
- * which neither a gateway nor an HTTP request has.
+ * A JAAS callback handler that needs no Artemis connection. Artemis' {@code JaasCallbackHandler} does, and neither a
+ * gateway nor an HTTP request has one.
  */
 record LoginCallbacks(LoginRequest request) implements CallbackHandler {
     @Override

@@ -79,7 +79,7 @@ final class CpuStarvationFault implements Fault {
 
     /** The limit applies to every three replicas, and shard 0 has one on each node. */
     private static double processors(LocalCluster cluster) {
-        return PROCESSORS * (cluster.shardCount() - 1 + (double) cluster.nodes().size() / PlacementSnapshot.COPIES);
+        return PROCESSORS * (cluster.shardCount() - 1 + (double) cluster.nodes().size() / PlacementSnapshot.REPLICAS);
     }
 
     /**

@@ -29,7 +29,7 @@ final class DrainFault implements Fault {
 
     @Override
     public int nodesMin() {
-        return PlacementSnapshot.COPIES + 1;
+        return PlacementSnapshot.REPLICAS + 1;
     }
 
     @Override

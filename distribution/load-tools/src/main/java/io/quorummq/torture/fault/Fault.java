@@ -60,7 +60,7 @@ public interface Fault {
 
     /** Returns the smallest number of nodes with which the fault can be injected. */
     default int nodesMin() {
-        return PlacementSnapshot.COPIES;
+        return PlacementSnapshot.REPLICAS;
     }
 
     /**

@@ -36,7 +36,7 @@ final class HealFault implements Fault {
 
     @Override
     public int nodesMin() {
-        return PlacementSnapshot.COPIES + 1;
+        return PlacementSnapshot.REPLICAS + 1;
     }
 
     @Override

@@ -44,7 +44,7 @@ final class InterruptedMoveFault implements Fault {
 
     @Override
     public int nodesMin() {
-        return PlacementSnapshot.COPIES + 1;
+        return PlacementSnapshot.REPLICAS + 1;
     }
 
     @Override

@@ -87,7 +87,7 @@ final class InterruptedSplit {
         var leader = FaultTargetRole.LEADER.pickNode(ground);
         var replicas = ground.cluster().placement().replicasOf(ground.shard());
         // Only the nodes that get the new shard copy files. If the source has more replicas, its leader may not.
-        var copiers = replicas.size() > PlacementSnapshot.COPIES ? replicas : List.of(leader);
+        var copiers = replicas.size() > PlacementSnapshot.REPLICAS ? replicas : List.of(leader);
         return new SplitMoment.Plan(number, tenant, ground.shard(), leader, copiers);
     }
 

@@ -20,7 +20,7 @@ final class MoveTally {
     synchronized void observe(PlacementSnapshot snapshot) {
         for (int shard : snapshot.dataShards()) {
             var voters = snapshot.votersOf(shard);
-            if (voters.size() < PlacementSnapshot.COPIES && shortfall.isEmpty()) {
+            if (voters.size() < PlacementSnapshot.REPLICAS && shortfall.isEmpty()) {
                 shortfall = Optional.of("shard " + shard + " had only the voters " + voters);
             }
             voters.stream()

@@ -18,11 +18,11 @@ final class LeaderWarmupTest {
     @Test
     void warmsUpOnScratchFilesUntilNoLongerWanted() throws Exception {
         var configuration = BrokerConfiguration.read(Path.of("..", "..", "etc", "broker.xml"), directory);
-        var rehearsal = new LeaderWarmup(directory, configuration, InstantSource.system(), new SecureRandom(), 2);
+        var warmup = new LeaderWarmup(directory, configuration, InstantSource.system(), new SecureRandom(), 2);
         var asked = new AtomicInteger();
 
-        assertThat(rehearsal.play(directory.resolve("scratch"), () -> asked.getAndIncrement() < 2))
+        assertThat(warmup.play(directory.resolve("scratch"), () -> asked.getAndIncrement() < 2))
                 .isEqualTo(1);
-        assertThat(rehearsal.play(directory.resolve("again"), () -> true)).isEqualTo(2);
+        assertThat(warmup.play(directory.resolve("again"), () -> true)).isEqualTo(2);
     }
 }

@@ -7,7 +7,7 @@ import io.quorummq.control.protocol.SplitStep;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.core.artemis.split.SplitSide;
 import io.quorummq.replication.artemis.SplitFiles;
-import io.quorummq.replication.installation.DiskSpace;
+import io.quorummq.replication.snapshot.DiskSpace;
 import io.quorummq.replication.store.DamageException;
 import io.quorummq.replication.store.Store;
 import io.quorummq.replication.store.StoreCopy;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.replication.installation;
+package io.quorummq.replication.snapshot;
 
 import io.quorummq.replication.peer.NodeAddress;
 import java.util.HashMap;

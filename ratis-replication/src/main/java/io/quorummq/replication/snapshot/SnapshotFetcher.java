@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.replication.installation;
+package io.quorummq.replication.snapshot;
 
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.Threads;
-import io.quorummq.replication.installation.SnapshotDownload.DownloadedSnapshot;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerRejectedException;
+import io.quorummq.replication.snapshot.SnapshotDownload.DownloadedSnapshot;
 import io.quorummq.replication.store.Disk;
 import io.quorummq.replication.store.SnapshotImport.LocalFiles;
 import java.io.IOException;

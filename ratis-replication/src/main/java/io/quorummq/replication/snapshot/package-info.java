@@ -4,6 +4,6 @@
  * source retains its log in the meantime.
  */
 @NullMarked
-package io.quorummq.replication.installation;
+package io.quorummq.replication.snapshot;
 
 import org.jspecify.annotations.NullMarked;

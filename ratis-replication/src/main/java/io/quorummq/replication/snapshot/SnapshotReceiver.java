@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.replication.installation;
+package io.quorummq.replication.snapshot;
 
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.Threads;
-import io.quorummq.replication.installation.SnapshotDownload.ConfigurationStore;
-import io.quorummq.replication.installation.SnapshotDownload.DownloadedSnapshot;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerRejectedException;
+import io.quorummq.replication.snapshot.SnapshotDownload.ConfigurationStore;
+import io.quorummq.replication.snapshot.SnapshotDownload.DownloadedSnapshot;
 import io.quorummq.replication.state.Replica;
 import io.quorummq.replication.store.LogPosition;
 import io.quorummq.replication.store.SnapshotImport;

@@ -16,7 +16,14 @@ public final class Threads {
 
     /** Returns a factory for a pool that is created elsewhere, or for a thread that is started later. */
     public static ThreadFactory factory(String name) {
-        return new DaemonThreadFactory(name);
+        return task -> {
+            var thread = new Thread(task, name);
+            thread.setDaemon(true);
+            // A pool creates its threads on whichever thread submits a task, such as the JDK's shared timer. In an
+            // embedded broker, that thread may have the application's loader, in which Artemis finds no protocols.
+            thread.setContextClassLoader(Threads.class.getClassLoader());
+            return thread;
+        };
     }
 
     /** Runs the task on a new thread. */

@@ -33,7 +33,6 @@ import io.quorummq.cli.topic.SubscriptionCommand;
 import io.quorummq.cli.topic.TopicCommand;
 import io.quorummq.cluster.PeerConnector;
 import io.quorummq.cmqclient.LoginOptions;
-import io.quorummq.control.protocol.ClusterClient;
 import io.quorummq.core.thread.Poller;
 import io.quorummq.torture.TortureCommand;
 import java.io.PrintWriter;
@@ -92,16 +91,16 @@ public final class Main {
         all.put("publish", () -> new PublishCommand(cmq(), System.in));
         all.put("trace", () -> new TraceCommand(cmq()));
         all.put("connections", () -> new ConnectionsCommand(cmq()));
-        all.put("definitions", () -> new DefinitionsCommand(cmq(), connector(), System.in, RANDOM));
-        all.put("credential", () -> new CredentialCommand(connector(), RANDOM));
-        all.put("cluster", () -> new ClusterCommand(connector(), CLOCK, RANDOM, Poller.SYSTEM));
-        all.put("shard", () -> new ShardCommand(connector(), Poller.SYSTEM));
-        all.put("config", () -> new ConfigCommand(connector(), ConfirmationPrompt.ofTerminal()));
+        all.put("definitions", () -> new DefinitionsCommand(cmq(), new PeerConnector(), System.in, RANDOM));
+        all.put("credential", () -> new CredentialCommand(new PeerConnector(), RANDOM));
+        all.put("cluster", () -> new ClusterCommand(new PeerConnector(), CLOCK, RANDOM, Poller.SYSTEM));
+        all.put("shard", () -> new ShardCommand(new PeerConnector(), Poller.SYSTEM));
+        all.put("config", () -> new ConfigCommand(new PeerConnector(), ConfirmationPrompt.ofTerminal()));
         if (hasLoadTools()) {
             all.put("bench", () -> new BenchCommand(login(), CLOCK, RANDOM));
             all.put("torture", () -> new TortureCommand(RANDOM, CLOCK, System.getenv(), System::nanoTime));
         }
-        all.put("backup", () -> new BackupCommand(connector()));
+        all.put("backup", () -> new BackupCommand(new PeerConnector()));
         all.put("restore", RestoreCommand::new);
         all.put("import", () -> new ImportCommand(CLOCK));
         all.put("class-archive", ClassArchiveCommand::new);
@@ -113,11 +112,6 @@ public final class Main {
     /** The module {@code load-tools} is not on the class path of a node or of the JUnit extension. */
     private static boolean hasLoadTools() {
         return Main.class.getResource("bench/BenchCommand.class") != null;
-    }
-
-    private static PeerConnector connector() {
-        ClusterClient.preload();
-        return new PeerConnector();
     }
 
     private static CmqCommandSupport cmq() {

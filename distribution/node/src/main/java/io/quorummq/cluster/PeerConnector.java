@@ -23,6 +23,7 @@ public final class PeerConnector implements ClusterConnector {
             throw new ConfigurationException("no instance directory at " + home.directory()
                     + ": specify one with --home or QUORUMMQ_HOME, or create one with 'quorummq create'");
         }
+        ClusterClient.preload();
         var cluster = ClusterConfiguration.read(home.cluster());
         try {
             var calls = GrpcPeerClient.forCommandLine(

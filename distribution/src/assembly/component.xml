@@ -6,6 +6,7 @@
       <directory>${project.basedir}/src/dist</directory>
       <outputDirectory>.</outputDirectory>
       <excludes>
+        <exclude>bin/*</exclude>
         <exclude>container/*</exclude>
         <exclude>kubernetes/make-secrets</exclude>
         <exclude>kubernetes/restart-pods</exclude>
@@ -15,6 +16,7 @@
       <directory>${project.basedir}/src/dist</directory>
       <outputDirectory>.</outputDirectory>
       <includes>
+        <include>bin/*</include>
         <include>container/*</include>
         <include>kubernetes/make-secrets</include>
         <include>kubernetes/restart-pods</include>
@@ -38,14 +40,6 @@
         <exclude>docs/examples/*/node_modules/**</exclude>
         <exclude>docs/examples/*/package-lock.json</exclude>
       </excludes>
-    </fileSet>
-    <fileSet>
-      <directory>${project.basedir}/..</directory>
-      <outputDirectory>bin</outputDirectory>
-      <includes>
-        <include>quorummq</include>
-      </includes>
-      <fileMode>0755</fileMode>
     </fileSet>
     <fileSet>
       <directory>${project.build.directory}/javax-jms</directory>

@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Runs typical CLI commands so that the launcher can store the classes that they load in a class-data archive, which
+ * Runs typical CLI commands so that {@code class-archive} can store the classes that they load in a class-data archive, which
  * speeds up later starts. The commands call stub servers, because a real node would add all of its own classes to the
  * archive.
  */
@@ -56,7 +56,7 @@ public final class Rehearsal {
 
     private Rehearsal() {}
 
-    /** Runs the commands. This leaves an instance directory in the temporary directory, which the launcher deletes. */
+    /** Runs the commands. This leaves an instance directory in the temporary directory, which the caller deletes. */
     public static void main(String[] args) throws IOException {
         LoggingSetup.off();
         var cluster = new UUID(0, 1);

@@ -46,8 +46,11 @@ final class ClientCommandsIT {
                         .exitCode())
                 .isZero();
         assertThat(launcher.run("queue", "list").err()).contains("no node is running");
+        assertThat(launcher.run("qeueu").err()).contains("did you mean queue?");
+        assertThat(launcher.run("class-archive", "--help").out()).startsWith("Usage:");
 
-        try (var node = RunningNode.start(launcher, directory, ports)) {
+        var otherCollector = launcher.with(Map.of("QUORUMMQ_JAVA_OPTS", "-XX:+UseParallelGC"));
+        try (var node = RunningNode.start(otherCollector, directory, ports)) {
             for (var command : COMMANDS.lines().toList()) {
                 var outcome = launcher.run(command.split(" "));
                 assertThat(outcome.exitCode())
@@ -61,9 +64,9 @@ final class ClientCommandsIT {
                     .contains("ListOptions source: shared objects file")
                     .doesNotContain("TortureCommand source");
 
-            var otherCollector =
+            var withZgc =
                     launcher.with(Map.of("QUORUMMQ_JAVA_OPTS", "-XX:+UseZGC")).run("queue", "list");
-            assertThat(otherCollector.exitCode()).as(otherCollector.toString()).isZero();
+            assertThat(withZgc.exitCode()).as(withZgc.toString()).isZero();
 
             var intoHead = new ProcessBuilder(
                     "sh",

@@ -19,7 +19,7 @@ final class ShellScriptsIT {
                 .out()
                 .lines()
                 .toList();
-        assertThat(scripts).contains("../quorummq", "src/deb/control/postinst");
+        assertThat(scripts).contains("../quorummq", "src/dist/bin/quorummq", "src/deb/control/postinst");
         var check = new ProcessBuilder("shellcheck", "--format=gcc");
         check.command().addAll(scripts);
 

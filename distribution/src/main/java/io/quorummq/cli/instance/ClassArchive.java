@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Builds one class-data archive in a separate JVM. The launcher passes the archive's file, class path and JVM options
@@ -79,8 +80,8 @@ final class ClassArchive {
         // If the machine runs out of memory, the kernel should kill this JVM rather than a node.
         var command = new ArrayList<>(
                 List.of("/bin/sh", "-c", "{ echo 1000 >/proc/$$/oom_score_adj; } 2>/dev/null; exec \"$@\"", "sh"));
-        command.add(System.getProperty("archive.java"));
-        command.addAll(List.of(setting("options").strip().split("\\s+")));
+        command.add(property("archive.java"));
+        command.addAll(List.of(setting("options").strip().split("\\s+", -1)));
         command.addAll(List.of("-Xlog:disable", "-Xmx256m", "-Djava.io.tmpdir=" + scratch, "-Dquorummq.app=" + app));
         command.addAll(List.of("-cp", setting("path")));
         command.addAll(List.of(arguments));
@@ -118,7 +119,11 @@ final class ClassArchive {
     }
 
     private String setting(String name) {
-        return System.getProperty((isForClients ? "archive.client." : "archive.node.") + name);
+        return property((isForClients ? "archive.client." : "archive.node.") + name);
+    }
+
+    private static String property(String name) {
+        return Objects.requireNonNull(System.getProperty(name), "start the program with bin/quorummq");
     }
 
     private static boolean isEmpty(Path path) {

@@ -132,7 +132,7 @@ final class ClusterView {
         if (!replica.isUpToDate()) {
             return replica.isLost() || shard.intactCopies() > copiesMin();
         }
-        var remaining = shard.upToDateCopies() - 1;
+        var remaining = shard.count(other -> other.isDependable() && !other.equals(replica));
         return remaining >= copiesMin() && remaining * 2 > shard.replicas().size() - 1;
     }
 

@@ -77,7 +77,7 @@ final class NeedFinder {
         }
     }
 
-    /** The worst replica can always be spared: if it is up to date, so are all the others. */
+    /** The worst replica can always be spared: if it is dependable, so are all the others. */
     private void findSurplus(ShardView shard, List<Need> needs) {
         if (shard.replicas().size() > cluster.configuredCopies()) {
             needs.add(Need.of(Purpose.REMOVE_SURPLUS, shard, worstReplica(shard), false));
@@ -116,6 +116,7 @@ final class NeedFinder {
         return Collections.min(
                 shard.replicas(),
                 Comparator.comparing(ReplicaView::health)
+                        .thenComparing(ReplicaView::isDependable)
                         .thenComparingInt(
                                 replica -> -shard.copiesIn(replica.node().zone()))
                         .thenComparingInt(replica -> -replica.node().plannedReplicas())

@@ -11,6 +11,11 @@ record ReplicaView(NodeView node, Health health, boolean isLeader) {
         return health == Health.UP_TO_DATE;
     }
 
+    /** A new leader has not missed any follower yet, so its word alone is no reason to give up another replica. */
+    boolean isDependable() {
+        return isUpToDate() && !node.isAway();
+    }
+
     /** Returns whether the replica may be running, which is all that is known if its shard has no leader. */
     boolean isReachable() {
         return isUpToDate() || (!isLost() && !node.isAway());

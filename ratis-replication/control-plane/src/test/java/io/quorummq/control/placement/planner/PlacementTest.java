@@ -171,6 +171,24 @@ class PlacementTest {
         assertThat(cluster.next()).isEqualTo("none");
     }
 
+    /** A leader that has just been elected has not missed any follower yet. */
+    @Test
+    void drainDoesNotRelyOnANodeThatThePlannerMisses() {
+        var cluster = nodes(4).copies(EVERY_NODE)
+                .shard("n1", "n2", "n3", "n4")
+                .draining("n4")
+                .silentToPlanner(ofMinutes(1), "n3");
+
+        assertThat(cluster.next()).isEqualTo("none");
+    }
+
+    @Test
+    void surplusReplicaIsTheOneThatThePlannerMisses() {
+        var cluster = nodes(4).shard("n1", "n2", "n3", "n4").silentToPlanner(ofMinutes(1), "n3");
+
+        assertThat(cluster.steps()).containsExactly("1: - n3");
+    }
+
     @Test
     void stepsFollowTheOrderOfUrgency() {
         var cluster = nodesInZones("abcdefghh")

@@ -97,7 +97,10 @@ final class StepChecker {
         require(shard.move != null && shard.hasVisibleLeader(), "an abort needs a move and a leader");
         var move = shard.move;
         var isOld = cluster.now - move.beganAt() > 1800;
-        var isUnsafe = move.to() == null && shard.liveCopies() - (move.from().isLive() ? 1 : 0) < neededAfter(shard);
+        var dependable = shard.members.stream()
+                .filter(member -> member != move.from() && member.isLive() && member.node.isReachable())
+                .count();
+        var isUnsafe = move.to() == null && dependable < neededAfter(shard);
         require(isOld || isUnsafe || hasHopelessTarget(move, 100_000_000), "a healthy move is not aborted");
     }
 

@@ -31,6 +31,8 @@ public final class LeaderFiles {
     /** The suffix of a temporary file that is about to replace another file. */
     private static final String REPLACEMENT = ".new";
 
+    private static final FileName CONFIRMATION = new FileName("cluster/confirmation" + REPLACEMENT);
+
     private final LeaderLog log;
     private final Store store;
     private final NavigableMap<String, LeaderFile> names = new ConcurrentSkipListMap<>();
@@ -161,6 +163,21 @@ public final class LeaderFiles {
      */
     public void barrier(LogCallback callback) {
         log.barrier(callback);
+    }
+
+    /**
+     * Commits an entry that leaves the files as they are. The future completes only if no later leader had been elected
+     * before this call. A {@link #barrier()} does not show that, because it writes nothing.
+     */
+    public CompletableFuture<Void> confirmLeadership() {
+        try {
+            synchronized (names) {
+                delete(findOrCreate(CONFIRMATION));
+            }
+            return barrier();
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     /** Waits for a {@link #barrier()}. There is no timeout, because a log that stops committing entries is fenced. */

@@ -75,6 +75,19 @@ final class LeaderFilesTest {
     }
 
     @Test
+    void confirmationOfTheLeadershipNeedsACommitEvenIfNothingIsInFlight() throws Exception {
+        log.hold();
+
+        var confirmed = files.confirmLeadership();
+        log.awaitHolding();
+
+        assertThat(confirmed).isNotDone();
+        log.release();
+        confirmed.get(10, TimeUnit.SECONDS);
+        assertThat(log.store.table().names()).isEmpty();
+    }
+
+    @Test
     void readWaitsForInFlightWrites() throws Exception {
         log.hold();
         var one = files.create(ONE);

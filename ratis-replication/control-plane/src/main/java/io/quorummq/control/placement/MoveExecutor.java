@@ -74,9 +74,10 @@ public final class MoveExecutor implements NodeService {
                         HAS_LEFT, (request, context) -> hasLeft(context.shard(), context.leader(), request.replica())));
     }
 
-    /** An update without a change commits the earlier ones, and proves that this node is still the leader. */
+    /** The confirmation also commits the layout that was read. */
     private CompletableFuture<String> readMove(int shard, LeaderFiles files) {
-        return layout.update(files, same -> same)
+        return layout.latest(files)
+                .thenCompose(now -> files.confirmLeadership().thenApply(confirmed -> now))
                 .thenApply(now ->
                         now.dataShard(shard).move().map(ReplicaMove::text).orElse(""));
     }
@@ -160,7 +161,7 @@ public final class MoveExecutor implements NodeService {
 
     /**
      * Only an attempt that has seen the committed move can add the replica. The order of the checks rules that out: no
-     * such attempt is running here, and after the barrier any other leader is a later one, which sees a later layout.
+     * such attempt is running here, and after the confirmation any other leader is a later one, which sees a later layout.
      */
     private CompletableFuture<Boolean> hasLeft(Shard shard, LeaderContext serving, UUID replica) {
         return committedMove(shard)
@@ -175,7 +176,7 @@ public final class MoveExecutor implements NodeService {
                     }
                     var wasChanging = membership.changing();
                     return serving.files()
-                            .barrier()
+                            .confirmLeadership()
                             .thenApply(
                                     done -> !wasChanging && membership.members().equals(members));
                 })

@@ -19,6 +19,7 @@ record Faults(SimulatedCluster cluster, EventLoop loop) {
                     node.process().ifPresent(SimulatedProcess::stop);
                     loop.after(time.plusSeconds(3), node::start);
                 }),
+                Map.entry("pause", () -> node.process().ifPresent(process -> process.scheduler.pause(time))),
                 Map.entry("isolate", () -> others(node).forEach(other -> cluster.network.cut(node, other, time))),
                 Map.entry("cut a link of", () -> cluster.network.cut(node, loop.pick(others(node)), time)),
                 Map.entry("fill the disk of", () -> {

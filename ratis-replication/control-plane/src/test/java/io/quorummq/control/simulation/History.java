@@ -43,6 +43,7 @@ final class History {
         for (var step = 0; step < 100; step++) {
             loop.runFor(loop.millis(0, 500));
             users.send();
+            cluster.checker.askDeposedLeaders();
             if (loop.chance(0.2)) {
                 operate(faultRate);
             }

@@ -7,7 +7,10 @@ import io.quorummq.control.layout.PlacementPolicy;
 import io.quorummq.control.layout.ReplicaMove;
 import io.quorummq.control.layout.ShardSplit;
 import io.quorummq.control.metadata.ClusterFiles;
+import io.quorummq.control.placement.MoveExecutor;
 import io.quorummq.control.protocol.ConfigRevision;
+import io.quorummq.control.shard.Shard;
+import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.store.FileId;
 import io.quorummq.replication.store.Store;
@@ -30,7 +33,7 @@ final class SafetyChecker {
     static final List<String> NAMES = List.of("a", "b", "c", "d");
 
     /** The planner may still count a node that was lost more recently than this. */
-    private static final Duration LOSS_NOTICED = Duration.ofSeconds(20);
+    private static final Duration LOSS_NOTICED = Duration.ofSeconds(10);
 
     private final SimulatedCluster cluster;
     private final EventLoop loop;
@@ -103,6 +106,9 @@ final class SafetyChecker {
     private void checkMove(ReplicaMove move, Layout before) {
         loop.trace(move.description() + ", because " + move.reason());
         loop.reached(move.reason().contains("silent") ? "healing" : "move");
+        var members = cluster.group(move.shard()).configuration().members();
+        Predicate<Member> isLive = member -> !cluster.node(member.label()).hasBeenLostFor(LOSS_NOTICED);
+        move.applyTo(members).ifPresent(next -> requireKept(move.shard(), members, next, isLive));
         Predicate<Layout> excludes =
                 one -> one.policy().isPausedAt(loop.instant().toEpochMilli())
                         || one.runningSplit()
@@ -202,22 +208,56 @@ final class SafetyChecker {
                 () -> node + " has deleted a member of shard " + shard);
     }
 
+    /** Asks the deposed leaders what a node with outdated information would, which happens too rarely by itself. */
+    void askDeposedLeaders() {
+        for (var node : cluster.nodes) {
+            node.process().stream()
+                    .flatMap(process -> process.shards.dataShards().stream())
+                    .filter(shard -> shard.serving()
+                            .filter(leader -> !isCurrent(SimulatedEngine.of(leader)))
+                            .isPresent())
+                    .forEach(shard -> cluster.group(shard.number())
+                            .configuration()
+                            .members()
+                            .forEach(member -> askWhetherLeft(shard, node, member)));
+        }
+    }
+
+    private void askWhetherLeft(Shard shard, SimulatedNode leader, Member member) {
+        cluster.node(member.label())
+                .process()
+                .ifPresent(asker -> BackgroundTasks.whenDone(
+                        MoveExecutor.askWhetherLeft(asker.peers, shard.replicaOn(leader.self()), member.id()),
+                        (hasLeft, failure) -> loop.require(
+                                failure != null
+                                        || !hasLeft
+                                        || !cluster.group(shard.number())
+                                                .configuration()
+                                                .includes(member.id()),
+                                Invariant.REPLICAS_KEPT,
+                                () -> leader + " lets " + member.label() + " delete a member of shard "
+                                        + shard.name())));
+    }
+
     void membersChange(int shard, List<Member> before, List<Member> after) {
         loop.trace("shard " + shard + " changes to "
                 + after.stream().map(Member::label).toList());
-        loop.require(
-                live(shard, after) >= Math.min(live(shard, before), PlacementPolicy.COPIES_MIN),
-                Invariant.REPLICAS_KEPT,
-                () -> "shard " + shard + " goes from " + before + " to " + after);
+        requireKept(
+                shard,
+                before,
+                after,
+                member -> Optional.ofNullable(
+                                cluster.node(member.label()).raftLogs.get(shard))
+                        .map(log -> log.id.equals(member.id()))
+                        .orElse(before.contains(member)));
     }
 
-    private long live(int shard, List<Member> members) {
-        return members.stream()
-                .filter(member -> {
-                    var node = cluster.node(member.label());
-                    var log = node.raftLogs.get(shard);
-                    return !node.hasBeenLostFor(LOSS_NOTICED) && (log == null || log.id.equals(member.id()));
-                })
-                .count();
+    private void requireKept(int shard, List<Member> before, List<Member> after, Predicate<Member> isLive) {
+        var needed = Math.min(before.stream().filter(isLive).count(), PlacementPolicy.COPIES_MIN);
+        loop.require(
+                after.stream().filter(isLive).count() >= needed,
+                Invariant.REPLICAS_KEPT,
+                () -> "shard " + shard + " is left with "
+                        + after.stream().filter(isLive).map(Member::label).toList());
     }
 }

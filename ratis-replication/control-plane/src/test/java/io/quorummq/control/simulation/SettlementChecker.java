@@ -65,9 +65,11 @@ record SettlementChecker(SimulatedCluster cluster) {
                 .filter(node -> !node.isLost())
                 .toList();
         var wanted = layout.policy().copiesOn(cluster.nodes.size());
-        if (!members.equals(layout.dataShard(shard).holders())
-                || members.size() > wanted
-                || live.size() < Math.min(wanted, cluster.processes().size())) {
+        // A node that has announced its shutdown is waited for much longer than a history lasts.
+        var isHealed = live.size() >= Math.min(wanted, cluster.processes().size())
+                || layout.policy().stopped().keySet().stream()
+                        .anyMatch(node -> cluster.node(node).isLost());
+        if (!members.equals(layout.dataShard(shard).holders()) || members.size() > wanted || !isHealed) {
             return Optional.of(
                     "shard " + shard + " has the members " + members + " in the layout\n" + LayoutFormat.text(layout));
         }

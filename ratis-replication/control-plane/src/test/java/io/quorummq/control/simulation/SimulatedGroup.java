@@ -81,8 +81,8 @@ final class SimulatedGroup {
     Optional<SimulatedMember> reach(SimulatedMember from, UUID id) {
         for (var member : open) {
             if (member.id().equals(id)
-                    && !member.node.isDiskFull()
-                    && !from.node.isDiskFull()
+                    && member.isResponsive()
+                    && from.isResponsive()
                     && cluster.network.isLinked(from.node, member.node)) {
                 return Optional.of(member);
             }

@@ -86,6 +86,10 @@ final class SimulatedMember implements GroupMember, GroupMembership {
         return isOpen() && configuration().includes(id());
     }
 
+    boolean isResponsive() {
+        return !node.isDiskFull() && !scheduler.isPaused();
+    }
+
     boolean leads() {
         return leader == this;
     }
@@ -184,7 +188,10 @@ final class SimulatedMember implements GroupMember, GroupMembership {
                 && lags().stream().filter(lag -> lag.silenceMillis() == 0).count()
                         >= members().size() / 2) {
             heardAt = loop.now();
-        } else if (leader != null && loop.now() - heardAt > TIMEOUT_NANOS && loop.chance(0.3)) {
+        } else if (leader != null
+                && !scheduler.isPaused()
+                && loop.now() - heardAt > TIMEOUT_NANOS
+                && loop.chance(0.3)) {
             setLeader(null);
         }
     }

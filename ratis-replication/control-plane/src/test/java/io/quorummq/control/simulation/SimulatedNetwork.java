@@ -53,13 +53,16 @@ final class SimulatedNetwork {
             if (caller.isAlive()) {
                 Consumer<CompletableFuture<byte[]>> reply = result -> BackgroundTasks.whenDone(
                         result,
-                        (bytes, failure) -> transmit(to, from, () -> {
-                            if (caller.isAlive() && failure == null) {
-                                response.complete(bytes);
-                            } else if (caller.isAlive()) {
-                                response.completeExceptionally(FutureFailure.cause(failure));
-                            }
-                        }));
+                        (bytes, failure) -> transmit(
+                                to,
+                                from,
+                                () -> caller.runWhenResumed(() -> {
+                                    if (failure == null) {
+                                        response.complete(bytes);
+                                    } else {
+                                        response.completeExceptionally(FutureFailure.cause(failure));
+                                    }
+                                })));
                 transmit(from, to, () -> reply.accept(deliver(to, address, service, request)));
                 if (loop.chance(faultRate)) {
                     loop.after(loop.millis(1, 8000), () -> {

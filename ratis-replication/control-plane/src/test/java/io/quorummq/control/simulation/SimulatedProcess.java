@@ -74,9 +74,10 @@ final class SimulatedProcess {
     final ReplicatedLayout layout;
     final ReplicatedRevision revisions;
     final TenantPlacement tenants;
+    final PeerClient peers;
     private final SimulatedCluster cluster;
     private final SimulatedNode node;
-    private final PeerClient peers;
+
     private final DataDirectory data;
     private final ClusterFiles files =
             new ClusterFiles(() -> shards.metadata().state().store());

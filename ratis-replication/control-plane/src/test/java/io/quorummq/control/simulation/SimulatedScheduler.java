@@ -19,6 +19,7 @@ final class SimulatedScheduler implements Scheduler {
     private final EventLoop loop;
     private boolean isAlive = true;
     private int stepsUntilCrash;
+    private long pausedUntil;
     private Runnable crash = () -> {};
 
     SimulatedScheduler(EventLoop loop) {
@@ -49,11 +50,24 @@ final class SimulatedScheduler implements Scheduler {
     }
 
     void schedule(Duration delay, Runnable task) {
-        loop.after(delay, () -> {
-            if (isAlive) {
-                task.run();
-            }
-        });
+        loop.after(delay, () -> runWhenResumed(task));
+    }
+
+    void runWhenResumed(Runnable task) {
+        if (isPaused()) {
+            schedule(Duration.ofNanos(pausedUntil - loop.now()).plus(loop.millis(0, 5)), task);
+        } else if (isAlive) {
+            task.run();
+        }
+    }
+
+    /** Stops the process for some time, as a long garbage collection or a suspended virtual machine does. */
+    void pause(Duration time) {
+        pausedUntil = loop.now() + time.toNanos();
+    }
+
+    boolean isPaused() {
+        return loop.now() < pausedUntil;
     }
 
     @Override
